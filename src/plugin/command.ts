@@ -4,7 +4,7 @@ import type { EtcdCluster } from '../crd/schema/etcdcluster.ts';
 import { etcdClusters, etcdUsers, group } from '../crd/kinds.ts';
 import { isPausedByAnnotation } from '../crd/labels.ts';
 import { formatShortList } from '../values/sentence.ts';
-import { CliError, nameArgument, type Kubectl } from './kubectl.ts';
+import { CliError, Kubectl, nameArgument } from './kubectl.ts';
 
 /** A subcommand of the kubectl plugin: its usage, help, options and implementation. */
 export interface Command {
@@ -33,6 +33,8 @@ export interface Invocation {
   readonly say: (text: string) => void;
   /** The same for standard error. */
   readonly warn: (text: string) => void;
+  /** Asks a question, and resolves to true for yes. Absent without a terminal. */
+  readonly ask?: ((question: string) => Promise<boolean>) | undefined;
 }
 
 /** The resource name for kubectl. With the group, because other operators also have a kind EtcdCluster. */
@@ -83,3 +85,28 @@ export function printIfPaused({ say }: Invocation, cluster: EtcdCluster): void {
 
 /** The option that chooses the namespace of this cluster. */
 export const namespaceFlagOf = ({ metadata }: EtcdCluster): string => `--namespace=${metadata?.namespace ?? ''}`;
+
+/** The option of commands that call `confirm`. */
+export const yesOption = { yes: { type: 'boolean', short: 'y', does: 'do not ask for confirmation' } } as const;
+
+/** Asks before a destructive change, and throws a CliError unless the user agrees. Asks only on a terminal, so scripts need no --yes. */
+export async function confirm({ options, ask }: Invocation, consequence: string): Promise<void> {
+  if (options['yes'] === true || ask === undefined) return;
+  if (!(await ask(`${consequence} Continue?`))) throw new CliError('Nothing has changed.');
+}
+
+/** The options that are passed on to kubectl as they are. */
+export const kubectlOptions: Readonly<Record<string, CommandOption>> = {
+  namespace: { type: 'string', short: 'n', does: 'the namespace. Default: as kubectl' },
+  context: { type: 'string', does: 'the context of the kubeconfig. Default: as kubectl' },
+  kubeconfig: { type: 'string', does: 'the path of the kubeconfig. Default: as kubectl' },
+  as: { type: 'string', does: 'the user or ServiceAccount of Kubernetes to act as. Default: you' },
+};
+
+/** A kubectl with those of these options that the user has given. */
+export const kubectlWith = (values: Invocation['options']): Kubectl =>
+  new Kubectl(
+    Object.keys(kubectlOptions).flatMap((option) =>
+      values[option] === undefined ? [] : [`--${option}=${String(values[option])}`],
+    ),
+  );

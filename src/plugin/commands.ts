@@ -13,23 +13,35 @@ import {
   clusterDisplayKey,
   clusterResource,
   pluginCommandFor,
+  yesOption,
   type Command,
   type Invocation,
 } from './command.ts';
 import { checkCommand } from './commands/check.ts';
 import { connectCommand } from './commands/connect.ts';
+import { credentialsCommand, replaceLoginCommand } from './commands/credentials.ts';
 import { hibernateCommand, wakeCommand } from './commands/hibernate.ts';
 import { historyCommand } from './commands/history.ts';
 import { logsCommand } from './commands/logs.ts';
 import { moveInCommand, switchCommand } from './commands/move-in.ts';
+import {
+  checkIntegrityCommand,
+  defragmentCommand,
+  moveLeaderCommand,
+  recoverQuorumCommand,
+  replaceMemberCommand,
+  restartCommand,
+  rotateCACommand,
+} from './commands/operations.ts';
 import { reportCommand } from './commands/report.ts';
 import { restoreCliCommand } from './commands/restore.ts';
 import { statusCommand } from './commands/status.ts';
-import { restartCommand, snapshotCommand } from './commands/tasks.ts';
+import { snapshotCommand } from './commands/tasks.ts';
 import { usersCommand } from './commands/users.ts';
 import { CliError, nameArgument, type Kubectl } from './kubectl.ts';
 import { fetchDebugPage, readOperatorHeartbeats } from './operator.ts';
 import { operatorAbsentMessage } from './status-screen.ts';
+import { waitOption } from './wait.ts';
 
 /** Runs etcdctl in the container of a member, where it finds its certificates. */
 const ctlCommand: Command = {
@@ -163,13 +175,20 @@ async function printIfNoOperator({ kubectl, say }: Invocation): Promise<void> {
 export const commands: Readonly<Partial<Record<string, Command>>> = {
   status: statusCommand,
   connect: connectCommand,
+  credentials: credentialsCommand,
   users: usersCommand,
+  'replace-login': replaceLoginCommand,
   ctl: ctlCommand,
   logs: logsCommand,
   explain: explainCommand,
   plan: planCommand,
   check: checkCommand,
+  'check-integrity': checkIntegrityCommand,
   restart: withOperatorCheck(restartCommand),
+  defragment: withOperatorCheck(defragmentCommand),
+  'move-leader': withOperatorCheck(moveLeaderCommand),
+  'replace-member': withOperatorCheck(replaceMemberCommand),
+  'rotate-ca': withOperatorCheck(rotateCACommand),
   pause: withOperatorCheck(pauseCommand),
   resume: withOperatorCheck(resumeCommand),
   hibernate: withOperatorCheck(hibernateCommand),
@@ -177,7 +196,8 @@ export const commands: Readonly<Partial<Record<string, Command>>> = {
   snapshot: withOperatorCheck(snapshotCommand),
   history: historyCommand,
   restore: withOperatorCheck(restoreCliCommand),
+  'recover-quorum': withOperatorCheck(recoverQuorumCommand),
   'move-in': moveInCommand,
-  switch: withOperatorCheck(switchCommand),
+  switch: withOperatorCheck({ ...switchCommand, options: { ...switchCommand.options, ...yesOption, ...waitOption } }),
   report: reportCommand,
 };

@@ -1,15 +1,17 @@
 // The kubectl plugin `kubectl etcdc`.
 import { inspect } from 'node:util';
 import { hangingIndent, printableLines } from '../values/printable.ts';
-import { completions, runPlugin } from './run.ts';
+import { completions } from './completion.ts';
+import { runPlugin } from './run.ts';
 import { CliError, KubectlError } from './kubectl.ts';
-import { writeError, writeOutput } from './terminal.ts';
+import { askYesOrNo, writeError, writeOutput } from './terminal.ts';
 
 // For example `head` reads only the first lines.
 process.stdout.on('error', () => process.exit());
 
 async function main(args: readonly string[]): Promise<number> {
-  if (args[0] !== '__complete') return runPlugin(args, writeOutput);
+  const ask = process.stdin.isTTY && process.stderr.isTTY ? askYesOrNo : undefined;
+  if (args[0] !== '__complete') return runPlugin(args, writeOutput, ask);
   writeOutput(printableLines(await completions(args.slice(1))));
   return 0;
 }

@@ -1,23 +1,19 @@
 // Reads the command line, and runs the command.
 import { parseArgs, type ParseArgsOptionDescriptor } from 'node:util';
 import { errorMessage } from '../errors.ts';
-import { clusterResource, userResource, type Command, type CommandOption } from './command.ts';
+import { kubectlOptions, kubectlWith, type Command, type CommandOption, type Invocation } from './command.ts';
 import { commands } from './commands.ts';
-import { CliError, Kubectl } from './kubectl.ts';
+import { CliError } from './kubectl.ts';
 import { formatTable } from '../values/table.ts';
 import { operatorVersion } from '../version.ts';
 import { writeError } from './terminal.ts';
 
-/** The options that are passed on to kubectl as they are. */
-const kubectlOptions: Readonly<Record<string, CommandOption>> = {
-  namespace: { type: 'string', short: 'n', does: 'the namespace. Default: as kubectl' },
-  context: { type: 'string', does: 'the context of the kubeconfig. Default: as kubectl' },
-  kubeconfig: { type: 'string', does: 'the path of the kubeconfig. Default: as kubectl' },
-  as: { type: 'string', does: 'the user or ServiceAccount of Kubernetes to act as. Default: you' },
-};
-
 /** Runs a command line. Resolves to the exit code. */
-export async function runPlugin(args: readonly string[], say: (text: string) => void): Promise<number> {
+export async function runPlugin(
+  args: readonly string[],
+  say: Invocation['say'],
+  ask?: Invocation['ask'],
+): Promise<number> {
   const [name = 'help', ...rest] = args;
   const command = commands[name];
   if (command === undefined) {
@@ -31,10 +27,7 @@ export async function runPlugin(args: readonly string[], say: (text: string) => 
   }
   const [least, most] = command.words;
   if (words.length < least || words.length > most) throw new CliError(commandHelp(name, command).trimEnd().split('\n'));
-  const place = Object.keys(kubectlOptions).flatMap((option) =>
-    values[option] === undefined ? [] : [`--${option}=${String(values[option])}`],
-  );
-  return (await command.run({ kubectl: new Kubectl(place), words, options: values, say, warn: writeError })) ?? 0;
+  return (await command.run({ kubectl: kubectlWith(values), words, options: values, say, warn: writeError, ask })) ?? 0;
 }
 
 /** The output for a first argument that is no command. Throws a CliError unless it asks for help or the version. */
@@ -63,10 +56,12 @@ const generalHelp = (): string => `Asks and steers the etcd clusters of etcd-ope
 
 Usage: kubectl etcdc COMMAND
 
-${formatTable(Object.entries(commands).map(([name, { usage = '', does = '' } = {}]) => [`  ${name} ${usage}`, does])).join('\n')}
+${formatTable(Object.entries(commands).map(([name, { usage = '', does = '' } = {}]) => [`  ${name} ${usage}`, firstSentence(does)])).join('\n')}
 
 Each command has --help. --version shows the version of the plugin.
 `;
+
+const firstSentence = (text: string): string => text.replace(/\. .*/, '');
 
 const commandHelp = (name: string, { usage, does, options = {} }: Command): string => `${does}.
 
@@ -80,23 +75,3 @@ const optionRow = ([name, { type, short, does }]: [string, CommandOption]): stri
   `  ${short === undefined ? '    ' : `-${short}, `}--${name}${type === 'string' ? '=…' : ''}`,
   does,
 ];
-
-/** Tells the shell to add no names of files. */
-const noFileCompletionDirective = ':4';
-
-/**
- * Completion in the shell, by the convention of kubectl: the program `kubectl_complete-etcdc` prints a line for each word that can follow.
- * `words`: what stands after `kubectl etcdc`. The last word is not complete.
- */
-export async function completions(words: readonly string[]): Promise<readonly string[]> {
-  const [name = '', last] = words;
-  if (last === undefined)
-    return [...Object.keys(commands).filter((command) => command.startsWith(name)), noFileCompletionDirective];
-  const { usage = '' } = commands[name] ?? {};
-  if (usage === 'FILE') return [];
-  if (words.length > 2 || !usage.includes('NAME')) return [noFileCompletionDirective];
-  const kinds = name === 'connect' ? [clusterResource, userResource] : [clusterResource];
-  const found = await Promise.all(kinds.map((kind) => new Kubectl([]).tryRead(['get', kind, '--output=name'])));
-  const names = found.join('').match(/(?<=\/).+/g) ?? [];
-  return [...names.filter((each) => each.startsWith(last)), noFileCompletionDirective];
-}

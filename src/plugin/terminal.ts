@@ -1,7 +1,8 @@
 // The only place where the plugin writes to standard output and standard error. It escapes all control characters except its own.
 import { randomUUID } from 'node:crypto';
+import { createInterface } from 'node:readline/promises';
 import { styleText } from 'node:util';
-import { printableText } from '../values/printable.ts';
+import { printable, printableText } from '../values/printable.ts';
 import type { Paint } from './paint.ts';
 
 /** The ESC character, which begins a terminal escape sequence. */
@@ -17,6 +18,14 @@ export const writeOutput = (text: string): void => void process.stdout.write(esc
 
 /** Writes to standard error, with control characters escaped. */
 export const writeError = (text: string): void => void process.stderr.write(escapeForTerminal(text));
+
+/** Asks on the terminal, and resolves to true for yes. */
+export async function askYesOrNo(question: string): Promise<boolean> {
+  using terminal = createInterface({ input: process.stdin, output: process.stderr });
+  // Ctrl+C and Ctrl+D reject.
+  const answer = await terminal.question(`${printable(question)} [y/N] `).catch(() => '');
+  return /^y(es)?$/i.test(answer.trim());
+}
 
 /** Colours a text. `styleText` gives no colours where the terminal has none, or where NO_COLOR is set. */
 export const paint: Paint = (colour, text) =>

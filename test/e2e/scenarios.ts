@@ -36,6 +36,7 @@ import { orphaned } from './orphaned.ts';
 import { passwordOnly, passwordOnlyChange } from './password-only.ts';
 import { paused } from './paused.ts';
 import { platform } from './platform.ts';
+import { pluginOperations } from './plugin-operations.ts';
 import { plugin, releasedPlugin } from './plugin.ts';
 import { policies } from './policies.ts';
 import { agentsUnderPolicies } from './policies-agents.ts';
@@ -80,6 +81,7 @@ import { zones } from './zones.ts';
 
 export const scenarios: readonly Scenario[] = [
   tlsRotation,
+  pluginOperations,
   twenty,
   upgradeAndRestore,
   restoreOnEarlyPatch,

@@ -2,31 +2,37 @@
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import {
   clusterResource,
+  confirm,
   getNamedCluster,
   pluginCommandFor,
   namespaceFlagOf,
   clusterDisplayKey,
   printIfPaused,
+  yesOption,
   type Invocation,
   type Command,
 } from '../command.ts';
 import { CliError } from '../kubectl.ts';
+import { waitForClusterIfAsked, waitOption } from '../wait.ts';
 
 export const hibernateCommand: Command = {
   usage: 'NAME',
   does: 'Stops all members. Their data stays',
   words: [1, 1],
+  options: { ...yesOption, ...waitOption },
   async run(call) {
     const cluster = await getNamedCluster(call);
     if (sizeBeforeHibernation(cluster) === undefined)
       throw new CliError(
         `${clusterDisplayKey(cluster)} never had a member, so \`wake\` would not know its size. To stop the creation, set spec.size to 0.`,
       );
+    await confirm(call, `Clients cannot use ${clusterDisplayKey(cluster)} until you wake it.`);
     await resize(call, cluster, 0);
     call.say(
       `The operator stops all members of ${clusterDisplayKey(cluster)}, and the PVCs stay. To start the members: ${pluginCommandFor(cluster, 'wake')}\n`,
     );
     printIfPaused(call, cluster);
+    await waitForClusterIfAsked(call, cluster);
   },
 };
 
@@ -34,6 +40,7 @@ export const wakeCommand: Command = {
   usage: 'NAME',
   does: 'Starts all members of a hibernated cluster again',
   words: [1, 1],
+  options: waitOption,
   async run(call) {
     const cluster = await getNamedCluster(call);
     const size = sizeBeforeHibernation(cluster);
@@ -43,6 +50,7 @@ export const wakeCommand: Command = {
     await resize(call, cluster, size);
     call.say(`The operator starts the members of ${clusterDisplayKey(cluster)} again. The size is ${String(size)}.\n`);
     printIfPaused(call, cluster);
+    await waitForClusterIfAsked(call, cluster);
   },
 };
 

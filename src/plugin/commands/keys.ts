@@ -1,6 +1,5 @@
 // Lists the changes of a key in a history, and restores single keys into the running cluster. Only agents can read the store, so each request is an
 // EtcdOperation, and the plugin waits for its result.
-import { createInterface } from 'node:readline/promises';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { RestoreKeys } from '../../crd/schema/keys.ts';
 import { shellQuote } from '../../values/shell-word.ts';
@@ -15,6 +14,7 @@ import {
   type LocalClock,
   type ParsedRecoveryTarget,
 } from '../recovery-target.ts';
+import { askYesOrNo } from '../terminal.ts';
 import { runOperation } from './follow.ts';
 import { requireDecryption, restoreTargetFields } from './restore-at.ts';
 import type { OperationRequest } from './tasks.ts';
@@ -108,10 +108,7 @@ function requirePastTarget(
 async function confirmWrite({ options }: Invocation, writes: number, cluster: EtcdCluster): Promise<boolean> {
   if (options['yes'] === true) return true;
   if (!process.stdin.isTTY) throw new CliError('Nothing was written. Without a terminal, add --yes.');
-  using terminal = createInterface({ input: process.stdin, output: process.stderr });
-  const question = `Write ${String(writes)} ${writes === 1 ? 'key' : 'keys'} into ${clusterDisplayKey(cluster)}? [y/N] `;
-  // Ctrl+C and Ctrl+D reject.
-  return /^y(es)?$/i.test((await terminal.question(question).catch(() => '')).trim());
+  return askYesOrNo(`Write ${String(writes)} ${writes === 1 ? 'key' : 'keys'} into ${clusterDisplayKey(cluster)}?`);
 }
 
 /** Creates the operation, and resolves to this field of its status. */

@@ -3,8 +3,16 @@ import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { apiVersion, etcdClusters, etcdSnapshots, group } from '../../crd/kinds.ts';
 import type { Restore } from '../../crd/schema/restore.ts';
-import { getNamedCluster, pluginCommandFor, namespaceFlagOf, type Invocation, type Command } from '../command.ts';
+import {
+  getNamedCluster,
+  pluginCommandFor,
+  namespaceFlagOf,
+  yesOption,
+  type Invocation,
+  type Command,
+} from '../command.ts';
 import { CliError, nameArgument } from '../kubectl.ts';
+import { waitForClusterIfAsked, waitOption } from '../wait.ts';
 import { sizeBeforeHibernation } from './hibernate.ts';
 import { runKeyRestore } from './keys.ts';
 import { decryptionOf, resolvePointInTimeSource, type CliRestoreSource } from './restore-at.ts';
@@ -12,7 +20,7 @@ import { createOperation } from './tasks.ts';
 
 export const restoreCliCommand: Command = {
   usage: 'NAME [NEW]',
-  does: 'Creates NEW from the EtcdSnapshot NAME, or with --at from the cluster NAME',
+  does: 'Creates NEW from EtcdSnapshot NAME, or with --at from cluster NAME',
   words: [0, 2],
   options: {
     at: { type: 'string', does: "'10 minutes ago', 'yesterday 10:15', RFC 3339, a revision, newest" },
@@ -21,7 +29,8 @@ export const restoreCliCommand: Command = {
     key: { type: 'string', does: 'like --prefix, for one key' },
     overwrite: { type: 'boolean', does: 'with --prefix: also set keys back that have another value now' },
     'dry-run': { type: 'boolean', does: 'with --prefix: only show the preview' },
-    yes: { type: 'boolean', short: 'y', does: 'with --prefix: do not ask after the preview' },
+    ...yesOption,
+    ...waitOption,
     'decryption-secret': { type: 'string', does: 'the Secret with the private key, if the data is encrypted' },
   },
   run: (call) =>
@@ -30,7 +39,7 @@ export const restoreCliCommand: Command = {
 
 async function restoreCluster(call: Invocation): Promise<void> {
   // Somebody who writes --dry-run must not get a restore.
-  const stray = ['overwrite', 'dry-run', 'yes'].find((option) => call.options[option] === true);
+  const stray = ['overwrite', 'dry-run'].find((option) => call.options[option] === true);
   if (stray !== undefined) throw new CliError(`--${stray} needs --prefix or --key. Nothing has changed.`);
   const { at } = call.options;
   const { cluster, restore, data } =
@@ -44,6 +53,7 @@ async function restoreCluster(call: Invocation): Promise<void> {
   const created = await call.kubectl.json<EtcdCluster>(['create', namespaceFlagOf(cluster), '--filename=-'], { input });
   const follow = `${pluginCommandFor(created, 'status')} -w`;
   call.say(`The operator creates ${name} with the data of ${data}. To follow it: ${follow}\n`);
+  await waitForClusterIfAsked(call, created);
 }
 
 /** The name of the new cluster. Undefined: in place. `saved`: the name of the saved cluster, which the user can have left out. */

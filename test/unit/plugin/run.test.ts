@@ -1,7 +1,8 @@
 // The command line: help that fits on a screen, and mistakes that end with a sentence.
 import { describe, expect, test } from '@jest/globals';
 import { commands } from '../../../src/plugin/commands.ts';
-import { completions, runPlugin } from '../../../src/plugin/run.ts';
+import { completions } from '../../../src/plugin/completion.ts';
+import { runPlugin } from '../../../src/plugin/run.ts';
 
 async function said(...args: readonly string[]): Promise<string> {
   const texts: string[] = [];
@@ -41,10 +42,16 @@ describe('refused', () => {
 });
 
 test.each([
-  [['re'], ['restart', 'resume', 'restore', 'report', ':4']],
+  [['rep'], ['replace-login', 'replace-member', 'report', ':4']],
+  [
+    ['rotate-ca', 'etcd', '--w'],
+    ['--wait', ':4'],
+  ],
+  [['rotate-ca', '-n', ''], [':4']],
   [['nothing', ''], [':4']],
   // The shell completes the name of the file.
   [['plan', ''], []],
+  [['credentials', 'shop', ''], []],
 ])('after %j follows %j', async (words, lines) => {
   expect(await completions(words)).toEqual(lines);
 });

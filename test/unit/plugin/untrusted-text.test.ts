@@ -59,6 +59,9 @@ const showing: readonly (readonly [string, Invocation['options']])[] = [
   ['restore monday copy', {}],
   ['move-in etcd', {}],
   ['switch shop', {}],
+  ['check-integrity shop', {}],
+  ['defragment shop', { wait: true }],
+  ['move-leader shop nobody', {}],
 ];
 const others = [
   'ctl shop get',
@@ -68,6 +71,11 @@ const others = [
   'hibernate shop',
   'wake shop',
   'snapshot shop',
+  'credentials api files',
+  'replace-login api',
+  'replace-member shop shop-a',
+  'recover-quorum shop',
+  'rotate-ca shop',
 ];
 
 test('each command is tried here, or as a process in plugin-untrusted-text.test.ts', () => {

@@ -1,0 +1,155 @@
+// The commands for maintenance and repair. Each creates one EtcdOperation.
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
+import { printableLines } from '../../values/printable.ts';
+import { formatList, quoteIfUnusual } from '../../values/sentence.ts';
+import {
+  clusterDisplayKey,
+  getNamedCluster,
+  pluginCommandFor,
+  yesOption,
+  type Command,
+  type Invocation,
+} from '../command.ts';
+import { CliError, nameArgument } from '../kubectl.ts';
+import { waitOption } from '../wait.ts';
+import { runOperation } from './follow.ts';
+import { createOperation, type OperationRequest } from './tasks.ts';
+
+interface OperationCommand extends Omit<Command, 'run'> {
+  /** The operation for this command line. Throws a CliError for a mistake. */
+  readonly requestOf: (call: Invocation, cluster: EtcdCluster) => Omit<OperationRequest, 'ignoreWindow'>;
+}
+
+const ttlAfterFinished = '24h';
+
+/** A command that creates an operation for the named cluster, and takes --wait. */
+const operationCommand = ({ requestOf, options, ...help }: OperationCommand): Command => ({
+  ...help,
+  options: { ...options, ...waitOption },
+  async run(call) {
+    const cluster = await getNamedCluster(call);
+    const ignoreWindow = call.options['ignore-window'] === true;
+    await createOperation(call, cluster, { ...requestOf(call, cluster), ignoreWindow, ttlAfterFinished });
+  },
+});
+
+const ignoreWindowOption = {
+  'ignore-window': { type: 'boolean', does: 'do not wait for a maintenance window. This also applies waiting changes' },
+} as const;
+
+export const restartCommand = operationCommand({
+  usage: 'NAME',
+  does: 'Restarts all members, one at a time',
+  words: [1, 1],
+  options: ignoreWindowOption,
+  requestOf: () => ({ type: 'Restart' }),
+});
+
+export const defragmentCommand = operationCommand({
+  usage: 'NAME [MEMBER]',
+  does: 'Gives unused space back to the disks, one member at a time',
+  words: [1, 2],
+  options: {
+    compact: { type: 'boolean', does: 'first delete the old values of all keys' },
+    ...ignoreWindowOption,
+    ...yesOption,
+  },
+  requestOf: ({ words: [, member], options }, cluster) => ({
+    type: 'Defragment',
+    ...(member !== undefined && { member: requireMember(cluster, member) }),
+    ...(options['compact'] === true && { compact: true }),
+  }),
+});
+
+export const moveLeaderCommand = operationCommand({
+  usage: 'NAME [MEMBER]',
+  does: 'Makes MEMBER the leader, or else any other healthy voter',
+  words: [1, 2],
+  requestOf: ({ words: [, member] }, cluster) => ({
+    type: 'MoveLeader',
+    member: member === undefined ? requireFollower(cluster) : requireMember(cluster, member),
+  }),
+});
+
+export const replaceMemberCommand = operationCommand({
+  usage: 'NAME MEMBER',
+  does: 'Replaces a member and its volume with new ones',
+  words: [2, 2],
+  options: yesOption,
+  requestOf: ({ words: [, member = ''] }, cluster) => ({
+    type: 'ReplaceMember',
+    clusterID: requireClusterID(cluster),
+    member: requireMember(cluster, member),
+  }),
+});
+
+export const recoverQuorumCommand = operationCommand({
+  usage: 'NAME',
+  does: 'Continues after a loss of quorum with the data that is left',
+  words: [1, 1],
+  options: {
+    survivor: { type: 'string', does: 'the member whose data stays. Default: the one that has most' },
+    'give-up': {
+      type: 'string',
+      multiple: true,
+      does: 'a member not to wait for, whose data is lost. Repeat it for more',
+    },
+    ...yesOption,
+  },
+  requestOf: ({ options: { survivor, 'give-up': givenUp } }, cluster) => ({
+    type: 'RecoverQuorum',
+    clusterID: requireClusterID(cluster),
+    ...(typeof survivor === 'string' && { survivor: nameArgument(survivor) }),
+    ...(Array.isArray(givenUp) && { givenUp: givenUp.map(String).map(nameArgument) }),
+  }),
+});
+
+export const rotateCACommand = operationCommand({
+  usage: 'NAME',
+  does: 'Replaces the CAs and all their certificates',
+  words: [1, 1],
+  options: yesOption,
+  requestOf(_, cluster) {
+    if (cluster.status?.tls === undefined) throw new CliError(`${clusterDisplayKey(cluster)} has no certificates.`);
+    return { type: 'RotateCertificates' };
+  },
+});
+
+export const checkIntegrityCommand: Command = {
+  usage: 'NAME',
+  does: 'Compares the data of all members, and says if it differs',
+  words: [1, 1],
+  async run(call) {
+    const task = { type: 'CheckIntegrity', ignoreWindow: false, ttlAfterFinished } as const;
+    const result = await runOperation(call, await getNamedCluster(call), task, {
+      generateName: 'checkintegrity-',
+      resultOf: ({ result, message }) => (result === 'Succeeded' ? message : undefined),
+    });
+    call.say(printableLines([result]));
+    // The operation also succeeds if the data differs.
+    const { status } = await getNamedCluster(call);
+    return new Set(status?.integrity?.members?.map(({ hash }) => hash)).size === 1 ? 0 : 1;
+  },
+};
+
+function requireMember(cluster: EtcdCluster, name: string): string {
+  const names = (cluster.status?.members ?? []).map((member) => member.name);
+  if (names.includes(name)) return name;
+  const others = names.length === 0 ? '' : ` It has ${formatList(names)}.`;
+  throw new CliError(`${clusterDisplayKey(cluster)} has no member ${quoteIfUnusual(name)}.${others}`);
+}
+
+function requireFollower(cluster: EtcdCluster): string {
+  const found = cluster.status?.members?.find(
+    ({ role, healthy, leader }) => role === 'voter' && healthy && leader !== true,
+  );
+  if (found !== undefined) return found.name;
+  throw new CliError(`${clusterDisplayKey(cluster)} has no other healthy voter.`);
+}
+
+function requireClusterID(cluster: EtcdCluster): string {
+  if (cluster.status?.clusterID !== undefined) return cluster.status.clusterID;
+  throw new CliError(
+    `${clusterDisplayKey(cluster)} has no cluster ID yet. To see why: ${pluginCommandFor(cluster, 'status')}`,
+  );
+}

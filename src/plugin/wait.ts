@@ -1,0 +1,106 @@
+// Waits until the operator has finished its work on an object, and prints the progress meanwhile.
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Condition, EtcdCluster } from '../crd/schema/etcdcluster.ts';
+import type { EtcdOperationStatus } from '../crd/schema/etcdoperation.ts';
+import type { ProgressStatus } from '../crd/schema/progress.ts';
+import type { KubeObject } from '../kube/objects.ts';
+import { exponentialDelayMs } from '../values/backoff.ts';
+import { printableLines } from '../values/printable.ts';
+import { clusterResource, pluginCommandFor, type Invocation } from './command.ts';
+import { CliError } from './kubectl.ts';
+import { formatProgressBar } from './progress-bar.ts';
+
+/** The option of commands whose work outlasts them. */
+export const waitOption = {
+  wait: { type: 'boolean', does: 'show the progress until the end. Ctrl-C ends only the wait' },
+} as const;
+
+/** The state of the work on an object. Without a message, no operator has seen it. */
+interface WorkState {
+  readonly hasEnded: boolean;
+  readonly message?: string | undefined;
+  readonly progress?: ProgressStatus | undefined;
+  readonly progressPercent?: number;
+}
+
+/** Polls an object until the work has ended, and resolves to the object. Prints each new message. */
+export async function pollUntilEnd<T extends KubeObject>(
+  call: Invocation,
+  resource: string,
+  object: T,
+  stateOf: (current: T) => WorkState,
+): Promise<T> {
+  let told: readonly string[] = [];
+  for (let polls = 0; ; polls += 1) {
+    await delay(exponentialDelayMs({ firstMs: 100, maxMs: 1_000 }, polls));
+    const current = await readAgain(call, resource, object);
+    const state = stateOf(current);
+    if (state.hasEnded) return current;
+    const lines = progressLines(state, polls);
+    for (const line of lines) if (!told.includes(line)) call.say(printableLines([line]));
+    told = lines;
+  }
+}
+
+/** How often a failed read is repeated, so that a short outage of Kubernetes does not end a long wait. */
+const maxRetries = 8;
+
+/** The current state of an object. Throws a CliError if it was deleted. */
+async function readAgain<T extends KubeObject>({ kubectl }: Invocation, resource: string, { metadata }: T): Promise<T> {
+  const { namespace = '', name = '' } = metadata ?? {};
+  const get = ['get', `--namespace=${namespace}`, resource, name, '--ignore-not-found', '--output=json'];
+  for (let retries = 0; ; retries += 1) {
+    const found = await (retries < maxRetries ? kubectl.tryRead(get) : kubectl.read(get));
+    if (found === '') throw new CliError(`${resource}/${name} was deleted.`);
+    if (found !== undefined) return JSON.parse(found);
+    await delay(exponentialDelayMs({ firstMs: 250, maxMs: 8_000 }, retries));
+  }
+}
+
+/** The message of open work, and its progress bar. */
+function progressLines({ message, progress, progressPercent }: WorkState, polls: number): readonly string[] {
+  if (message === undefined) return polls < 10 ? [] : [noOperatorMessage];
+  if (progressPercent !== undefined) return [message, `${String(progressPercent)} %`];
+  return progress === undefined ? [message] : [message, formatProgressBar(progress)];
+}
+
+const noOperatorMessage = 'No operator has seen this yet. To see why, run `kubectl etcdc status`.';
+
+/** Whether a status has this condition, and it is True. */
+export const isTrue = (status: { readonly conditions?: readonly Condition[] } | undefined, type: string): boolean =>
+  status?.conditions?.some((each) => each.type === type && each.status === 'True') === true;
+
+/** An EtcdOperation or an EtcdSnapshot. */
+export interface Task extends KubeObject {
+  readonly status?: (EtcdOperationStatus & { readonly progressPercent?: number }) | undefined;
+}
+
+/** Waits until a task has a result or needs a person, and resolves to its status. */
+export async function waitForTask(call: Invocation, resource: string, task: Task): Promise<Task['status']> {
+  const ended = await pollUntilEnd(call, resource, task, ({ status }) => ({
+    ...status,
+    hasEnded: status?.result !== undefined || isTrue(status, 'Stalled'),
+  }));
+  return ended.status;
+}
+
+/** The sentence with the kubectl command that cancels a task. */
+export const stopAdvice = (resource: string, { metadata: { namespace = '', name = '' } = {} }: KubeObject): string =>
+  `To stop it: kubectl -n ${namespace} delete ${resource} ${name}`;
+
+/** The error for a task that has failed, or that waits for a person and then continues. */
+export const taskError = (resource: string, task: KubeObject, status: Task['status']): CliError =>
+  new CliError([status?.message, status?.result === undefined ? stopAdvice(resource, task) : ''].join(' ').trim());
+
+/** With --wait: waits until the cluster is as its spec says. Throws a CliError if it needs a person. */
+export async function waitForClusterIfAsked(call: Invocation, cluster: EtcdCluster): Promise<void> {
+  if (call.options['wait'] !== true) return;
+  const { status } = await pollUntilEnd(call, clusterResource, cluster, ({ metadata, status }) =>
+    status?.observedGeneration === metadata?.generation
+      ? { ...status?.plan, hasEnded: isTrue(status, 'Ready') || isTrue(status, 'Stalled') }
+      : { hasEnded: false },
+  );
+  const message = status?.plan?.message ?? '';
+  if (!isTrue(status, 'Ready')) throw new CliError([message, `To see more: ${pluginCommandFor(cluster, 'status')}`]);
+  call.say(printableLines([message]));
+}
