@@ -12,6 +12,8 @@ test/unit/agent/restore/compare-restored.test.ts:
   - the restored data is compared by its hash
   - nothing chooses a snapshot with other data by itself
   - a rejected snapshot is not chosen where its manifest cannot be deleted
+test/contract/etcd/lease-checkpoints.test.ts:
+  - no old checkpoint shortens a lease after a restore or a migration
 test/unit/agent/restore/clone-member.test.ts:
   - all entries of the old log count as committed
 test/unit/agent/snapshot/earlier-attempts.test.ts:

@@ -1,8 +1,15 @@
 // Turns off what comes back with the data of a snapshot and would stop the new cluster: alarms, a downgrade, and authentication if the spec
 // asks for that. This changes the file before any member runs on it. So no client sees an alarm, and members can join at once.
 import { open, type FileHandle } from 'node:fs/promises';
+import { BinaryReader, WireType } from '@bufbuild/protobuf/wire';
 import { clearPage, leafEntries, inlineBucketPage, readBucket } from '../formats/bbolt.ts';
-import { readRootBucketPages, readNewestMeta, readPage, type BoltPage } from '../formats/database-file.ts';
+import {
+  readLeafPages,
+  readRootBucketPages,
+  readNewestMeta,
+  readPage,
+  type BoltPage,
+} from '../formats/database-file.ts';
 
 /** Clears alarms and a downgrade, and with `auth` turns authentication off, in the database at `path`, which no process must use. */
 export const clearBlockingState = (path: string, { auth }: { readonly auth: boolean }): Promise<void> =>
@@ -24,6 +31,33 @@ export async function editBuckets(path: string, edits: BucketEdits): Promise<voi
   }
   await file.sync();
 }
+
+/**
+ * Gives each lease its full TTL again. A checkpoint in a snapshot knows nothing of later renewals, and a member without checkpoints never clears it. Either
+ * way, etcd would delete the keys of a lease that its client renews in time.
+ */
+export async function clearLeaseCheckpoints(path: string): Promise<void> {
+  await using file = await open(path, 'r+');
+  const meta = await readNewestMeta(file);
+  for (const list of await readRootBucketPages(file, meta)) {
+    const bucket = pageValue(list.bytes, 'lease');
+    if (bucket === undefined) continue;
+    const { root, entries } = readBucket(bucket);
+    for (const page of root === 0 ? [list] : await readLeafPages(file, meta, root)) {
+      for (const [, lease] of root === 0 ? entries : leafEntries(page.bytes)) zeroRemainingTTL(lease);
+      await writePage(file, page);
+    }
+  }
+}
+
+/** A stored lease has three varints: ID, TTL, and last the remaining TTL. Each byte keeps its continuation bit, so the length stays. */
+function zeroRemainingTTL(lease: Buffer): void {
+  const reader = new BinaryReader(lease);
+  while (reader.pos < reader.len && reader.tag()[0] !== remainingTTLField) reader.skip(WireType.Varint);
+  for (let at = reader.pos; at < lease.length; at += 1) lease[at] = lease.readUInt8(at) & 0x80;
+}
+
+const remainingTTLField = 3;
 
 /** Edits by bucket name. Each changes the page of its bucket in place, and moves nothing. */
 type BucketEdits = Readonly<Partial<Record<string, (page: Buffer) => unknown>>>;

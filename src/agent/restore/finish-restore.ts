@@ -8,7 +8,7 @@ import { raiseRaftIndex } from './raft-index.ts';
 import { assertAuthEnabled } from './require-auth.ts';
 import { listFolder, readRestoreSource, answerIfAlreadyRestored } from '../formats/restored-volume.ts';
 import type { AgentAnswer, FinishRestoreTask } from '../protocol/task.ts';
-import { clearBlockingState } from './edit-database.ts';
+import { clearBlockingState, clearLeaseCheckpoints } from './edit-database.ts';
 
 /** The last step of a restore: clears alarms, raises the raft index, and atomically renames the data into the member's data directory. */
 export async function finishRestore(task: FinishRestoreTask, now: () => number = Date.now): Promise<AgentAnswer> {
@@ -24,6 +24,7 @@ export async function finishRestore(task: FinishRestoreTask, now: () => number =
   const database = join(data, 'member/snap/db');
   if (auth === 'Require') await assertAuthEnabled(database);
   await clearBlockingState(database, { auth: auth === 'TurnOff' });
+  await clearLeaseCheckpoints(database);
   await raiseRaftIndex(task, now());
   await syncRecursively(data);
   await rm(snapshot, { force: true });
