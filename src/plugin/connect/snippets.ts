@@ -124,15 +124,17 @@ export const goSnippet = ({ tls, login }: ConnectionInfo): readonly string[] => 
 ];
 
 /** Example Node.js code that connects to the cluster. */
-export const nodeSnippet = ({ tls, login }: ConnectionInfo): readonly string[] => [
+export const nodeSnippet = ({ tls, login }: Pick<ConnectionInfo, 'tls' | 'login'>): readonly string[] => [
   ...linesIf(tls !== undefined, "import { readFileSync } from 'node:fs';"),
-  "import { Etcd3 } from 'etcd3';",
+  `import { ${login === undefined ? 'Etcd3' : 'Etcd3, LeaseClient, WatchClient'} } from 'etcd3';`,
   '',
   'const client = new Etcd3({',
   "  hosts: process.env.ETCDCTL_ENDPOINTS.split(','),",
   ...linesIf(
     login !== undefined,
     '  auth: { username: process.env.ETCDCTL_USER, password: process.env.ETCDCTL_PASSWORD },',
+    '  // No circuit breaker: in etcd3 1.1.2, it deadlocks if the first call after an outage needs a new token.',
+    '  faultHandling: { host: () => ({ execute: async (call) => call() }) },',
   ),
   ...linesIf(
     tls !== undefined,
@@ -146,4 +148,16 @@ export const nodeSnippet = ({ tls, login }: ConnectionInfo): readonly string[] =
     '  },',
   ),
   '});',
+  ...linesIf(
+    login !== undefined,
+    '',
+    '// A member that restarts forgets its tokens, and etcd3 1.1.2 renews none for a watch or a lease. So each stream logs in.',
+    "for (const [{ prototype }, method] of [[WatchClient, 'watch'], [LeaseClient, 'leaseKeepAlive']]) {",
+    '  const open = prototype[method];',
+    '  prototype[method] = function (options) {',
+    '    this.client.authenticator.invalidateMetadata();',
+    '    return open.call(this, options);',
+    '  };',
+    '}',
+  ),
 ];

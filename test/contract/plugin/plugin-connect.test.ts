@@ -1,5 +1,5 @@
 /**
- * What `kubectl etcdc connect` prints really works: each form writes a key to a real etcd, with Secrets from a real kube-apiserver.
+ * What `kubectl etcdc connect` prints really works: each form writes a key to a real etcd and survives its restart, with Secrets from a real kube-apiserver.
  *
  * @level full
  * @builds kubernetes, etcd-3.6, writer
@@ -14,6 +14,7 @@ import type { V1PodSpec } from '@kubernetes/client-node';
 import { parse } from 'yaml';
 import { catalog } from '../../../tools/build/catalog.mjs';
 import { pinnedPackages } from '../../../tools/build/pinned-packages.ts';
+import { until } from '../../support/e2e/wait.ts';
 import { collectOutput, startProcess } from '../../support/tenants/program-output.ts';
 import { rootPassword, startPlainEtcd, type PlainEtcd, type Transport } from '../../support/tenants/plain-etcd.ts';
 import { startPluginTestEnv, type PluginTestEnv } from '../../support/tenants/plugin-test-env.ts';
@@ -108,12 +109,50 @@ func main() {
 	}
 }`;
 
+/** This and the next programs print each value that they get. */
+const goWatch = `
+func main() {
+	client, err := connect()
+	if err != nil {
+		panic(err)
+	}
+	for answer := range client.Watch(context.Background(), "/app/step") {
+		for _, event := range answer.Events {
+			println(string(event.Kv.Value))
+		}
+	}
+}`;
+
+/** Each is a process of its own, because the calls of one would renew the token of the others. */
+const nodePrograms = {
+  watch: "client.watch().key('/app/step').watcher().on('put', ({ value }) => console.log(String(value)));",
+  reads: "setInterval(() => client.get('/app/step').then(console.log, () => {}), 100);",
+  lease: `const fs = await import('node:fs');
+    const lease = client.lease(30).on('keepaliveSucceeded', () => console.log(fs.readFileSync('step', 'utf8')));
+    await lease.put('/app/with-lease').value('1');`,
+};
+
+/** Starts programs that do not end by themselves, and collects what each prints. */
+function startAll(commands: Readonly<Record<string, readonly string[]>>, env: NodeJS.ProcessEnv, folder: string) {
+  const outputs = new Map(Object.keys(commands).map((name) => [name, '']));
+  const children = Object.entries(commands).map(([name, [program = '', ...args]]) => {
+    const { child } = startProcess(program, args, env, folder);
+    for (const output of [child.stdout, child.stderr])
+      output?.on('data', (text: Buffer) => outputs.set(name, `${outputs.get(name)}${text.toString()}`));
+    return child;
+  });
+  return {
+    lacking: (value: string) => [...outputs].flatMap(([name, text]) => (text.includes(value) ? [] : [name])),
+    [Symbol.dispose]: () => children.forEach((child) => child.kill('SIGKILL')),
+  };
+}
+
 /** Go has compiled the same packages with these flags for the writer. */
 const asTheWriter = ['-trimpath', '-buildvcs=false', '-gcflags=all=-dwarf=false', '-ldflags=-s -w'];
 
-async function built(form: string, folder: string): Promise<string> {
+async function built(form: string, folder: string, main = goMain): Promise<string> {
   for (const file of ['go.mod', 'go.sum']) await cp(join(catalog.writer.folder, file), join(folder, file));
-  await writeFile(join(folder, 'main.go'), `package main\n\nimport "context"\n${form}${goMain}\n`);
+  await writeFile(join(folder, 'main.go'), `package main\n\nimport "context"\n${form}${main}\n`);
   const env = { ...process.env, CGO_ENABLED: '0' };
   await promisify(execFile)('go', ['build', ...asTheWriter, '-o', 'app', '.'], { cwd: folder, env });
   return join(folder, 'app');
@@ -172,6 +211,32 @@ describe.each(Object.entries(cases).map(([title, each], n) => [title, each, `cas
         '/app/go',
         '/app/node',
       ]);
+    }, 600_000);
+
+    test('watches, reads and leases continue after the member has restarted', async () => {
+      const folder = await mkdtemp(join(etcd.folder, 'pod-'));
+      const env = await environmentOf(await printed('--only=env'), secrets, folder);
+      await symlink(await pinnedPackages('etcd3'), join(folder, 'node_modules'));
+      const node = await printed('--only=node');
+      const commands: Record<string, readonly string[]> = {
+        etcdctl: [etcd.etcdctlPath, 'watch', '/app/step'],
+        Go: [await built(await printed('--only=go'), folder, goWatch)],
+      };
+      for (const [name, code] of Object.entries(nodePrograms))
+        commands[`Node: ${name}`] = [process.execPath, '--input-type=module', '--eval', `${node}${code}`];
+      using programs = startAll(commands, env, folder);
+      const write = async (value: string) => {
+        await writeFile(join(folder, 'step'), value);
+        await collectOutput(startProcess(etcd.etcdctlPath, ['put', '/app/step', value], env));
+      };
+      const allHave = (value: string) => {
+        const seen = programs.lacking(value).join();
+        return Promise.resolve(seen === '' ? { is: true } : { seen });
+      };
+      await until('all programs to start', () => write('step-1').then(() => allHave('step-1')), 90);
+      await etcd.restart();
+      await write('step-2');
+      await expect(until('all programs to continue', () => allHave('step-2'), 60)).resolves.toBe(true);
     }, 600_000);
   },
 );

@@ -24,6 +24,8 @@ export interface PlainEtcd extends AsyncDisposable {
   addUsers(
     users: readonly { readonly user: string; readonly password: string; readonly prefix: string }[],
   ): Promise<void>;
+  /** Stops it as a kubelet does, and starts it on the same data. */
+  restart(): Promise<void>;
 }
 
 export const rootPassword = 'of-root';
@@ -36,9 +38,7 @@ export async function startPlainEtcd(minor: Minor, transport: Transport): Promis
   const [port = 0, peerPort = 0] = await freePorts(2);
   const url = `${transport === 'http' ? 'http' : 'https'}://localhost:${String(port)}`;
   const flags = flagsOf({ folder, url, peerPort, transport, files: await pathsOf('member') });
-  const { child } = startProcess('setpriv', ['--pdeathsig', 'KILL', program(build, 'etcd'), ...flags], process.env);
-  child.stderr?.resume();
-  const ended = once(child, 'close');
+  let stop = launch(program(build, 'etcd'), flags);
   const etcdctlPath = program(build, 'etcdctl');
   const as: PlainEtcd['as'] = async (commonName, login) => {
     const { ca, certificate, key } = await pathsOf(commonName);
@@ -50,10 +50,7 @@ export async function startPlainEtcd(minor: Minor, transport: Transport): Promis
     return (args, asked) => collectOutput(startProcess(etcdctlPath, args, env, folder), asked);
   };
   const root = await as('root');
-  await until('etcd to answer', async () => {
-    const seen = await root(['put', '/started', 'yes']);
-    return seen === 'OK' ? { is: true } : { seen };
-  });
+  await untilWritable(root);
   return {
     url,
     folder,
@@ -61,13 +58,34 @@ export async function startPlainEtcd(minor: Minor, transport: Transport): Promis
     filesOf,
     as,
     addUsers: (users) => addUsers(root, users),
+    async restart() {
+      await stop('SIGTERM');
+      stop = launch(program(build, 'etcd'), flags);
+      await untilWritable(await as('root', { user: 'root', password: rootPassword }));
+    },
     async [Symbol.asyncDispose]() {
-      child.kill('SIGKILL');
-      await ended;
+      await stop('SIGKILL');
       await rm(folder, { recursive: true });
     },
   };
 }
+
+/** Returns a function that stops the member. */
+function launch(program: string, flags: readonly string[]): (signal: NodeJS.Signals) => Promise<void> {
+  const { child } = startProcess('setpriv', ['--pdeathsig', 'KILL', program, ...flags], process.env);
+  child.stderr?.resume();
+  const ended = once(child, 'close');
+  return async (signal) => {
+    child.kill(signal);
+    await ended;
+  };
+}
+
+const untilWritable = (root: Etcdctl): Promise<boolean> =>
+  until('etcd to answer', async () => {
+    const seen = await root(['put', '/started', 'yes']);
+    return seen.endsWith('OK') ? { is: true } : { seen };
+  });
 
 type Paths = Readonly<Record<'ca' | 'certificate' | 'key', string>>;
 
