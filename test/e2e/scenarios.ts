@@ -1,5 +1,6 @@
 // All scenarios, in the order in which a lane takes them: the long ones first, so that those of a lane end together.
 import type { Scenario } from '../support/e2e/scenario.ts';
+import { applications } from './applications.ts';
 import { byHand } from './by-hand.ts';
 import { changeOfFive, changeOfOne, changeOfThree, changeThatFails } from './change.ts';
 import { claimDeleted } from './claim-deleted.ts';
@@ -82,6 +83,7 @@ import { zones } from './zones.ts';
 export const scenarios: readonly Scenario[] = [
   tlsRotation,
   pluginOperations,
+  ...applications,
   twenty,
   upgradeAndRestore,
   restoreOnEarlyPatch,

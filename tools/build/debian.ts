@@ -11,22 +11,34 @@ const run = promisify(execFile);
 /** The folder with the programs of a package. */
 export async function debianPrograms(name: 'prometheus' | 'lua5.4'): Promise<string> {
   const folder = join(cacheFolder(), 'deb', name);
-  if (!existsSync(folder)) await unpack(name, folder);
+  if (!existsSync(folder)) await unpack([name], folder);
   return join(folder, 'usr/bin');
 }
 
-async function unpack(name: string, folder: string): Promise<void> {
+/** The root folder of these packages, and of those dependencies that this machine lacks. */
+export async function debianTree(names: readonly string[]): Promise<string> {
+  const folder = join(cacheFolder(), 'deb', names.join('+'));
+  if (existsSync(folder)) return folder;
+  const plan = await aptGet(['install', '--simulate', '--reinstall', '--no-install-recommends', ...names]);
+  await unpack(plan.match(/(?<=^Inst )\S+/gm) ?? [], folder);
+  return folder;
+}
+
+/** Tries again with new package lists: they can be missing, or name files that the mirror no longer has. */
+async function aptGet(args: readonly string[], cwd?: string): Promise<string> {
+  const attempt = async () => (await run('apt-get', ['-q', ...args], { cwd })).stdout;
+  return attempt().catch(() => run('apt-get', ['-q', 'update']).then(attempt));
+}
+
+async function unpack(names: readonly string[], folder: string): Promise<void> {
   const unfinished = `${folder}.${process.pid}.tmp`;
   try {
     await mkdir(unfinished, { recursive: true });
-    const download = () => run('apt-get', ['-q', 'download', name], { cwd: unfinished });
-    await download().catch(async () => {
-      await run('apt-get', ['-q', 'update']);
-      await download();
-    });
-    const [file = ''] = await readdir(unfinished);
-    await run('dpkg-deb', ['--extract', file, '.'], { cwd: unfinished });
-    await rm(join(unfinished, file));
+    await aptGet(['download', ...names], unfinished);
+    for (const file of await readdir(unfinished)) {
+      await run('dpkg-deb', ['--extract', file, '.'], { cwd: unfinished });
+      await rm(join(unfinished, file));
+    }
     await rename(unfinished, folder);
   } finally {
     await rm(unfinished, { recursive: true, force: true });

@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { cacheFolder, catalog, versions } from './catalog.mjs';
+import { cacheFolder, catalog, checkout, versions } from './catalog.mjs';
 import { hasPrebuilt } from './conda.mjs';
 import { chosenKubernetes, minorOf } from './kubernetes.mjs';
 
@@ -38,6 +38,16 @@ export function kubernetesRecipe(version) {
  */
 export function earlyEtcdRecipe() {
   return { ...catalog['etcd-3.4'], name: 'etcd-early', ...download([`etcd=${versions.prebuilt.etcd}`]) };
+}
+
+/**
+ * A client of etcd that scenarios run. It is only downloaded, so it has no Go module.
+ * @param {'vault' | 'traefik'} name
+ * @returns {Recipe}
+ */
+export function applicationRecipe(name) {
+  const packages = [`${name}=${versions.prebuilt[name]}`];
+  return { name, folder: checkout, programs: { [name]: '' }, ldflags: '', ...download(packages) };
 }
 
 /**

@@ -62,10 +62,10 @@ const startsNodes = ({ needs = [] }: ContractTest): boolean => needs.includes('n
 function skippedOn(machine: Capabilities, tests: readonly ContractTest[], local: readonly Scenario[]): SkippedTest[] {
   const all: readonly (TestNeeds & { readonly name: string })[] = [
     ...tests.map((test) => ({ ...test, name: test.file })),
-    ...local.map(({ name, builds = [] }) => ({
+    ...local.map(({ name, builds = [], needs = [] }) => ({
       name,
       builds: [...clusterBuilds, ...builds],
-      needs: ['nodes'] as const,
+      needs: ['nodes', ...needs] as const,
     })),
   ];
   return all.flatMap(({ name, ...needs }) => {

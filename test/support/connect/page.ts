@@ -28,7 +28,7 @@ export interface ClusterSample {
   };
 }
 
-/** The YAML between this heading and the next one. */
+/** The samples, without commands, between this heading and the next one. */
 export function blocksUnder(heading: string): readonly string[] {
   const tokens = tokensOf('docs/connect.md');
   const start = tokens.findIndex((token) => token.type === 'heading' && token['text'] === heading);
@@ -36,7 +36,9 @@ export function blocksUnder(heading: string): readonly string[] {
   const end = tokens.findIndex(({ type }, at) => type === 'heading' && at > start);
   return tokens
     .slice(start, end < 0 ? undefined : end)
-    .flatMap((token) => (token.type === 'code' && token['lang'] === 'yaml' ? [String(token['text'])] : []));
+    .flatMap((token) =>
+      token.type === 'code' && ['yaml', 'hcl', 'js'].includes(token['lang']) ? [String(token['text'])] : [],
+    );
 }
 
 /** The first sample of a guide is for the operator. */

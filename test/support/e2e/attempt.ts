@@ -35,7 +35,10 @@ export function scenarioAttemptOn(
       logProgress: (words) => tell(scenario.name, words),
       atEnd: (check) => checks.unshift(check),
     };
-    const errors = await runWithFinalChecks(() => runWithDeadline(scenario, trial, seconds), checks);
+    const errors = await runWithFinalChecks(
+      () => runWithDeadline(scenario, trial, scenario.timeoutSeconds ?? seconds),
+      checks,
+    );
     return { ...(await outcomeOfErrors(scenario, trial, errors, save)), ...(await cleanUp(trial, scenario, save)) };
   };
 }

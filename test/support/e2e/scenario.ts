@@ -1,6 +1,7 @@
 // What a scenario is, and what it is given to work with.
 import type { BuildName } from '../../../tools/build/catalog.mjs';
 import type { Cluster } from '../../../tools/cluster/cluster.ts';
+import type { Requirement } from '../../../tools/testing/requirements.ts';
 import type { Api } from './api.ts';
 
 /**
@@ -21,6 +22,10 @@ export interface Scenario {
   readonly level: ScenarioLevel;
   /** Besides the programs that every scenario needs. */
   readonly builds?: readonly BuildName[];
+  /** Of the machine, besides a local cluster. */
+  readonly needs?: readonly Requirement[];
+  /** For a scenario that can take longer than the default. */
+  readonly timeoutSeconds?: number;
   readonly lane: IsolationGroup;
   /** Plays its faults on processes of the nodes, whatever its group, so it needs a cluster of our own. */
   readonly onlyLocal?: true;

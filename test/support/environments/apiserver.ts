@@ -109,6 +109,8 @@ async function apiserverFlags(folder: string, url: string): Promise<string[]> {
   return [
     `--cert-dir=${folder}`,
     '--bind-address=127.0.0.1',
+    // Otherwise it needs a default route, which the network of a local cluster lacks.
+    '--advertise-address=127.0.0.1',
     `--secure-port=${new URL(url).port}`,
     `--service-account-key-file=${key}`,
     `--service-account-signing-key-file=${key}`,

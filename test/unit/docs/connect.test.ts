@@ -1,15 +1,17 @@
 // The form of docs/connect.md. test/contract/etcd/connect.test.ts runs its guides.
 import { expect, test } from '@jest/globals';
+import { realApplications } from '../../support/connect/applications/catalog.ts';
 import { karmadaContainer } from '../../support/connect/containers.ts';
 import { guides } from '../../support/connect/guides.ts';
 import { applicationSampleOf } from '../../support/connect/page.ts';
 import { tokensOf } from '../../support/documents/commands.ts';
 
 test('each guide of the page has a test', () => {
-  const [, ...titles] = tokensOf('docs/connect.md').flatMap((token) =>
+  const headings = tokensOf('docs/connect.md').flatMap((token) =>
     token.type === 'heading' && token['depth'] === 2 ? [String(token['text'])] : [],
   );
-  expect(titles).toEqual(guides.map(({ title }) => title));
+  const tested = [...guides.map(({ title }) => title), ...realApplications.map(({ guide }) => guide)];
+  expect(new Set(headings.slice(headings.indexOf('kube-apiserver')))).toEqual(new Set(tested));
 });
 
 test.each(guides)('the sample for $title has 10 to 20 lines', ({ title }) => {

@@ -126,6 +126,9 @@ describe('npm test', () => {
       'wrong-data',
       'history-lost',
       'history-nodes',
+      'applications-ca-rotation',
+      'applications-maintenance',
+      'applications-migration',
     ];
     expect([...notRun].sort()).toEqual(ours.sort());
     expect(chosen).toHaveLength(scenarios.length - ours.length);

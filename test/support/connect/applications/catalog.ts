@@ -1,0 +1,68 @@
+// The real applications that tests take through maintenance, and what their guides in docs/connect.md say of each.
+import { parse } from 'yaml';
+import { plainContainer } from '../containers.ts';
+import { startControlPlane } from '../control-plane.ts';
+import { blocksUnder, type UserSample } from '../page.ts';
+import type { Site } from '../site.ts';
+import { startEtcd3 } from './etcd3.ts';
+import { startPatroni } from './patroni.ts';
+import type { LoggingApplication } from './program.ts';
+import { startTraefik } from './traefik.ts';
+import { startVault } from './vault.ts';
+
+export type TLSFile = 'ca.crt' | 'tls.crt';
+
+export interface RealApplication {
+  readonly name: string;
+  /** The heading of its guide. */
+  readonly guide: string;
+  readonly user: UserSample;
+  /** The files that it reads only when it starts. */
+  readonly readsOnce: readonly TLSFile[];
+  /** What it logs when it gives up its lock or its watch. */
+  readonly disruption?: RegExp;
+  /** A restart of a plain etcd disrupts it too, so it only has to recover. */
+  readonly onlyRecovers?: true;
+  start(site: Site, secret: string): Promise<LoggingApplication>;
+}
+
+function ofGuide(guide: string) {
+  const user: UserSample = parse(blocksUnder(guide)[0] ?? '');
+  return { name: guide, guide, user };
+}
+
+const patroni = { ...ofGuide('Patroni'), readsOnce: [], disruption: /demot(ing|ed) self.*/i };
+
+export const debianPatroni: RealApplication = { ...patroni, onlyRecovers: true, start: startPatroni };
+
+const patroniCheckout = process.env['ETCD_OPERATOR_PATRONI'];
+const otherPatroni: RealApplication = {
+  ...patroni,
+  name: 'Patroni from source',
+  start: (site, secret) => startPatroni(site, secret, patroniCheckout),
+};
+
+const etcd3: RealApplication = {
+  ...ofGuide('etcd3 for Node'),
+  readsOnce: ['ca.crt', 'tls.crt'],
+  disruption: /Watcher canceled.*/,
+  start: startEtcd3,
+};
+
+export const realApplications: readonly RealApplication[] = [
+  {
+    ...ofGuide('kube-apiserver'),
+    readsOnce: ['ca.crt'],
+    start: (site) => startControlPlane(site, plainContainer(site)),
+  },
+  debianPatroni,
+  ...(patroniCheckout === undefined ? [] : [otherPatroni]),
+  { ...ofGuide('Vault'), readsOnce: ['ca.crt'], disruption: /leadership lost|vault is sealed/, start: startVault },
+  { ...ofGuide('Traefik'), readsOnce: ['ca.crt', 'tls.crt'], start: startTraefik },
+  etcd3,
+  {
+    ...etcd3,
+    name: 'etcd3 with a password',
+    user: { ...etcd3.user, metadata: { name: 'with-password' }, spec: { ...etcd3.user.spec, login: 'Password' } },
+  },
+];

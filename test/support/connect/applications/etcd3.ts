@@ -1,0 +1,47 @@
+// A Node program with the package etcd3: the client that `connect` prints, and the watch of the guide.
+import { randomUUID } from 'node:crypto';
+import { nodeSnippet } from '../../../../src/plugin/connect/snippets.ts';
+import { freePorts } from '../../environments/local-etcd.ts';
+import { applicationSampleOf } from '../page.ts';
+import type { Site } from '../site.ts';
+import { installApplications } from './install.ts';
+import { callAPI, clientService, startProgram, untilShown, type LoggingApplication } from './program.ts';
+
+/** PUT writes its path to a key, and GET answers what the watch has delivered. */
+const server = (key: string, port: number) => `
+import { createServer } from 'node:http';
+let shown = '';
+follow('${key}', (kvs) => (shown = kvs[0]?.value), (kv) => (shown = kv.value));
+createServer(({ method, url }, response) => {
+  if (method === 'GET') return response.end(shown);
+  client.put('${key}').value(url).then(() => response.end(), (error) => response.writeHead(500).end(String(error)));
+}).listen(${port}, '127.0.0.1');`;
+
+export async function startEtcd3(site: Site, secret: string): Promise<LoggingApplication> {
+  const [port = 0] = await freePorts(1);
+  const { username = '', password } = await site.secret(secret);
+  const login = password === undefined ? {} : { login: { user: username, password: { secret, key: 'password' } } };
+  const client = nodeSnippet({ tls: { secret, hasCertificate: true }, ...login })
+    .join('\n')
+    .replace("'etcd3'", JSON.stringify((await installApplications()).etcd3));
+  const program = await startProgram(site, {
+    secret,
+    command: [process.execPath, 'app.mjs'],
+    files: { 'app.mjs': [client, applicationSampleOf('etcd3 for Node'), server(`/shop/${port}`, port)].join('\n') },
+    env: {
+      ETCDCTL_ENDPOINTS: `https://${clientService}`,
+      ETCDCTL_CACERT: '/etc/etcd/ca.crt',
+      ETCDCTL_CERT: '/etc/etcd/tls.crt',
+      ETCDCTL_KEY: '/etc/etcd/tls.key',
+      ...(password !== undefined && { ETCDCTL_USER: username, ETCDCTL_PASSWORD: password }),
+    },
+  });
+  return {
+    ...program,
+    async use() {
+      const value = randomUUID();
+      await callAPI(`http://127.0.0.1:${port}/${value}`, {});
+      await untilShown(`http://127.0.0.1:${port}/`, value);
+    },
+  };
+}

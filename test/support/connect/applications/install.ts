@@ -1,0 +1,18 @@
+// Downloads the programs of the applications into the cache folder. Nothing is installed on the machine.
+import { join } from 'node:path';
+import { ensurePrograms, type Report } from '../../../../tools/build/binaries.ts';
+import { debianTree } from '../../../../tools/build/debian.ts';
+import { pinnedPackages } from '../../../../tools/build/pinned-packages.ts';
+import { applicationRecipe } from '../../../../tools/build/recipe.mjs';
+
+export async function installApplications(report: Report = () => undefined) {
+  const recipes = [applicationRecipe('vault'), applicationRecipe('traefik')];
+  const [vault = '', traefik = ''] = await ensurePrograms(recipes, report);
+  return {
+    vault: join(vault, 'vault'),
+    traefik: join(traefik, 'traefik'),
+    // On a machine with pyOpenSSL, python3-etcd needs idna without depending on it.
+    patroniRoot: await debianTree(['patroni', 'python3-etcd', 'python3-idna', 'postgresql']),
+    etcd3: join(await pinnedPackages('etcd3'), 'etcd3/lib/index.js'),
+  };
+}

@@ -1,0 +1,44 @@
+// Takes the applications through events, and prints the outcome for each pair. It fails only at the end, so that one run tells everything.
+import { errorMessage } from '../../../../src/errors.ts';
+import { assertInvariant } from '../../e2e/failures.ts';
+import type { ScenarioRun } from '../../e2e/scenario.ts';
+import { realApplications } from './catalog.ts';
+import type { Outcome } from './monitor.ts';
+import { startApplications, type RunningApplications } from './worker-client.ts';
+
+export interface ClusterEvent {
+  readonly name: string;
+  /** Etcd does not serve throughout, so applications only have to recover. */
+  readonly isOutage?: true;
+  run(trial: ScenarioRun, applications: RunningApplications): Promise<unknown>;
+}
+
+const start: ClusterEvent = { name: 'start', isOutage: true, run: () => Promise.resolve() };
+
+export async function runMatrix(trial: ScenarioRun, events: readonly ClusterEvent[]): Promise<void> {
+  await using applications = await startApplications(trial);
+  const rows = [['', ...realApplications.map(({ name }) => name)]];
+  const failures: string[] = [];
+  for (const event of [start, ...events]) {
+    const error = await event.run(trial, applications).then(() => undefined, errorMessage);
+    if (error !== undefined) failures.push(`${event.name} did not complete: ${error}`);
+    const outcomes = await applications.assess();
+    for (const { application, result, details } of outcomes.filter((each) => !isAcceptable(event, each))) {
+      failures.push(`${event.name}: ${application} is ${result}`);
+      trial.logProgress(`${event.name}: ${application} is ${result}: ${details}`);
+    }
+    rows.push([error === undefined ? event.name : `${event.name} (incomplete)`, ...outcomes.map(formatCell)]);
+    trial.logProgress(
+      ['outcomes so far, with the longest wait', ...rows.map((row) => `| ${row.join(' | ')} |`)].join('\n'),
+    );
+  }
+  assertInvariant(failures.length === 0, failures.join('\n'));
+}
+
+function isAcceptable({ isOutage }: ClusterEvent, { application, result }: Outcome): boolean {
+  const onlyRecovers = isOutage ?? realApplications.find(({ name }) => name === application)?.onlyRecovers;
+  return result === 'ok' || (result === 'disrupted' && onlyRecovers === true);
+}
+
+const formatCell = ({ result, longestWaitSeconds }: Outcome): string =>
+  result === 'down' ? result : `${result}, ${longestWaitSeconds} s`;

@@ -1,0 +1,60 @@
+// Patroni with one PostgreSQL, and with its default timeouts.
+import { randomUUID } from 'node:crypto';
+import { globSync } from 'node:fs';
+import { parse, stringify } from 'yaml';
+import { freePorts } from '../../environments/local-etcd.ts';
+import { applicationSampleOf } from '../page.ts';
+import { fileOf, type Site } from '../site.ts';
+import { installApplications } from './install.ts';
+import { callAPI, putAs, startProgram, untilShown, type LoggingApplication } from './program.ts';
+
+/** PostgreSQL refuses to run as root, and would outlive Patroni. In these namespaces, it is `nobody` and ends with Patroni. */
+const inNamespaces = 'unshare --map-user=nobody --ipc --pid --kill-child --mount-proc --propagation=slave'.split(' ');
+
+/** `checkout`: the source of another Patroni than Debian's. */
+export async function startPatroni(site: Site, secret: string, checkout?: string): Promise<LoggingApplication> {
+  const { patroniRoot: root } = await installApplications();
+  const [api = '', database = ''] = (await freePorts(2)).map((port) => `127.0.0.1:${port}`);
+  const scope = randomUUID();
+  const login = await site.secret(secret);
+  const program = await startProgram(site, {
+    secret,
+    command: [...inNamespaces, 'python3', '-m', 'patroni', 'patroni.yaml'],
+    files: {
+      'patroni.yaml': stringify({ ...parse(applicationSampleOf('Patroni')), scope, ...nodeConfig(api, database) }),
+    },
+    env: {
+      PATRONI_ETCD3_USERNAME: fileOf(login, 'username'),
+      PATRONI_ETCD3_PASSWORD: fileOf(login, 'password'),
+      PATRONI_ETCD3_PROTOCOL: 'https',
+      // Each dependency is either unpacked, or was on the machine before.
+      PATH:
+        [root, ''].flatMap((at) => globSync(`${at}/usr/lib/postgresql/*/bin`)).join(':') + `:/usr/bin:${root}/usr/bin`,
+      LD_LIBRARY_PATH: globSync(`${root}/usr/lib/*-linux-gnu`).join(':'),
+      PYTHONPATH: [checkout ?? [], `${root}/usr/lib/python3/dist-packages`].flat().join(':'),
+    },
+  });
+  return {
+    ...program,
+    async use() {
+      await callAPI(`http://${api}/primary`);
+      const probe = randomUUID();
+      await putAs(site, secret, `/service/${scope}/config`, JSON.stringify({ probe }));
+      await untilShown(`http://${api}/config`, probe);
+    },
+  };
+}
+
+/** What the guide leaves out, because it is not about etcd. */
+const nodeConfig = (api: string, database: string) => ({
+  name: 'first',
+  restapi: { listen: api },
+  watchdog: { mode: 'off' },
+  bootstrap: { dcs: {}, initdb: ['no-sync'] },
+  postgresql: {
+    listen: database,
+    data_dir: 'data',
+    authentication: { superuser: { username: 'postgres' }, replication: { username: 'replicator' } },
+    parameters: { unix_socket_directories: '', dynamic_shared_memory_type: 'sysv', fsync: 'off' },
+  },
+});
