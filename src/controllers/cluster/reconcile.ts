@@ -314,6 +314,8 @@ async function writeStatusWithCRDFallback(
 
 function withoutNewerFields(status: EtcdClusterStatus): EtcdClusterStatus {
   const older = structuredClone(status);
+  delete older.externalEndpoints;
+  delete older.nodePort;
   delete older.rollout?.hop;
   delete older.standby?.leaderCheck;
   delete older.switch?.services;
