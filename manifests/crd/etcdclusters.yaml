@@ -2841,7 +2841,7 @@ spec:
                     services:
                       type: array
                       maxItems: 32
-                      description: spec.standby.services when the switch began. A Service that is added later moves only if it selects no Pods of others.
+                      description: The value of spec.standby.services when the switch began. A Service that is added later moves only if it selects no Pods of others.
                       x-kubernetes-list-type: atomic
                       items:
                         type: string

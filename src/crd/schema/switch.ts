@@ -19,7 +19,7 @@ export const switchStatusSchema = object('The last switch from the source of spe
   ),
   services: Type.Optional(
     list(
-      'spec.standby.services when the switch began. A Service that is added later moves only if it selects no Pods of others.',
+      'The value of spec.standby.services when the switch began. A Service that is added later moves only if it selects no Pods of others.',
       text('Name of a Service.', { maxLength: 63 }),
       32,
     ),
