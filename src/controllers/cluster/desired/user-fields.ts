@@ -107,10 +107,10 @@ const toNullEntries = (names: readonly string[]): Record<string, null> =>
 /** The fields that go from `spec.service` into the Service unchanged. A patch removes no others, because people can edit the annotation. */
 export const optionalServiceFields = [
   'loadBalancerClass',
-  'loadBalancerSourceRanges',
   'externalTrafficPolicy',
   'trafficDistribution',
   'ipFamilyPolicy',
+  'loadBalancerSourceRanges',
 ] as const;
 
 /** What the spec can set on an owned object: labels, annotations and spec fields. */
