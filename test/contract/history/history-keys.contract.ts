@@ -11,6 +11,7 @@ import { loadKeysAtTarget } from '../../../src/agent/keys/own-history.ts';
 import { KeyRestorer } from '../../../src/agent/keys/restore-keys.ts';
 import { rootEntries } from '../../../src/controllers/cluster/assess/auth/auth.ts';
 import { operatorUser } from '../../../src/etcd/auth.ts';
+import { bytesTag } from '../../../src/etcd/byte-writer.ts';
 import { fromHex } from '../../../src/etcd/endpoint.ts';
 import type { Minor } from '../../../src/etcd/versions.ts';
 import { allKeys, base64, gateway } from '../../support/environments/gateway.ts';
@@ -35,7 +36,7 @@ async function putMany(recording: Recording, prefix: string, count: number, valu
   return revision;
 }
 
-/** `meanwhile` runs between each read of the agent and its write. The agent asks for the size of the database there. */
+/** `meanwhile` runs between each read of the agent and its write. Only the transaction of a write begins with a comparison. */
 async function disturbed(recording: Recording, task: RestoreKeysTask, meanwhile: () => Promise<unknown>) {
   const tools = keysTools(recording);
   const range = new KeySelection(task.keys);
@@ -47,11 +48,10 @@ async function disturbed(recording: Recording, task: RestoreKeysTask, meanwhile:
     shunned: [],
     clusterID: fromHex(task.cluster.id),
   }).connect();
-  const callOf = line.call.bind(line);
-  line.call = (ms) => {
-    const call = callOf(ms);
-    const status = call.status.bind(call);
-    return Object.assign(call, { status: () => meanwhile().then(status) });
+  const send = line.sendRaw.bind(line);
+  line.sendRaw = async (method, message, limits) => {
+    if (method === 'KV/Txn' && message[0] === bytesTag(1)) await meanwhile();
+    return send(method, message, limits);
   };
   return await new KeyRestorer({ task, tools, range, old, line }).run();
 }
