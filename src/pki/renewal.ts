@@ -7,6 +7,8 @@ const weekMs = 7 * 24 * 3_600_000;
 export interface LeafRequirements {
   /** The subject of the CA that issues certificates now. */
   readonly issuer: string;
+  /** When the CA of the next certificate expires. No certificate outlives it, so renewing one that ends then would loop. */
+  readonly issuerEndsAt: number;
   /** DNS names and IP addresses. */
   readonly names: readonly string[];
   /** Milliseconds. */
@@ -25,7 +27,7 @@ export function renewalReasonOf(
   if (leaf === undefined) return 'Missing';
   if (leaf.issuer !== wanted.issuer) return 'NewIssuer';
   if ([...wanted.names].sort().join() !== leaf.names.join()) return 'NewNames';
-  if (now >= leaf.endsAt - wanted.renewBefore) return 'EndsSoon';
+  if (now >= leaf.endsAt - wanted.renewBefore && leaf.endsAt !== wanted.issuerEndsAt) return 'EndsSoon';
   // The clock of an earlier operator was ahead.
   return now < leaf.startsAt ? 'NotValidYet' : undefined;
 }

@@ -195,7 +195,7 @@ function issueIfDue(o: ObservedCertificates, leaf: DesiredLeafSecret): NextPairS
     former === undefined
       ? { issuer: issuer.subject, names, renewBefore: renewBeforeMs(o) }
       : { issuer: former, names, renewBefore: renewBeforeMs(o) / 2 };
-  const why = renewalReasonOf(o.leaves[leaf.name]?.certificate, wanted, o.now);
+  const why = renewalReasonOf(o.leaves[leaf.name]?.certificate, { ...wanted, issuerEndsAt: issuer.endsAt }, o.now);
   return why && { kind: 'Issue', leaf, why };
 }
 

@@ -152,7 +152,8 @@ function wantedCertificate(
   const kept = secret?.replacements === replacements ? secret.certificate : undefined;
   if (offer.issuer === undefined) return now < (kept?.endsAt ?? 0) ? 'Keep' : undefined;
   const { duration, renewBefore } = lifetimesOf(offer.cluster);
-  if (renewalReasonOf(kept, { issuer: offer.issuer.subject, names: [], renewBefore }, now) === undefined) return 'Keep';
+  const wanted = { issuer: offer.issuer.subject, issuerEndsAt: offer.issuer.endsAt, names: [], renewBefore };
+  if (renewalReasonOf(kept, wanted, now) === undefined) return 'Keep';
   return { commonName: userCommonNameOf(access), issuer: offer.issuer.digest, now, endsAt: now + duration };
 }
 

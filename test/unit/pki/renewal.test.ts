@@ -11,7 +11,7 @@ const leaf: CertificateFacts = {
   startsAt: 1_000,
   endsAt: 90_000,
 };
-const wanted = { issuer: 'CN=ca 1', names: ['b', 'a'], renewBefore: 30_000 };
+const wanted = { issuer: 'CN=ca 1', issuerEndsAt: 900_000, names: ['b', 'a'], renewBefore: 30_000 };
 
 test.each([
   ['it is good', leaf, wanted, 59_999, undefined],
@@ -19,6 +19,7 @@ test.each([
   ['another CA issues certificates now', leaf, { ...wanted, issuer: 'CN=ca 2' }, 50_000, 'NewIssuer'],
   ['a name is new', leaf, { ...wanted, names: ['a', 'b', 'c'] }, 50_000, 'NewNames'],
   ['it ends soon', leaf, wanted, 60_000, 'EndsSoon'],
+  ['it ends with its CA, as a new one would', leaf, { ...wanted, issuerEndsAt: 90_000 }, 60_000, undefined],
   ['the clock of its issuer was ahead', leaf, wanted, 999, 'NotValidYet'],
 ])('%s', (_, found, asked, now, expected) => {
   expect(renewalReasonOf(found, asked, now)).toBe(expected);
