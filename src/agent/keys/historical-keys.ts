@@ -22,12 +22,13 @@ const keyOverheadBytes = 64;
 export class HistoricalKeyStore implements Disposable {
   readonly #database: DatabaseSync;
   readonly #statements: Readonly<Record<keyof typeof sqlStatements, StatementSync>>;
+  #hasModifiedKeys = false;
 
   /** Creates the database. The file ends with the Pod, so it needs no journal. */
   constructor(path: string) {
-    this.#database = new DatabaseSync(path, { readBigInts: true });
+    this.#database = new DatabaseSync(path);
     this.#database.exec(`
-      PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF;
+      PRAGMA page_size = 16384; PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF;
       CREATE TABLE keys (key BLOB PRIMARY KEY, lease INTEGER, value BLOB);
       CREATE TABLE touched (key BLOB PRIMARY KEY) WITHOUT ROWID;
       BEGIN`);
@@ -35,8 +36,8 @@ export class HistoricalKeyStore implements Disposable {
     this.#statements = {
       put: prepared('put'),
       remove: prepared('remove'),
-      layout: prepared('layout'),
-      content: prepared('content'),
+      batchBytes: prepared('batchBytes'),
+      batch: prepared('batch'),
       touch: prepared('touch'),
       isTouched: prepared('isTouched'),
     };
@@ -55,31 +56,29 @@ export class HistoricalKeyStore implements Disposable {
 
   /** The next keys in the order of etcd, at least one if there is one. `last` undefined: the first ones. */
   nextBatch(last: Uint8Array | undefined, limits: BatchLimits): readonly HistoricalKey[] {
-    const layout: KeyLayout[] = JSON.parse(String(this.#statements.layout.get(last ?? '', limits.keys)?.['layout']));
-    let bytes = 0;
-    const fitting = layout.filter(([keyLength, valueLength], index) => {
-      bytes += keyLength + valueLength + keyOverheadBytes;
-      return bytes <= limits.bytes || index === 0;
-    });
-    const content = bytesOfColumn(this.#statements.content.get(last ?? '', fitting.length)?.['content']);
-    let end = 0;
-    const take = (length: number) => {
-      end += length;
-      return content.subarray(end - length, end);
-    };
-    return fitting.map(([keyLength, valueLength, lease]) => ({
-      key: take(keyLength),
-      value: take(valueLength),
-      lease: BigInt(lease),
-    }));
+    const after = last ?? '';
+    let count = limits.keys;
+    while (count > 1 && Number(this.#statements.batchBytes.get(after, count)?.['bytes']) > limits.bytes) count >>= 1;
+    const row = { ...this.#statements.batch.get(after, count) };
+    const layout: KeyLayout[] = JSON.parse(String(row['layout']));
+    const takeKey = columnReader(row['keys']);
+    const takeValue = columnReader(row['contents']);
+    return layout
+      .map(([keyLength, valueLength, lease]) => ({
+        key: takeKey(keyLength),
+        value: takeValue(valueLength),
+        lease: BigInt(lease),
+      }))
+      .sort((a, b) => Buffer.compare(a.key, b.key));
   }
 
   markModified(key: Uint8Array): void {
+    this.#hasModifiedKeys = true;
     this.#statements.touch.run(key);
   }
 
   isModified(key: Uint8Array): boolean {
-    return this.#statements.isTouched.get(key) !== undefined;
+    return this.#hasModifiedKeys && this.#statements.isTouched.get(key) !== undefined;
   }
 
   [Symbol.dispose](): void {
@@ -91,18 +90,26 @@ export class HistoricalKeyStore implements Disposable {
 const sqlStatements = {
   put: 'INSERT OR REPLACE INTO keys VALUES (?, ?, ?)',
   remove: 'DELETE FROM keys WHERE key = ?',
-  // One row for a whole batch: Node's work for each row and BLOB costs more than the query. An empty value can be stored as NULL.
-  layout: `SELECT json_group_array(json_array(length(key), size, CAST(lease AS TEXT)) ORDER BY key) AS layout
-    FROM (SELECT key, ifnull(length(value), 0) AS size, lease FROM keys WHERE key > ? ORDER BY key LIMIT ?)`,
-  content: `SELECT CAST(group_concat(key || ifnull(value, ''), '' ORDER BY key) AS BLOB) AS content
-    FROM (SELECT key, value FROM keys WHERE key > ? ORDER BY key LIMIT ?)`,
+  // An empty value can be stored as NULL.
+  batchBytes: `SELECT total(size) AS bytes
+    FROM (SELECT length(key) + ifnull(length(value), 0) + ${keyOverheadBytes} AS size FROM keys WHERE key > ? ORDER BY key LIMIT ?)`,
+  // One row for a whole batch: Node's work for each row and BLOB costs more than the query. The caller sorts: an ordered aggregate copies each value again.
+  batch: `SELECT json_group_array(json_array(length(key), ifnull(length(value), 0), CAST(lease AS TEXT))) AS layout,
+      CAST(group_concat(key, '') AS BLOB) AS keys, CAST(group_concat(value, '') AS BLOB) AS contents
+    FROM (SELECT * FROM keys WHERE key > ? ORDER BY key LIMIT ?)`,
   touch: 'INSERT OR IGNORE INTO touched VALUES (?)',
   isTouched: 'SELECT 1 FROM touched WHERE key = ?',
 };
 
-/** The bytes of a BLOB column. */
-const bytesOfColumn = (stored: SQLOutputValue | undefined): Uint8Array =>
-  stored instanceof Uint8Array ? stored : new Uint8Array();
+/** Returns a function that takes the next bytes of a BLOB column. */
+function columnReader(stored: SQLOutputValue | undefined): (length: number) => Uint8Array {
+  const bytes = stored instanceof Uint8Array ? stored : new Uint8Array();
+  let end = 0;
+  return (length) => {
+    end += length;
+    return bytes.subarray(end - length, end);
+  };
+}
 
 /** About the bytes in the database of etcd. */
 export const estimatedKeyBytes = ({ key, value }: HistoricalKey): number =>
