@@ -1,5 +1,6 @@
 // The status of a cluster on one screen: can it serve, can it lose one more member, what happens, and what must the user do. Pure.
 import type { Condition, EtcdCluster, EtcdClusterStatus, MemberStatus } from '../crd/schema/etcdcluster.ts';
+import type { EtcdOperation } from '../crd/schema/etcdoperation.ts';
 import { isPausedByAnnotation } from '../crd/labels.ts';
 import { reasons, isReason } from '../crd/reasons.ts';
 import { printable } from '../values/printable.ts';
@@ -20,6 +21,8 @@ export interface ScreenContext {
   readonly now: number;
   /** The operator's last heartbeat in the namespace. `never`: no operator works there. Absent: the user is not allowed to know. */
   readonly operator?: OperatorHeartbeat | 'never' | undefined;
+  /** The unfinished operations of the cluster. Read only while no operator works, because the status then lacks them. */
+  readonly openOperations?: readonly EtcdOperation[];
   /** Gives a text a colour, where the terminal has colours. */
   readonly paint?: Paint;
   /** Of the terminal, in characters. Absent or 0: unknown. */
@@ -40,7 +43,7 @@ export function statusScreen(cluster: EtcdCluster, seen: ScreenContext): string 
   const title = `${paint('bold', clusterDisplayKey(cluster))}  ${headline(status, seen)}`;
   if (status?.plan === undefined) return joinLines([title, '', ...formatLabelled([['NOW', notObservedMessage]], seen)]);
   const isOld = operatorAbsentMessage(seen) !== undefined;
-  const actions = isOld ? [findOperatorAdvice] : userActionsOf(cluster);
+  const actions = isOld ? operatorAbsentActions(seen) : userActionsOf(cluster);
   const isEdited = status.observedGeneration !== metadata?.generation;
   return joinLines([
     title,
@@ -155,6 +158,14 @@ export function operatorAbsentMessage({ now, operator }: ScreenContext): string 
 /** The sentence that tells the user how to find out why no operator runs. */
 const findOperatorAdvice =
   'Find out why no operator runs: `kubectl get pods --all-namespaces --selector=app.kubernetes.io/name=etcd-operator`.';
+
+const operatorAbsentActions = ({ openOperations = [] }: ScreenContext): readonly string[] => [
+  ...openOperations.map(
+    ({ metadata, spec }) =>
+      `The EtcdOperation ${metadata?.name ?? ''} (${spec.type}) runs when an operator is back. Delete it if you no longer want it.`,
+  ),
+  findOperatorAdvice,
+];
 
 /** The messages of the plan's further reasons and warnings, and of backup problems. */
 const otherFindings = (status: EtcdClusterStatus): readonly string[] => [

@@ -1,10 +1,12 @@
 // Whether clusters work, and what they need.
 import { setTimeout as pause } from 'node:timers/promises';
+import { etcdOperations, group } from '../../crd/kinds.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
-import { clusterResource, getNamedCluster, type Invocation, type Command } from '../command.ts';
+import type { EtcdOperation } from '../../crd/schema/etcdoperation.ts';
+import { clusterResource, getNamedCluster, namespaceFlagOf, type Invocation, type Command } from '../command.ts';
 import { CliError, KubectlError } from '../kubectl.ts';
 import { readOperatorHeartbeats } from '../operator.ts';
-import { overviewScreen, statusScreen, type ScreenContext } from '../status-screen.ts';
+import { operatorAbsentMessage, overviewScreen, statusScreen, type ScreenContext } from '../status-screen.ts';
 import { clearScreen, paint } from '../terminal.ts';
 
 export const statusCommand: Command = {
@@ -36,9 +38,24 @@ async function statusText(call: Invocation): Promise<string> {
     paint,
     width: process.stdout.columns,
   });
-  return others.length > 0
-    ? overviewScreen(clusters, seenIn)
-    : statusScreen(first, seenIn(first.metadata?.namespace ?? ''));
+  if (others.length > 0) return overviewScreen(clusters, seenIn);
+  const context = seenIn(first.metadata?.namespace ?? '');
+  const openOperations = operatorAbsentMessage(context) === undefined ? [] : await openOperationsOf(call, first);
+  return statusScreen(first, { ...context, openOperations });
+}
+
+/** The unfinished EtcdOperations of a cluster. None if the user is not allowed to list them. */
+async function openOperationsOf({ kubectl }: Invocation, cluster: EtcdCluster): Promise<readonly EtcdOperation[]> {
+  const list = await kubectl.tryRead([
+    'get',
+    `${etcdOperations.plural}.${group}`,
+    namespaceFlagOf(cluster),
+    '--output=json',
+  ]);
+  const items: readonly EtcdOperation[] = list === undefined ? [] : JSON.parse(list).items;
+  return items.filter(
+    ({ spec, status }) => spec.clusterName === cluster.metadata?.name && status?.result === undefined,
+  );
 }
 
 /** The cluster that the command line names, or else all clusters in the scope. */

@@ -11,6 +11,12 @@ interface Shop {
   readonly annotations?: object;
 }
 
+const operations = [
+  { metadata: { name: 'waiting' }, spec: { clusterName: 'shop', type: 'Switch' } },
+  { metadata: { name: 'finished' }, spec: { clusterName: 'shop', type: 'Switch' }, status: { result: 'Failed' } },
+  { metadata: { name: 'foreign' }, spec: { clusterName: 'other', type: 'Switch' } },
+];
+
 /** A Kubernetes with the cluster `prod/shop`, and a snapshot of it. It answers each request with the same cluster. */
 class WithShop extends Kubectl {
   readonly #shop: object;
@@ -25,6 +31,7 @@ class WithShop extends Kubectl {
 
   override read([verb, kind]: readonly string[], { input }: { readonly input?: string } = {}): Promise<string> {
     if (kind === 'leases') return this.#leases();
+    if (kind === 'etcdoperations.etcdoperator.dev') return Promise.resolve(JSON.stringify({ items: operations }));
     if (kind === 'etcdsnapshots.etcdoperator.dev') return Promise.resolve('{"spec":{"clusterName":"shop"}}');
     return Promise.resolve(verb === 'create' && input !== undefined ? input : JSON.stringify(this.#shop));
   }
@@ -89,6 +96,12 @@ describe('without an operator', () => {
     const usual = await said(name, words, shop);
     const line = 'Nothing happens until an operator runs: no operator has worked here for 1h.\n';
     expect(await said(name, words, { ...shop, operator: 'stopped an hour ago' })).toBe(usual + line);
+  });
+
+  test('status names the operations that wait', async () => {
+    const status = { plan: { message: 'Follows.', sinceTime: '2026-01-01T00:00:00Z' } };
+    const screen = await said('status', ['shop'], { status, operator: 'stopped an hour ago' });
+    expect(screen.match(/EtcdOperation \w+ \(\w+\)/g)).toEqual(['EtcdOperation waiting (Switch)']);
   });
 
   test('there is such a line if no operator was ever there, and none if the user is not allowed to know', async () => {
