@@ -93,3 +93,6 @@ export const isReservedClaimAnnotation = (name: string): boolean =>
 
 /** HTTP/2 needs one of two ciphers, and this one fits the certificates that the operator issues. */
 export const requiredCipherSuite = 'TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256';
+
+/** The most entries of `service.advertiseURLs`. */
+export const maxAdvertiseURLs = 8;

@@ -2,7 +2,7 @@
 import { Type } from '@sinclair/typebox';
 import { messages } from './messages.ts';
 import { annotationsSchema, labelsSchema } from './metadata.ts';
-import { patterns } from './patterns.ts';
+import { maxAdvertiseURLs, patterns } from './patterns.ts';
 import { choice, integer, list, object, text, type CELRule } from './schema.ts';
 
 const isLoadBalancerCEL = "self.type == 'LoadBalancer'";
@@ -53,7 +53,7 @@ export const serviceSchema = object(
           maxLength: 270,
           rules: [{ rule: `self.matches('${patterns.advertiseURL}')`, message: messages.advertiseURL }],
         }),
-        8,
+        maxAdvertiseURLs,
       ),
     ),
     nodePort: Type.Optional(

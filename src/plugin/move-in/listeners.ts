@@ -1,23 +1,21 @@
 // The URLs that the new members advertise, and the listeners of the source that they lack. Pure.
-import { patterns } from '../../crd/schema/patterns.ts';
+import { maxAdvertiseURLs, patterns } from '../../crd/schema/patterns.ts';
 import { clientPort, metricsPort, peerPort } from '../../etcd/arguments.ts';
+import { hostOfURL } from '../../values/server-name.ts';
 import { listNote, metadataNameOf, noteIf, statefulSetPodNames } from './installation.ts';
 import type { MigrationNote, SourceInstallation, SpecWithNotes } from './installation.ts';
 import { hostsOf, memberHostPattern } from './services.ts';
 import { clientListener, clientSchemesOf, listenersOf, remoteURLsOf, type SourceEtcdSettings } from './settings.ts';
 
-const hostOfURL = (url: string): string => url.replace(/^\w+:\/\//, '').replace(/(:\d+)?\/?$/, '');
-
 /** The advertised URLs that all old members share, and that outlive them. */
 function stableURLsOf(found: SourceInstallation, settings: SourceEtcdSettings): readonly string[] {
   const pods = statefulSetPodNames(found.set);
   return remoteURLsOf(settings, 'advertise-client-urls').filter((url) => {
+    if (!new RegExp(patterns.advertiseURL).test(url) || !URL.canParse(url)) return false;
     const host = hostOfURL(url);
     const isOfMember =
-      pods.some((pod) => host.includes(pod)) ||
-      memberHostPattern(found).test(host) ||
-      ['0.0.0.0', '[::]'].includes(host);
-    return new RegExp(patterns.advertiseURL).test(url) && !isOfMember;
+      pods.some((pod) => host.includes(pod)) || memberHostPattern(found).test(host) || ['0.0.0.0', '::'].includes(host);
+    return !isOfMember;
   });
 }
 
@@ -50,7 +48,10 @@ export function advertisedSpecOf(
   );
   const stable = stableURLsOf(found, settings);
   const internal = found.services.flatMap((service) => hostsOf(found, settings, metadataNameOf(service)));
-  if (stable.some((url) => !internal.includes(hostOfURL(url)))) return { spec: { advertiseURLs: stable }, notes };
+  if (stable.some((url) => !internal.includes(hostOfURL(url)))) {
+    const excess = listNote(stable.slice(maxAdvertiseURLs), 'Access', (list) => `No longer advertised: ${list}.`);
+    return { spec: { advertiseURLs: stable.slice(0, maxAdvertiseURLs) }, notes: [...notes, ...excess] };
+  }
   const [host = '', fullHost = ''] = hostsOf(found, settings, `${cluster}-client`);
   const schemes = clientSchemesOf(settings);
   const advertisesHTTPS = remoteURLsOf(settings, 'advertise-client-urls').some((url) => url.startsWith('https:'));

@@ -365,6 +365,13 @@ describe('the new members advertise', () => {
     const spec = specOf(flagged(`--advertise-client-urls=${advertised}`, `--listen-client-urls=${listened}`));
     expect([spec.service, spec.tls?.client.mode]).toEqual([expected, mode]);
   });
+
+  test('URLs beyond the limit of the field are listed', () => {
+    const urls = Array.from({ length: 9 }, (_, n) => `http://kv${n}.example.com:2379`);
+    const source = flagged(`--advertise-client-urls=${urls.join()}`);
+    expect(specOf(source).service).toEqual({ advertiseURLs: urls.slice(0, 8) });
+    expect(saidOf(source)).toContain('kv8.example.com');
+  });
 });
 
 describe('a user of the names of old Pods', () => {
