@@ -27,7 +27,7 @@ export function externalAddressStatus(o: Observed, scheme: string): ExternalAddr
 export const addressWarnings = (o: Observed): readonly Warning[] =>
   [unservedSchemeWarning(o), missingNameWarning(o)].flatMap((warning) => warning ?? []);
 
-const clientService = (o: Observed): Service | undefined =>
+export const clientService = (o: Observed): Service | undefined =>
   o.services.find(({ metadata }) => metadata?.name === clientServiceName(clusterName(o).name));
 
 /** The advertised URLs outside Kubernetes, or else those of the load balancer. */
@@ -45,7 +45,8 @@ function isInternalName(o: Observed, host: string): boolean {
   const { name, namespace, domain } = clusterName(o);
   return (
     [clientServiceName(name), 'localhost', '127.0.0.1', '::1'].includes(host) ||
-    [`.${namespace}`, '.svc', `.svc.${domain}`].some((suffix) => host.endsWith(suffix))
+    host.replace(/^[^.]+\./, '') === namespace ||
+    ['.svc', `.svc.${domain}`].some((suffix) => host.endsWith(suffix))
   );
 }
 

@@ -13,7 +13,7 @@ import { lineBreakWarnings, unusablePasswordWarnings } from '../gates/auth/passw
 import { formerTenantsWarning } from '../gates/auth/tenants.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
-import { addressWarnings } from './addresses.ts';
+import { addressWarnings, clientService } from './addresses.ts';
 import { isolationWarnings } from './isolation.ts';
 import { unmovedServiceWarnings, lateSourceWritesWarning } from './standby/switch.ts';
 import type { Warning } from './warning.ts';
@@ -46,7 +46,7 @@ export const warningsOf = (o: Observed): readonly Warning[] => warningChecks.fla
 function noClientServiceWarning(o: Observed): Warning | undefined {
   const name = clientServiceName(clusterName(o).name);
   const isEnding = isClusterBeingDeleted(o) || o.isNamespaceEnding === true;
-  if (!o.membership.known || isEnding || o.services.some(({ metadata }) => metadata?.name === name)) return undefined;
+  if (!o.membership.known || isEnding || clientService(o) !== undefined) return undefined;
   return {
     reason: 'NoClientService',
     message: `Clients cannot connect: the cluster lacks its Service ${name}.`,

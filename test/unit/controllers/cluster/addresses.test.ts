@@ -70,6 +70,8 @@ describe('the status', () => {
     [{ advertiseURLs: [outside] }, [{ ip: '10.0.0.1' }], ['*.example.com'], outside, []],
     [{ advertiseURLs: [outside] }, [], ['*.com'], outside, lacks],
     [{ advertiseURLs: [clientURLOfService(cluster, 'http:')] }, [], [], undefined, ['AdvertisedSchemeNotServed']],
+    [{ advertiseURLs: ['https://kv.example.prod:1'] }, [], [], 'https://kv.example.prod:1', lacks],
+    [{ advertiseURLs: ['https://kv.prod:1'] }, [], [], undefined, lacks],
     [{ advertiseURLs: ['https://etcd:99999'] }, [], [], undefined, []],
   ])('for %j, the load balancer %j and a certificate for %j', (...[service, ingress, names, url, reasons]) => {
     const { externalEndpoints, plan } = statusWith(service, ingress, names);
