@@ -56,7 +56,7 @@ const availabilityAlerts: readonly Alert[] = [
     meaning: 'All Pods run, but no member answers the operator.',
     impact: 'Clients are possibly not affected. The operator cannot repair the cluster.',
     diagnosis:
-      '`kubectl -n NAMESPACE exec svc/NAME-client -- etcdctl endpoint health --cluster`. If members are healthy there, only the operator has no connection.',
+      '`kubectl -n NAMESPACE exec MEMBER -- etcdctl endpoint health`, for each member. If members are healthy there, only the operator has no connection.',
     mitigation:
       'Look for a NetworkPolicy that blocks ports 2379 and 2381 for the operator. [A sample](../manifests/samples/networkpolicy.yaml) allows both.',
   },

@@ -181,6 +181,6 @@ export async function compareSourceMembers(
   for (const line of lines) hashes.push(await hashAtRevision(line, revision));
   const verdict = compareKeyspaceHashes(hashes);
   if (verdict !== 'Different') return verdict === 'Equal' ? [] : undefined;
-  const message = `The members of the source have different data at revision ${revision}. Find the odd one with "etcdctl endpoint hashkv --cluster", and replace it.`;
+  const message = `The members of the source have different data at revision ${revision}. Run "etcdctl endpoint hashkv --rev=${revision}" on each, and replace the one that differs.`;
   return [{ cause: 'MembersDiffer', message }];
 }
