@@ -980,3 +980,5 @@ test/unit/controllers/operation/loop-restricted.test.ts:
   - no restore in place reads from a store that the cluster forbids
 test/unit/controllers/cluster/addresses.test.ts:
   - agents reach each member at its own address, whatever it advertises
+test/unit/controllers/certificates/deadlines.test.ts:
+  - members accept old client certificates until the hold ends
