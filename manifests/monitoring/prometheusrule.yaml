@@ -34,7 +34,7 @@ spec:
             severity: critical
           annotations:
             summary: The operator reaches no member of etcd cluster {{ $labels.namespace }}/{{ $labels.name }}
-            description: Clients are possibly not affected. The operator cannot repair the cluster. `kubectl -n {{ $labels.namespace }} exec svc/{{ $labels.name }}-client -- etcdctl endpoint health --cluster`. If members are healthy there, only the operator has no connection.
+            description: Clients are possibly not affected. The operator cannot repair the cluster. `kubectl -n {{ $labels.namespace }} exec MEMBER -- etcdctl endpoint health`, for each member. If members are healthy there, only the operator has no connection.
             runbook_url: docs/alerts.md#etcdclusterunreachable
         - alert: EtcdDataDiffers
           expr: max by (namespace, name) (etcd_operator_cluster_status{reason=~"Corrupt|ReplacingCorrupt"})

@@ -13,7 +13,6 @@ import {
   clusterDisplayKey,
   clusterResource,
   pluginCommandFor,
-  yesOption,
   type Command,
   type Invocation,
 } from './command.ts';
@@ -41,7 +40,6 @@ import { usersCommand } from './commands/users.ts';
 import { CliError, nameArgument, type Kubectl } from './kubectl.ts';
 import { fetchDebugPage, readOperatorHeartbeats } from './operator.ts';
 import { operatorAbsentMessage } from './status-screen.ts';
-import { waitOption } from './wait.ts';
 
 /** Runs etcdctl in the container of a member, where it finds its certificates. */
 const ctlCommand: Command = {
@@ -198,6 +196,6 @@ export const commands: Readonly<Partial<Record<string, Command>>> = {
   restore: withOperatorCheck(restoreCliCommand),
   'recover-quorum': withOperatorCheck(recoverQuorumCommand),
   'move-in': moveInCommand,
-  switch: withOperatorCheck({ ...switchCommand, options: { ...switchCommand.options, ...yesOption, ...waitOption } }),
+  switch: withOperatorCheck(switchCommand),
   report: reportCommand,
 };

@@ -1,6 +1,7 @@
 // The client URLs at which the feeder looks for a member of the source. Pure.
 // Danger avoided: members that advertise only a Service are neither compared nor stopped, and count as silent once that Service has moved.
 import { clientPort, peerPort } from '../../etcd/arguments.ts';
+import { podHostOf } from '../member-urls.ts';
 
 interface ListedMember {
   readonly clientURLs: readonly string[];
@@ -23,6 +24,5 @@ export function clientURLsOf(
 function clientHostsOf(peerURL: string): readonly string[] {
   const url = URL.parse(peerURL);
   if (url?.port !== String(peerPort) || url.hostname === 'localhost') return [];
-  // In a cluster of this operator, the Service of a member has only the peer port. Its Pod has a name under the Service `CLUSTER-peers`.
-  return [url.hostname.replace(/^(([^.]+)-[a-z0-9]{5})(?=\.[^.]+\.svc\.)/, '$1.$2-peers')];
+  return [podHostOf(url.hostname)];
 }

@@ -4,6 +4,7 @@ import { resolveUserAccess, clusterOfUser } from '../../crd/helpers/access.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdUser } from '../../crd/schema/etcduser.ts';
 import { hash } from '../../values/hash.ts';
+import { joinKey } from '../../values/object-key.ts';
 import { deepEqual } from '../../values/same.ts';
 import { parseTimeMs } from '../../values/time.ts';
 import type { ObservedCertificates, UserSecretState } from './observed.ts';
@@ -24,7 +25,7 @@ export const userSecretStatesOf = (cluster: EtcdCluster, all: readonly EtcdUser[
     .flatMap(({ metadata: { namespace = '', name = '' } = {}, status }) => {
       if (status?.secret === undefined) return [];
       const { authorities, issuer, caChangeTime = '' } = status.secret;
-      return { key: `${namespace}/${name}`, authorities, issuer, changedAt: parseTimeMs(caChangeTime) || 0 };
+      return { key: joinKey(namespace, name), authorities, issuer, changedAt: parseTimeMs(caChangeTime) || 0 };
     });
 
 /** Whether all applications have had time to load the current client CAs and certificates. */

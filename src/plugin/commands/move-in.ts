@@ -4,7 +4,7 @@ import { labels } from '../../crd/labels.ts';
 import { isObjectName } from '../../crd/schema/patterns.ts';
 import type { Secret, Service } from '../../kube/objects.ts';
 import { hangingIndent } from '../../values/printable.ts';
-import { getNamedCluster, pluginCommandFor, clusterDisplayKey, type Command } from '../command.ts';
+import { getNamedCluster, pluginCommandFor, clusterDisplayKey, yesOption, type Command } from '../command.ts';
 import { CliError, nameArgument, type Kubectl } from '../kubectl.ts';
 import { clientKinds } from '../move-in/clients.ts';
 import {
@@ -32,6 +32,7 @@ import {
   sourceSettingsOf,
   type SourceEtcdSettings,
 } from '../move-in/settings.ts';
+import { waitOption } from '../wait.ts';
 import { createOperation } from './tasks.ts';
 
 /** `kubectl etcdc move-in`: prints the manifest of a standby for a live migration from a StatefulSet. */
@@ -168,6 +169,7 @@ export const switchCommand: Command = {
   usage: 'NAME',
   does: 'Lets a standby take over from its source. Writes stop briefly',
   words: [1, 1],
+  options: { ...yesOption, ...waitOption },
   async run(call) {
     const cluster = await getNamedCluster(call);
     const why = switchObstacle(cluster);
