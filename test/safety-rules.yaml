@@ -156,6 +156,7 @@ test/unit/controllers/cluster/loop/early-patch.test.ts:
   - a recovery runs no other image than the one that a digest pins
 test/unit/controllers/cluster/loop/grants.test.ts:
   - an EtcdUser that the operator cannot list has not gone
+  - an EtcdUser of the source keeps its login after a takeover
   - no EtcdUser gets anything while authentication is off
   - an EtcdUser never takes over a user that etcd has
   - auth.users adds no role and no password to the user of an EtcdUser

@@ -17,14 +17,19 @@ export interface UserScopes {
   readonly sizes?: WatchedSizes;
 }
 
-/** The lists that find the EtcdUsers of a cluster: one for all namespaces, or one for each that is watched. `skipped`: the namespaces left out. */
+/** Whether the EtcdUser names this cluster. */
+export const namesCluster = (user: EtcdUser, { metadata: { namespace = '', name } = {} }: EtcdCluster): boolean =>
+  clusterOfUser(user).namespace === namespace && clusterOfUser(user).name === name;
+
+/** The lists that find the EtcdUsers of a cluster, and those with `otherUIDs`: one for all namespaces, or one for each that is watched. `skipped`: the namespaces left out. */
 export function userListOptions(
   { namespaces = [], sizes }: UserScopes,
-  { metadata: { namespace: home = '', name } = {} }: EtcdCluster,
+  cluster: EtcdCluster,
+  otherUIDs: ReadonlySet<string | undefined> = new Set(),
 ): { readonly lists: readonly ListOptions<EtcdUser>[]; readonly skipped: readonly string[] } {
+  const home = cluster.metadata?.namespace;
   const skipped = sizes?.namespacesAbove(etcdUsers, maxUserBytes).filter((namespace) => namespace !== home) ?? [];
-  const where = (user: EtcdUser): boolean =>
-    clusterOfUser(user).namespace === home && clusterOfUser(user).name === name;
+  const where = (user: EtcdUser): boolean => namesCluster(user, cluster) || otherUIDs.has(user.metadata?.uid);
   if (namespaces.length === 0) return { lists: [{ where, exceptNamespaces: skipped }], skipped };
   const read = namespaces.filter((namespace) => !skipped.includes(namespace));
   return { lists: read.map((namespace) => ({ where, namespace })), skipped };

@@ -111,6 +111,7 @@ test.each<[string, readonly string[], ...Modifier[]]>([
   ],
   ['the Service of another application', ['ServiceUnfit'], withSourcePods({ addresses: ['10.7.7.7'] })],
   ['an EtcdCluster that is not paused', ['SourceNotPaused'], sourceIsEtcdCluster({ isPaused: false })],
+  ['an EtcdCluster with tenants', [], sourceIsEtcdCluster({ isPaused: true, hasTenants: true })],
   ['a Service that is not named', [], withSourceObjects(() => ({ unnamed: ['other'] }))],
   ['a Service without a selector', [], withSourceService({ selector: {} })],
   [

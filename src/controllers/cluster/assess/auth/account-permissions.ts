@@ -19,7 +19,7 @@ export function permissionsAllowed(
   if (asker === 'gone') return [];
   const prefixes = namespace === cluster.metadata?.namespace ? [''] : delegatedPrefixes(cluster, namespace);
   const asked =
-    asker === 'unknown'
+    typeof asker === 'string'
       ? prefixes.map((prefix): UserPermission => ({ access: 'ReadWrite', prefix }))
       : asker.access.permissions;
   return mergePermissions(

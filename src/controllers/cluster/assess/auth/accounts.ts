@@ -21,8 +21,11 @@ export interface KnownAccount extends UserAccount {
   readonly role: string;
   readonly isInEtcd: boolean;
   readonly note: Grant | undefined;
-  /** `gone`: also if the EtcdUser now asks for another account. `unknown`: the operator cannot list its namespace. */
-  readonly asker: EtcdUserFacts | 'gone' | 'unknown';
+  /**
+   * `gone`: also if the EtcdUser now asks for another account. `unknown`: the operator cannot list its namespace. `migrated`: it still names the source of a
+   * live migration.
+   */
+  readonly asker: EtcdUserFacts | 'gone' | 'unknown' | 'migrated';
   /** Undefined: etcd has not answered. */
   readonly found: readonly AuthEntry[] | undefined;
 }
@@ -45,6 +48,7 @@ export const accountsOf: (o: AccountInputs) => readonly KnownAccount[] = memoize
   const { users, listed, skipped = [], notes, found } = o.grants;
   const isListed = (namespace: string) =>
     (listed === 'all' || listed.includes(namespace)) && !skipped.includes(namespace);
+  const migrated = new Map(o.grants.migrated?.map(({ uid }) => [uid, 'migrated'] as const));
   const byRole = <T extends UserAccount>(all: readonly T[]) =>
     new Map(all.map((each) => [accountRoleName(each), each]));
   const inEtcd = byRole(accountsInEtcd(o));
@@ -61,7 +65,7 @@ export const accountsOf: (o: AccountInputs) => readonly KnownAccount[] = memoize
       role,
       isInEtcd: inEtcd.has(role),
       note: noted.get(role),
-      asker: askers.get(role) ?? (isListed(namespace) ? 'gone' : 'unknown'),
+      asker: askers.get(role) ?? migrated.get(uid) ?? (isListed(namespace) ? 'gone' : 'unknown'),
       found: found[role]?.entries,
     }),
   );
@@ -80,7 +84,7 @@ function admittedAccounts(users: readonly EtcdUserFacts[], before: readonly User
     );
 }
 
-/** The EtcdUser that requests this account. Undefined if it is gone or unknown. */
+/** The EtcdUser that requests this account. Undefined if it is gone, unknown or migrated. */
 export const etcdUserOf = ({ asker }: KnownAccount): EtcdUserFacts | undefined =>
   typeof asker === 'string' ? undefined : asker;
 

@@ -31,6 +31,7 @@ export const grantWarnings = (o: Observed): readonly GrantWarning[] =>
   [
     gatewayRightsWarning,
     keptAccessWarning,
+    migratedUsersWarning,
     refusedStepWarning,
     unusableSeedWarning,
     unlistableUsersWarning,
@@ -53,7 +54,8 @@ const formatEtcdUsers = (accounts: readonly KnownAccount[]): string => formatSho
 /** Whether the EtcdUser should lose its access: it is deleted, or no delegation covers it. */
 function isRevoked({ cluster }: Observed, { asker, namespace }: KnownAccount): boolean {
   if (asker === 'gone') return true;
-  if (asker !== 'unknown') return ['NotDelegated', 'OutsideDelegation'].includes(asker.access.refusal?.reason ?? '');
+  if (typeof asker === 'object')
+    return ['NotDelegated', 'OutsideDelegation'].includes(asker.access.refusal?.reason ?? '');
   return namespace !== cluster.metadata?.namespace && delegatedPrefixes(cluster, namespace).length === 0;
 }
 
@@ -73,6 +75,17 @@ function keptAccessWarning(o: Observed): GrantWarning | undefined {
     reason: 'UsersKeepAccess',
     message: `${first}${rest}`.trim(),
     action: `To end the access of an EtcdUser, ${how}. All names: ${kubectl(o, `get configmap ${clusterName(o).name}-grants -o yaml`)}.`,
+  };
+}
+
+/** Warns of EtcdUsers that still name the source of a live migration. */
+function migratedUsersWarning(o: Observed): GrantWarning | undefined {
+  const keys = (o.grants?.migrated ?? []).map(({ namespace, name }) => joinKey(namespace, name));
+  if (keys.length === 0) return undefined;
+  return {
+    reason: 'UsersNotUpdated',
+    message: `These EtcdUsers keep their login, but get no changes, because they name another cluster: ${formatShortList(keys, 2)}.`,
+    action: `Before you delete the old cluster, set spec.cluster.name of each to ${clusterName(o).name}. Then restart its application, which gets new credentials.`,
   };
 }
 

@@ -7,6 +7,7 @@ export const strandedClientNotes = (o: Observed): readonly string[] => [
   ...podNameNotes(o),
   ...certificateNameNotes(o),
   ...serviceNotes(o),
+  ...tenantNotes(o),
 ];
 
 /** How many names a note lists. */
@@ -51,3 +52,13 @@ const serviceNotes = ({ old }: Observed): readonly string[] => [
     .filter(({ type, selector }) => type === 'Address' && Object.keys(selector).length === 0)
     .map(({ name }) => `If you have made EndpointSlices for Service ${name}, delete them right after the takeover.`),
 ];
+
+/** After the takeover, an EtcdUser of another namespace keeps only what this cluster delegates to it. */
+function tenantNotes({ old, cluster, standby }: Observed): readonly string[] {
+  const source = old?.cluster;
+  if (source === undefined) return [];
+  const isElsewhere = source.namespace !== cluster.metadata?.namespace && standby?.state?.source?.hasAuth === true;
+  return source.hasTenants === true || isElsewhere
+    ? ['EtcdUsers of other namespaces will be cut off, unless spec.auth.delegations of this cluster covers their keys.']
+    : [];
+}

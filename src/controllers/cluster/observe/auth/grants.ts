@@ -13,7 +13,7 @@ import type { Kube } from '../../../../kube/kube.ts';
 import { secretKind, type ConfigMap } from '../../../../kube/objects.ts';
 import { deepEqual } from '../../../../values/same.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
-import { userListOptions } from '../../../shared/cluster-users.ts';
+import { namesCluster, userListOptions } from '../../../shared/cluster-users.ts';
 import {
   accountsInEtcd,
   accountsOf,
@@ -47,7 +47,8 @@ export async function observeGrants(
   const notes = findStoredGrants(o.cluster.metadata?.name ?? '', configMaps);
   if (!involvesEtcdUsers(o, notes, remembered)) return undefined;
   const listed =
-    cachedUserList(sources, remembered) ?? (await listUsers(sources, o.cluster, remembered.consistent !== true));
+    cachedUserList(sources, remembered) ??
+    (await listUsers(sources, o.cluster, migratedUIDs(o, notes), remembered.consistent !== true));
   const ending = knownTerminatingUsers(listed, last);
   const facts = withoutUndefined<GrantFacts>({ ...listed, notes, found: {}, ending });
   return withAccounts(sources, asked, { ...o, grants: facts }, last);
@@ -71,7 +72,9 @@ async function withAccounts(
 /** The EtcdUsers of the last observation, if still valid. The list has the EtcdUsers of all clusters, so each cluster requests it only after a change. */
 function cachedUserList(sources: Sources, { reads, last }: ObservationContext): ListedUsers | undefined {
   if (reads === undefined || last?.grants === undefined) return undefined;
-  const { users, listed, skipped } = last.grants;
+  const { users, listed, skipped, migrated } = last.grants;
+  // The watch reports a migrated EtcdUser only to the cluster that it names.
+  if (migrated !== undefined) return undefined;
   const now = userListOptions(sources, last.cluster);
   const isComplete = (listed === 'all' || listed.length === now.lists.length) && deepEqual(skipped ?? [], now.skipped);
   return isComplete ? withoutUndefined<ListedUsers>({ users, listed, skipped }) : undefined;
@@ -97,22 +100,44 @@ function undefinedOnApiError(error: unknown): undefined {
   throw error;
 }
 
+/** After a takeover, the UIDs of the accounts that this cluster has not created. */
+function migratedUIDs(o: AccountInputs, notes: GrantFacts['notes']): ReadonlySet<string> {
+  if (o.cluster.status?.switch?.takeoverTime === undefined) return new Set();
+  const noted = new Set(notes?.grants.map(({ uid }) => uid));
+  return new Set(
+    accountsInEtcd(o)
+      .map(({ uid }) => uid)
+      .filter((uid) => !noted.has(uid)),
+  );
+}
+
 /** Lists the EtcdUsers of a cluster, the oldest first, and says for which namespaces the list has succeeded. */
-async function listUsers(sources: Sources, cluster: EtcdCluster, cached: boolean): Promise<ListedUsers> {
-  const { lists, skipped } = userListOptions(sources, cluster);
+async function listUsers(
+  sources: Sources,
+  cluster: EtcdCluster,
+  otherUIDs: ReadonlySet<string>,
+  cached: boolean,
+): Promise<ListedUsers> {
+  const { lists, skipped } = userListOptions(sources, cluster, otherUIDs);
   const answers = await Promise.all(
     lists.map((list) => sources.kube.list(etcdUsers, { ...list, cached }).catch(undefinedOnApiError)),
   );
   const ageOf = ({ metadata }: EtcdUser) =>
     [metadata?.creationTimestamp, metadata?.namespace, metadata?.name].join(' ');
-  const users = answers
-    .flatMap((answer) => answer?.items ?? [])
-    .sort((a, b) => (ageOf(a) < ageOf(b) ? -1 : 1))
-    .map((user) => etcdUserFacts(user, cluster));
+  const found = answers.flatMap((answer) => answer?.items ?? []).sort((a, b) => (ageOf(a) < ageOf(b) ? -1 : 1));
+  const users = found.filter((user) => namesCluster(user, cluster)).map((user) => etcdUserFacts(user, cluster));
+  const migrated = found
+    .filter((user) => !namesCluster(user, cluster))
+    .map(({ metadata: { uid = '', namespace = '', name = '' } = {} }) => ({ uid, namespace, name }));
   const answered = lists.filter((_, index) => answers[index] !== undefined);
   const isAll = answered.some(({ namespace }) => namespace === undefined);
   const listed = isAll ? 'all' : answered.flatMap(({ namespace }) => namespace ?? []);
-  return { users, listed, ...(skipped.length === 0 ? {} : { skipped }) };
+  return {
+    users,
+    listed,
+    ...(skipped.length === 0 ? {} : { skipped }),
+    ...(migrated.length === 0 ? {} : { migrated }),
+  };
 }
 
 /** Reads the state of the Secret from which the passwords of EtcdUsers are derived. Only if an account has a password. */

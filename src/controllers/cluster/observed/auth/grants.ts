@@ -22,6 +22,8 @@ export interface GrantFacts extends ListedUsers {
 export interface ListedUsers {
   /** The oldest first. */
   readonly users: readonly EtcdUserFacts[];
+  /** EtcdUsers that name another cluster, and whose account has come with a live migration. */
+  readonly migrated?: readonly Pick<EtcdUserFacts, 'uid' | 'namespace' | 'name'>[];
   /** The namespaces whose EtcdUsers are known. */
   readonly listed: readonly string[] | 'all';
   /** Except these: their EtcdUsers take too many bytes. */

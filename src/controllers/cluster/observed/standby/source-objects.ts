@@ -72,6 +72,8 @@ export interface SourceClusterFacts {
   readonly isPaused: boolean;
   /** It has the annotation of a takeover. */
   readonly isNoted: boolean;
+  /** EtcdUsers of other namespaces have a login there. */
+  readonly hasTenants?: true;
 }
 
 /** Whether an owner reference points to an EtcdCluster. */
@@ -124,4 +126,5 @@ export const toSourceCluster = (cluster: EtcdCluster): SourceClusterFacts => ({
   ...nameAndUID(cluster.metadata),
   isPaused: cluster.spec.paused || isPausedByAnnotation(cluster),
   isNoted: annotatedSuccessorOf(cluster) !== undefined,
+  ...(cluster.status?.tenants?.present === true ? { hasTenants: true } : {}),
 });

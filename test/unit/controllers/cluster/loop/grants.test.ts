@@ -7,7 +7,7 @@ import {
   accountRoleName,
 } from '../../../../../src/crd/helpers/accounts.ts';
 import { grantsKey } from '../../../../../src/crd/helpers/grants.ts';
-import { etcdUsers } from '../../../../../src/crd/kinds.ts';
+import { etcdClusters, etcdUsers } from '../../../../../src/crd/kinds.ts';
 import { KubeError } from '../../../../../src/errors.ts';
 import { rangeOfPrefix, type AuthEntry } from '../../../../../src/etcd/auth.ts';
 import { configMapKind, namespaceKind, podKind } from '../../../../../src/kube/objects.ts';
@@ -322,6 +322,39 @@ test.each([
   await editSpec(ground, go);
   await reconcileUntil(ground, operator, async () => (await notesOf(ground))?.grants.length === 1);
   expect(await permissionsByUser(ground)).toEqual(ofTeam);
+});
+
+describe('an account that has come with the data of another cluster', () => {
+  async function arrive(status: object): Promise<void> {
+    await tenant();
+    await editUser(ground, 'team-a/web', { cluster: { name: 'old', namespace: at.namespace } });
+    ground.others.remove(configMapKind, grantsRef);
+    await ground.others.patch(etcdClusters, at, { metadata: {}, status }, 'status');
+    operator = new TestOperator(ground);
+  }
+  const time = '2026-01-01T00:00:00Z';
+  const takenOver = { switch: { operation: 'go', startTime: time, takeoverTime: time, completionTime: time } };
+
+  test('an EtcdUser of the source keeps its login after a takeover', async () => {
+    await arrive(takenOver);
+    expect(await rights()).toEqual(ofTeam);
+    expect(await warningsOf(ground)).toMatchObject([{ message: expect.stringContaining('team-a/web') }]);
+    await editUser(ground, 'team-a/web', { cluster: at });
+    expect([await rights(), await reasons()]).toEqual([ofTeam, []]);
+    await editUser(ground, 'team-a/web', { cluster: { name: 'old', namespace: at.namespace } });
+    expect(await rights()).toEqual({});
+  });
+
+  test.each<[string, object, () => unknown]>([
+    ['with its EtcdUser', takenOver, () => removeUser(ground, 'team-a/web')],
+    ['without a delegation', takenOver, () => delegate('/other/')],
+    ['after a restore into another cluster', {}, () => undefined],
+  ])('ends %s', async (_, status, change) => {
+    await arrive(status);
+    await quiet();
+    await change();
+    expect(await rights()).toEqual({});
+  });
 });
 
 test('nothing is given while authentication is off', async () => {
