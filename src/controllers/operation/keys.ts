@@ -132,11 +132,19 @@ function progressAfterFailure(
   const reason = given === 'SnapshotInterrupted' ? 'KeysInterrupted' : given;
   if (isFinalFailure(o, reason) && !isWriting(o)) return { kind: 'refused', reason, message };
   const kind = natureOf(reason) === 'person' ? 'stalled' : 'inProgress';
-  const isDue = o.now - endedAt(pod) >= retryDelaysMs[kind];
+  const isDue = o.now - endedAt(pod) >= Math.max(retryDelaysMs[kind], retryBackOffMs(o, pod));
   return { kind, reason, message: `${message} The operator tries again.`, ...(isDue ? { ends: [pod] } : {}) };
 }
 
-/** The delay before a failed RestoreKeys or ListChanges agent is replaced, by the kind of progress. */
+/** Grows with the time that earlier agents have taken: each one downloads the base snapshot again, and makes etcd send all writes since the preview. */
+function retryBackOffMs({ operation }: ObservedOperation, pod: Pod): number {
+  const earlierMs = parseTimeMs(pod.metadata?.creationTimestamp ?? '') - parseTimeMs(operation.status?.startTime ?? '');
+  return Math.min(earlierMs / 4 || 0, maxRetryDelayMs);
+}
+
+const maxRetryDelayMs = 300_000;
+
+/** The least delay before a failed RestoreKeys or ListChanges agent is replaced, by the kind of progress. */
 const retryDelaysMs = { stalled: 30_000, inProgress: 5_000 };
 
 /** The progress of a RestoreKeys or ListChanges until its agent answers. Asks for the Pod if there is none. */

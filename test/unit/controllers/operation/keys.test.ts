@@ -153,6 +153,21 @@ describe('an agent that fails', () => {
     expect((await asked.agents())[0]?.metadata?.name).not.toBe(first?.metadata?.name);
   });
 
+  test('again after an hour is retried only after minutes', async () => {
+    const asked = await restoring({ previewRevision: 70 });
+    const agentAfter = async (ms: number) => {
+      asked.ground.now += ms;
+      await asked.pass();
+      return (await asked.agents())[0]?.metadata?.uid;
+    };
+    await asked.pass();
+    await asked.agentEnds(undefined);
+    const second = await agentAfter(3_600_000);
+    await asked.agentEnds(undefined);
+    expect(await agentAfter(60_000)).toBe(second);
+    expect(await agentAfter(300_000)).not.toBe(second);
+  });
+
   test('with a wrong key for ten minutes ends a preview', async () => {
     const asked = await restoring({ decryptionSecret: 'identity' });
     await asked.pass();
