@@ -7,6 +7,7 @@ import { hourFolder } from '../history/names.ts';
 import { readHistoryEntries } from '../history/reader.ts';
 import type { HistoryCatalog } from '../history/catalog.ts';
 import { continuousRangesOf, type ContinuousRange } from '../history/continuous-ranges.ts';
+import { throttleReports } from '../progress.ts';
 import type { AgentAnswer } from '../protocol/task.ts';
 import type { KeyMutation } from '../../etcd/txn-bytes.ts';
 import { KeySelection } from './key-range.ts';
@@ -28,11 +29,17 @@ export async function listKeyChanges(task: ListChangesTask, tools: KeysTools): P
   if (first === undefined || last === undefined)
     throw new AgentError('MomentNotCovered', 'The store has no history of this cluster yet.');
   const found: ListedChange[] = [];
-  for (const hour of stretches
-    .flatMap((stretch, at) => splitIntoHours(stretch, stretches.slice(at + 1)))
-    .toReversed()) {
+  const hours = stretches.flatMap((stretch, at) => splitIntoHours(stretch, stretches.slice(at + 1))).toReversed();
+  const report = throttleReports(tools);
+  // The search can end at any change, so it has no total.
+  let done = 0;
+  const onRead = (entries: readonly HistoryEntry[]): void => {
+    done += entries.filter(({ kind }) => kind === 'Transaction').length;
+    report({ done, unit: 'Revisions' });
+  };
+  for (const hour of hours) {
     if (found.length > maxChanges) break;
-    found.push(...(await readChanges(catalog, hour, task, tools)).toReversed());
+    found.push(...(await readChanges(catalog, hour, task, { ...tools, onRead })).toReversed());
   }
   const items = found.slice(0, maxChanges);
   const hasOlder = found.length > maxChanges;
@@ -61,7 +68,12 @@ function splitIntoHours(stretch: ContinuousRange, later: readonly ContinuousRang
 }
 
 /** The last changes of the key in this range, the oldest first, and one more than the answer takes. */
-async function readChanges(catalog: HistoryCatalog, stretch: ContinuousRange, task: ListChangesTask, tools: KeysTools) {
+async function readChanges(
+  catalog: HistoryCatalog,
+  stretch: ContinuousRange,
+  task: ListChangesTask,
+  tools: KeysTools & { readonly onRead: (entries: readonly HistoryEntry[]) => void },
+) {
   const range = new KeySelection({ key: task.key });
   const counts = ({ time, revision }: HistoryEntry) =>
     time <= timeLimitOf(task) && revision <= (task.revision ?? Infinity);
@@ -72,6 +84,7 @@ async function readChanges(catalog: HistoryCatalog, stretch: ContinuousRange, ta
     moment: { target: 'Revision', revision: stretch.last },
   })) {
     tools.stopping.throwIfAborted();
+    tools.onRead(entries);
     const items = entries
       .filter(counts)
       .flatMap((entry) => Array.from(range.changesIn(entry), (each) => toListedChange(entry, each)));

@@ -5,12 +5,12 @@ import { tasks } from '../../fixtures/bc0428a2/agents.ts';
 import { releasedHistory, type HistoryName } from '../../support/released-histories.ts';
 import { task as stored } from '../../support/builders/snapshot-task.ts';
 
-async function changesIn(name: HistoryName) {
+async function changesIn(name: HistoryName, progress: (line: object) => void = () => undefined) {
   const { store, identities, clusterID, newest } = await releasedHistory(name);
   const task = tasks.find((each) => each.kind === 'ListChanges');
   if (task === undefined) throw new Error('the test data has no task ListChanges');
   const cluster = { ...stored.cluster, id: clusterID };
-  const tools = { store, identities, progress: () => undefined, stopping: new AbortController().signal };
+  const tools = { store, identities, progress, stopping: new AbortController().signal };
   const now = () => Date.parse(newest.time) + 3_600_000;
   return listKeyChanges(
     { ...task, cluster, destination: stored.destination, askedTime: newest.time },
@@ -29,4 +29,10 @@ test.each(['plain', 'encrypted', 'replaced'] as const)('the %s history has each 
 
 test('a void marker hides the later changes', async () => {
   expect(await changesIn('voided')).toMatchObject({ changes: { items: puts } });
+});
+
+test('the search reports its progress', async () => {
+  const lines: object[] = [];
+  await changesIn('plain', (line) => lines.push(line));
+  expect(lines).toContainEqual({ done: expect.any(Number), unit: 'Revisions' });
 });
