@@ -1,11 +1,17 @@
 // How a person or an application connects: to an EtcdCluster, or as an EtcdUser.
+import { clusterOfUser } from '../../crd/helpers/access.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdUser } from '../../crd/schema/etcduser.ts';
 import { printableLines } from '../../values/printable.ts';
 import { formatList, quoteIfUnusual } from '../../values/sentence.ts';
 import { clusterResource, userResource, type Invocation, type Command } from '../command.ts';
 import { podEnvSnippet, goSnippet, nodeSnippet, shellSnippet } from '../connect/snippets.ts';
-import { clusterConnectionInfo, userConnectionInfo, type ConnectionInfo } from '../connect/connection-info.ts';
+import {
+  addressNotes,
+  clusterConnectionInfo,
+  userConnectionInfo,
+  type ConnectionInfo,
+} from '../connect/connection-info.ts';
 import { CliError, nameArgument } from '../kubectl.ts';
 
 /** `kubectl etcdc connect`: prints how to connect to an EtcdCluster, or as an EtcdUser. */
@@ -81,7 +87,21 @@ async function resolveConnectionInfo(call: Invocation): Promise<ConnectionInfo> 
   if (user === undefined)
     throw new CliError(`There is no EtcdCluster or EtcdUser ${name} that you can read in this namespace.`);
   if (asked !== undefined) throw new CliError('--user is for an EtcdCluster. An EtcdUser has one login.');
-  return userConnectionInfo(user);
+  const info = userConnectionInfo(user);
+  return { ...info, notes: [...(await addressNotesFor(call, user)), ...info.notes] };
+}
+
+/** The notes on the addresses of an EtcdUser's cluster. None for a tenant that cannot read it. */
+async function addressNotesFor({ kubectl }: Invocation, user: EtcdUser): Promise<readonly string[]> {
+  const { namespace, name } = clusterOfUser(user);
+  const found = await kubectl.tryRead([
+    'get',
+    clusterResource,
+    `--namespace=${namespace}`,
+    nameArgument(name),
+    '--output=json',
+  ]);
+  return found === undefined ? [] : addressNotes(JSON.parse(found));
 }
 
 /**

@@ -3,7 +3,7 @@ import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { labels } from '../../crd/labels.ts';
 import { isObjectName } from '../../crd/schema/patterns.ts';
 import type { Secret, Service } from '../../kube/objects.ts';
-import { hangingIndent } from '../../values/printable.ts';
+import { hangingIndent, printableLines } from '../../values/printable.ts';
 import { getNamedCluster, pluginCommandFor, clusterDisplayKey, yesOption, type Command } from '../command.ts';
 import { CliError, nameArgument, type Kubectl } from '../kubectl.ts';
 import { clientKinds } from '../move-in/clients.ts';
@@ -174,6 +174,9 @@ export const switchCommand: Command = {
     const cluster = await getNamedCluster(call);
     const why = switchObstacle(cluster);
     if (why !== undefined) throw new CliError(hangingIndent(`${clusterDisplayKey(cluster)} ${why}`));
+    // After its first line, the condition names the clients that would be cut off, and what is left to the user.
+    const [, ...notes] = readyToSwitchOf(cluster)?.message.split('\n') ?? [];
+    if (notes.length > 0) call.warn(printableLines(notes));
     await createOperation(call, cluster, {
       type: 'Switch',
       ignoreWindow: false,
@@ -183,14 +186,15 @@ export const switchCommand: Command = {
   },
 };
 
+const readyToSwitchOf = ({ status }: EtcdCluster) => status?.conditions?.find(({ type }) => type === 'ReadyToSwitch');
+
 /** Why the cluster cannot start a cutover, as text that follows its name. Undefined if it can. */
 function switchObstacle(cluster: EtcdCluster): string | undefined {
-  const { standby, conditions = [] } = cluster.status ?? {};
+  const { standby } = cluster.status ?? {};
   if (cluster.spec.standby === undefined)
     return 'is not a standby of another etcd. `kubectl etcdc move-in` writes the manifest of one.';
   if (standby?.phase === 'TakenOver') return 'has already taken over.';
-  const { status, message = 'No operator has looked at it yet.' } =
-    conditions.find(({ type }) => type === 'ReadyToSwitch') ?? {};
+  const { status, message = 'No operator has looked at it yet.' } = readyToSwitchOf(cluster) ?? {};
   return status === 'True'
     ? undefined
     : `is not ready to switch. ${message}\nTo see more: ${pluginCommandFor(cluster, 'status')}`;

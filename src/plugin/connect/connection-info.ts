@@ -89,7 +89,7 @@ export function clusterConnectionInfo(cluster: EtcdCluster, asked?: string): Con
 }
 
 /** The address outside Kubernetes, and why clients can fail at an address. */
-function addressNotes({ spec: { service }, status }: EtcdCluster): readonly string[] {
+export function addressNotes({ spec: { service }, status }: EtcdCluster): readonly string[] {
   if (status === undefined) return [];
   const external = externalAddressOf(status);
   const advertisesHttp = status.tls?.clientMode === 'Allow' && !service.advertiseURLs?.length;

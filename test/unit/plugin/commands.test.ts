@@ -11,6 +11,8 @@ interface Shop {
   readonly annotations?: object;
 }
 
+const user = { spec: { cluster: { name: 'shop' } }, status: { binding: { name: 'app-etcd' } } };
+
 const operations = [
   { metadata: { name: 'waiting' }, spec: { clusterName: 'shop', type: 'Switch' } },
   { metadata: { name: 'finished' }, spec: { clusterName: 'shop', type: 'Switch' }, status: { result: 'Failed' } },
@@ -32,6 +34,7 @@ class WithShop extends Kubectl {
   override read([verb, kind]: readonly string[], { input }: { readonly input?: string } = {}): Promise<string> {
     if (kind === 'leases') return this.#leases();
     if (kind === 'etcdoperations.etcdoperator.dev') return Promise.resolve(JSON.stringify({ items: operations }));
+    if (kind === 'etcdusers.etcdoperator.dev') return Promise.resolve(JSON.stringify(user));
     if (kind === 'etcdsnapshots.etcdoperator.dev') return Promise.resolve('{"spec":{"clusterName":"shop"}}');
     return Promise.resolve(verb === 'create' && input !== undefined ? input : JSON.stringify(this.#shop));
   }
@@ -50,7 +53,7 @@ async function said(name: string, words: readonly string[], shop: Shop = {}): Pr
     kubectl: new WithShop(shop),
     words,
     options: {},
-    warn: () => undefined,
+    warn: (text: string) => texts.push(text),
     say: (text: string) => texts.push(text),
   };
   await commands[name]?.run(call);
@@ -63,6 +66,16 @@ test.each([
   ['restore', ['monday', 'copy'], 'kubectl etcdc status copy -n prod -w\n'],
 ])('%s names the next command with its namespace', async (name, words, command) => {
   expect(await said(name, words)).toContain(`: ${command}`);
+});
+
+test('connect gives an EtcdUser the external address of its cluster', async () => {
+  const status = { externalEndpoints: ['https://etcd.example.com:2379'] };
+  expect(await said('connect', ['etcduser/app'], { status })).toContain('--address=https://etcd.example.com:2379');
+});
+
+test('switch first names the clients that it cuts off', async () => {
+  const conditions = [{ type: 'ReadyToSwitch', status: 'True', message: 'Ready.\nMilvus will be cut off.' }];
+  expect(await said('switch', ['shop'], { spec: { standby: {} }, status: { conditions } })).toMatch(/^Milvus/);
 });
 
 describe('a paused cluster', () => {
