@@ -123,9 +123,9 @@ const crdLogger =
 /** Starts the controllers and joins the replica group. The controllers reconcile the namespace shards that this replica gets. */
 function runOperator(replica: ProcessContext): RunningOperator {
   const { config, log, metrics, kube } = replica;
-  const shares = createOwnedShards(replica);
+  const shards = createOwnedShards(replica);
   const etcd = createEtcdClient(metrics, kube);
-  const { namespaces, clusters, all } = startControllers(replica, etcd, shares);
+  const { namespaces, clusters, all } = startControllers(replica, etcd, shards);
   const firstOf = (ask: (controller: Controller) => string | undefined) => all.map(ask).find(Boolean);
   const stuck = () => firstOf((controller) => controller.stuck());
   const trouble = leaseErrorTracker(log);
@@ -138,13 +138,13 @@ function runOperator(replica: ProcessContext): RunningOperator {
     namespace: config.leaseNamespace,
     name: config.leaseName,
     identity: config.identity,
-    shares,
+    shards,
     isAble: () =>
       isAble({
         now: monotonicClock.now(),
         isWatching: all.every((controller) => controller.isWatching()),
         isStuck: stuck() !== undefined,
-        isInTouch: shares.isLeaseValid(),
+        isInTouch: shards.isLeaseValid(),
       }),
     clustersIn: clusters.clustersIn,
     note: clusters.note,
@@ -170,16 +170,16 @@ function runOperator(replica: ProcessContext): RunningOperator {
 
 /** Creates the set of namespace shards that this replica owns, and reports its changes to the log and the metrics. */
 function createOwnedShards({ log, metrics, kube }: ProcessContext): OwnedShards {
-  const shares = new OwnedShards(monotonicClock);
+  const shards = new OwnedShards(monotonicClock);
   let told = 0;
   const tell = (): void => {
-    if (told !== shares.size()) log.info({ shares: shares.size(), of: shardCount }, 'shares of the namespaces');
-    told = shares.size();
-    metrics.shares(told);
+    if (told !== shards.size()) log.info({ shards: shards.size(), of: shardCount }, 'shares of the namespaces');
+    told = shards.size();
+    metrics.shards(told);
   };
-  shares.listen({ opened: () => kube.catchUp() });
-  shares.listen({ opened: tell, left: tell });
-  return shares;
+  shards.listen({ opened: () => kube.catchUp() });
+  shards.listen({ opened: tell, left: tell });
+  return shards;
 }
 
 interface StartedControllers {
@@ -191,24 +191,24 @@ interface StartedControllers {
 function startControllers(
   { config, log, metrics, kube, budgets }: ProcessContext,
   etcd: Etcd,
-  shares: OwnedShards,
+  shards: OwnedShards,
 ): StartedControllers {
   const unfenced = kube.within({ deadlineMs: writeDeadlineMs });
   const namespaces = new NamespaceLeases({
     kube: unfenced,
     clock: monotonicClock,
     namespaces: config.watchNamespaces,
-    shares,
+    shards,
     installation: joinKey(config.leaseNamespace, config.leaseName),
     onOther: (why) => log.warn({ why }, 'another operator'),
   });
   const mayWriteUntil = (namespace: string): number =>
-    Math.min(shares.mayWriteUntil(namespace), namespaces.mayWriteUntil(namespace));
+    Math.min(shards.mayWriteUntil(namespace), namespaces.mayWriteUntil(namespace));
   const shared: ControllerOptions = {
     kube,
     writer: kube.within({ deadlineMs: writeDeadlineMs, mayWriteUntil }),
     namespaces: config.watchNamespaces,
-    shares,
+    shards,
     budgets,
     worksIn: (namespace) => namespaces.holds(namespace),
     mayWrite: (namespace) => assertLeaseCoversWrite(mayWriteUntil(namespace)),

@@ -111,8 +111,10 @@ export class MemberCall {
       const metadata = grpcMetadataOf(token?.value, needsLeader || token !== visit.token);
       return unaryCall(client, method, request, { deadline: this.#deadline, metadata });
     };
-    const door = this.#connection.authenticator(this.#at, () => Math.max(this.#deadline, Date.now() + loginTimeoutMs));
-    const answer = await (door === undefined ? send() : visit.send(door, send));
+    const authenticator = this.#connection.authenticator(this.#at, () =>
+      Math.max(this.#deadline, Date.now() + loginTimeoutMs),
+    );
+    const answer = await (authenticator === undefined ? send() : visit.send(authenticator, send));
     this.#connection.answeredAt = Date.now();
     // Check again: a new connection to another member can have replaced the one that was checked.
     // Etcd answers a defragmentation without a header.

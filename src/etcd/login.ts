@@ -52,31 +52,31 @@ export class AuthSession {
     token && this.#valid.has(token) ? token : undefined;
 
   /** The newest token of this cluster, from a login at another member, unless it is `ended`. */
-  newestTokenExcept(ended: AuthToken | undefined, door: Authenticator): AuthToken | undefined {
+  newestTokenExcept(ended: AuthToken | undefined, authenticator: Authenticator): AuthToken | undefined {
     const { token, clusterID } = this.#newest ?? {};
-    return token !== ended && clusterID === door.clusterID ? token : undefined;
+    return token !== ended && clusterID === authenticator.clusterID ? token : undefined;
   }
 
   /** Gets a new token. Logins run one at a time, so calls that wait get the token of the first. Undefined: authentication is off. */
-  renew(ended: AuthToken | undefined, door: Authenticator): Promise<AuthToken | undefined> {
+  renew(ended: AuthToken | undefined, authenticator: Authenticator): Promise<AuthToken | undefined> {
     const next = this.#loginQueue.then(
-      () => this.newestTokenExcept(ended, door) ?? this.#logIn(door).catch(ignoreAuthOff),
+      () => this.newestTokenExcept(ended, authenticator) ?? this.#logIn(authenticator).catch(ignoreAuthOff),
     );
     this.#loginQueue = next.catch(() => undefined);
     return next;
   }
 
-  async #logIn(door: Authenticator): Promise<AuthToken> {
-    const found = await door.logins();
+  async #logIn(authenticator: Authenticator): Promise<AuthToken> {
+    const found = await authenticator.logins();
     const remembered = this.#accepted === undefined ? [] : [{ ...this.#accepted, isStandIn: true }];
     const all = [...found.filter(isOwnLogin), ...remembered, ...found.filter((each) => !isOwnLogin(each))];
     for (const login of all) {
-      const value = await this.#tryLogin(login, door);
+      const value = await this.#tryLogin(login, authenticator);
       if (value === undefined) continue;
       if (isOwnLogin(login)) this.#accepted = login;
       const token = { value, isStandIn: !isOwnLogin(login) };
       this.#valid.add(token);
-      this.#newest = { token, clusterID: door.clusterID };
+      this.#newest = { token, clusterID: authenticator.clusterID };
       return token;
     }
     const [first] = all;
@@ -84,12 +84,12 @@ export class AuthSession {
     throw new EtcdError('UserRequired', `etcd asks for a user, and ${why}`);
   }
 
-  async #tryLogin(login: EtcdCredentials, door: Authenticator): Promise<string | undefined> {
+  async #tryLogin(login: EtcdCredentials, authenticator: Authenticator): Promise<string | undefined> {
     for (const [each, at] of this.#refusedAt)
       if (Math.abs(this.now() - at) >= refusedPasswordCooldownMs) this.#refusedAt.delete(each);
-    const key = JSON.stringify([String(door.clusterID), login.user, login.password]);
+    const key = JSON.stringify([String(authenticator.clusterID), login.user, login.password]);
     if (this.#refusedAt.has(key)) return undefined;
-    const value = await door.logIn(login);
+    const value = await authenticator.logIn(login);
     if (value === undefined) this.#refusedAt.set(key, this.now());
     return value;
   }
@@ -120,12 +120,13 @@ export class MemberSession {
   }
 
   /** Logs in before the member asks. It never asks a client whose certificate names a user, also one without rights. */
-  async logInEagerly(door: Authenticator): Promise<void> {
-    this.#token = this.#session.newestTokenExcept(undefined, door) ?? (await this.#renew(undefined, door));
+  async logInEagerly(authenticator: Authenticator): Promise<void> {
+    this.#token =
+      this.#session.newestTokenExcept(undefined, authenticator) ?? (await this.#renew(undefined, authenticator));
   }
 
   /** Sends a request, and logs in if necessary. Repeats it only after a refusal of its token: etcd has then done nothing, so this is safe for every request. */
-  async send<T>(door: Authenticator, request: (token: AuthToken | undefined) => Promise<T>): Promise<T> {
+  async send<T>(authenticator: Authenticator, request: (token: AuthToken | undefined) => Promise<T>): Promise<T> {
     let { token } = this;
     let isRenewed = false;
     for (;;) {
@@ -137,9 +138,11 @@ export class MemberSession {
         if (!needsLogin(error, token)) throw error;
         this.#token = undefined;
         if (isRenewed) this.#refusedAt = this.#session.now();
-        const other: AuthToken | undefined = isRenewed ? undefined : this.#session.newestTokenExcept(token, door);
+        const other: AuthToken | undefined = isRenewed
+          ? undefined
+          : this.#session.newestTokenExcept(token, authenticator);
         isRenewed = other === undefined;
-        token = other ?? (await this.#renew(token, door));
+        token = other ?? (await this.#renew(token, authenticator));
       }
     }
   }
@@ -148,10 +151,10 @@ export class MemberSession {
    * Gets a new token, unless the member has just refused one. Early patches of 3.4 accept no token after a raft snapshot, not even for the role check that ends
    * a login.
    */
-  async #renew(ended: AuthToken | undefined, door: Authenticator): Promise<AuthToken | undefined> {
+  async #renew(ended: AuthToken | undefined, authenticator: Authenticator): Promise<AuthToken | undefined> {
     try {
       if (Math.abs(this.#session.now() - this.#refusedAt) >= refusedTokenCooldownMs)
-        return await this.#session.renew(ended, door);
+        return await this.#session.renew(ended, authenticator);
     } catch (error) {
       if (!invalidTokenPattern.test(toEtcdError('login', error).message)) throw error;
       this.#refusedAt = this.#session.now();

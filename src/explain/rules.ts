@@ -111,5 +111,5 @@ const verdictLabels = { act: 'acts', wait: 'waits', stalled: 'is stalled' } as c
 >;
 
 /** Lists the rules that these unmet needs block. */
-const formatHeldRules = (lacks: UnmetNeeds): string =>
-  lacks === 'everything' ? 'all other rules' : formatList(rulesBlockedBy(lacks));
+const formatHeldRules = (unmet: UnmetNeeds): string =>
+  unmet === 'everything' ? 'all other rules' : formatList(rulesBlockedBy(unmet));

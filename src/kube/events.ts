@@ -223,7 +223,7 @@ interface TokenBucket {
 /** Builds the events.k8s.io Event about an object, with its fields cut to the API server's limits. */
 function buildEvent(
   about: KubeObject,
-  told: EventContent,
+  event: EventContent,
   { time, instance }: { time: string; instance: string },
 ): KubeEvent {
   const { namespace = 'default', name = '', uid = '', resourceVersion = '' } = about.metadata ?? {};
@@ -233,10 +233,10 @@ function buildEvent(
     reportingController: reportingControllerName,
     reportingInstance: instance.slice(0, 128),
     eventTime: time,
-    type: told.type,
-    reason: told.reason.slice(0, 128),
-    action: (told.action ?? 'Reconcile').slice(0, 128),
-    note: truncateToBytes(told.message, maxEventNoteBytes),
+    type: event.type,
+    reason: event.reason.slice(0, 128),
+    action: (event.action ?? 'Reconcile').slice(0, 128),
+    note: truncateToBytes(event.message, maxEventNoteBytes),
   };
 }
 

@@ -48,30 +48,30 @@ export class ReconcileMemoryBudget {
 
   begin(name: string): ReconcileMemory {
     const namespace = this.#namespaces.get(name) ?? { passes: new Set(), exempt: undefined, waiting: new Set() };
-    const pass: RunningReconcile = { bytes: 0, isOver: false };
+    const reconcile: RunningReconcile = { bytes: 0, isOver: false };
     this.#namespaces.set(name, namespace);
-    namespace.passes.add(pass);
+    namespace.passes.add(reconcile);
     return {
       namespace: name,
       add: (bytes) => {
-        pass.bytes += bytes;
-        return this.#waitUntilAllowed(namespace, pass, 0);
+        reconcile.bytes += bytes;
+        return this.#waitUntilAllowed(namespace, reconcile, 0);
       },
-      expect: (bytes) => this.#waitUntilAllowed(namespace, pass, bytes),
+      expect: (bytes) => this.#waitUntilAllowed(namespace, reconcile, bytes),
       release: () => {
-        pass.isOver = true;
-        namespace.passes.delete(pass);
-        if (namespace.exempt === pass) namespace.exempt = undefined;
+        reconcile.isOver = true;
+        namespace.passes.delete(reconcile);
+        if (namespace.exempt === reconcile) namespace.exempt = undefined;
         if (namespace.passes.size === 0) this.#namespaces.delete(name);
         for (const wake of namespace.waiting) wake();
       },
     };
   }
 
-  async #waitUntilAllowed(namespace: NamespaceUsage, pass: RunningReconcile, expected: number): Promise<void> {
-    if (this.#tryAdmit(namespace, pass, expected)) return;
+  async #waitUntilAllowed(namespace: NamespaceUsage, reconcile: RunningReconcile, expected: number): Promise<void> {
+    if (this.#tryAdmit(namespace, reconcile, expected)) return;
     const { promise, resolve, reject } = Promise.withResolvers<void>();
-    const wake = (): void => void (this.#tryAdmit(namespace, pass, expected) && resolve());
+    const wake = (): void => void (this.#tryAdmit(namespace, reconcile, expected) && resolve());
     const words = 'other reconciles of this namespace hold too much memory';
     const cancel = this.#clock.after(maxWaitMs, () => reject(new KubeError('Timeout', words)));
     namespace.waiting.add(wake);
@@ -84,12 +84,13 @@ export class ReconcileMemoryBudget {
   }
 
   /** Whether the reconcile can read on. Makes it exempt from the budget if it needs that, and no other one is. */
-  #tryAdmit(namespace: NamespaceUsage, pass: RunningReconcile, expected: number): boolean {
-    if (pass.isOver || pass === namespace.exempt || pass.bytes + expected <= smallReconcileBytes) return true;
+  #tryAdmit(namespace: NamespaceUsage, reconcile: RunningReconcile, expected: number): boolean {
+    if (reconcile.isOver || reconcile === namespace.exempt || reconcile.bytes + expected <= smallReconcileBytes)
+      return true;
     let used = expected;
     for (const each of namespace.passes) if (each !== namespace.exempt) used += each.bytes;
     if (used <= this.#maxBytes) return true;
-    namespace.exempt ??= pass;
-    return pass === namespace.exempt;
+    namespace.exempt ??= reconcile;
+    return reconcile === namespace.exempt;
   }
 }

@@ -28,8 +28,8 @@ export const newRequestCounts = (): RequestCounts => ({
   progressAt: monotonicClock.now(),
 });
 
-/** Runs a reconcile so that its Kubernetes requests and etcd calls are counted in `spending`. */
-export const runWithRequestCounts = <T>(spending: RequestCounts, pass: () => T): T => currentCounts.run(spending, pass);
+/** Runs a reconcile so that its Kubernetes requests and etcd calls are counted in `counts`. */
+export const runWithRequestCounts = <T>(counts: RequestCounts, pass: () => T): T => currentCounts.run(counts, pass);
 
 /** The memory accounting of the reconcile that the caller runs in. */
 export const currentReconcileMemory = (): ReconcileMemory | undefined => currentCounts.getStore()?.memory;

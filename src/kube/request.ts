@@ -197,18 +197,18 @@ export async function readAsText(chunks: AsyncIterable<Uint8Array>): Promise<str
 }
 
 /** Reads the whole body of an API server's response as text. */
-const readAll = (call: ApiCall, answer: IncomingMessage, signal: AbortSignal): Promise<string> =>
-  readWith(readAsText, call, answer, signal);
+const readAll = (call: ApiCall, response: IncomingMessage, signal: AbortSignal): Promise<string> =>
+  readWith(readAsText, call, response, signal);
 
 /** Reads a response body with the given reader, and converts a broken connection to a KubeError. */
 async function readWith<R>(
   read: BodyReader<R>,
   { what }: ApiCall,
-  answer: IncomingMessage,
+  response: IncomingMessage,
   signal: AbortSignal,
 ): Promise<R> {
   try {
-    return await read(answer);
+    return await read(response);
   } catch (error) {
     throw kubeErrorFromTransport(what, 'the answer broke off', error, signal);
   }

@@ -22,21 +22,21 @@ interface WatchStreamOptions {
 /** Parses a watch response into events. Ends with the server, with the signal, or when the caller stops reading. */
 export async function* readWatchEvents<T extends KubeObject>(
   what: string,
-  answer: IncomingMessage,
+  response: IncomingMessage,
   { signal, quietMs, onSize }: WatchStreamOptions,
 ): AsyncGenerator<WatchEvent<T>> {
   // Bookmarks arrive about every 60 s. An API server that has seen no change of the kind since its start sends none.
   let isQuiet = false;
   const timer = setTimeout(() => {
     isQuiet = true;
-    answer.destroy();
+    response.destroy();
   }, quietMs);
-  const stop = () => answer.destroy();
+  const stop = () => response.destroy();
   signal.addEventListener('abort', stop);
   try {
     yield { type: 'OPEN' };
     if (signal.aborted) return;
-    for await (const line of splitLines(tapChunks(answer, () => timer.refresh()))) {
+    for await (const line of splitLines(tapChunks(response, () => timer.refresh()))) {
       const { type, object }: WireEvent<T> = JSON.parse(line);
       if (type === 'ERROR') throw kubeErrorFromWatch(what, object);
       if (type === 'BOOKMARK') yield { type, resourceVersion: object.metadata?.resourceVersion ?? '' };
@@ -50,7 +50,7 @@ export async function* readWatchEvents<T extends KubeObject>(
   } finally {
     clearTimeout(timer);
     signal.removeEventListener('abort', stop);
-    answer.destroy();
+    response.destroy();
   }
 }
 

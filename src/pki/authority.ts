@@ -39,10 +39,10 @@ export const caLifetimeMs = 10 * yearMs;
 const caRenewBeforeMs = 2 * yearMs;
 
 /** The next step of the CA rotation. Undefined: the CAs stay. */
-export function nextCARotationStep(authority: CAState, situation: CARotationInputs): CARotationStep | undefined {
-  const { now, isAsked, isFormerInUse } = situation;
+export function nextCARotationStep(authority: CAState, inputs: CARotationInputs): CARotationStep | undefined {
+  const { now, isAsked, isFormerInUse } = inputs;
   const { issuer, next, former, formerUntil = 0 } = authority;
-  if (next !== undefined) return isTrustedEverywhere(next, situation) ? 'Switch' : undefined;
+  if (next !== undefined) return isTrustedEverywhere(next, inputs) ? 'Switch' : undefined;
   if (issuer === undefined) return 'Prepare';
   if (isAsked || isCAExpiring(issuer, now)) return 'Prepare';
   return former.length > 0 && now >= formerUntil && !isFormerInUse ? 'Forget' : undefined;

@@ -21,7 +21,7 @@ export interface ServerCertificateRequirements {
 /** Validates the three files, and returns them as normalized PEM. `why` names the file. */
 export function readServerFiles(
   files: ServerFiles<Buffer>,
-  demands: ServerCertificateRequirements,
+  requirements: ServerCertificateRequirements,
 ): ParseResult<ServerFiles<string>> {
   const given = readGoCompatibleCertificates(files['tls.crt']);
   if ('why' in given) return { why: `tls.crt ${given.why}` };
@@ -30,13 +30,13 @@ export function readServerFiles(
   const authorities =
     decodePEMText(files['ca.crt']).trim() === '' ? { found: [] } : readGoCompatibleCertificates(files['ca.crt']);
   if ('why' in authorities) return { why: `ca.crt ${authorities.why}` };
-  const leaf = validateLeaf(given.found, key.found, demands);
+  const leaf = validateLeaf(given.found, key.found, requirements);
   if ('why' in leaf) return leaf;
-  const trusted = findTrustedChain(leaf.found, given.found, authorities.found, demands);
+  const trusted = findTrustedChain(leaf.found, given.found, authorities.found, requirements);
   if ('why' in trusted) return trusted;
   const { chain, anchors } = trusted.found;
   // Some clients know other roots, and need the other CAs of the file for that.
-  const shown = [...chain.slice(0, -1), ...given.found.filter((each) => isValidAt(each, demands.now))];
+  const shown = [...chain.slice(0, -1), ...given.found.filter((each) => isValidAt(each, requirements.now))];
   return { found: { 'tls.crt': pemOf(shown), 'tls.key': pemOfKey(key.found), 'ca.crt': pemOf(anchors) } };
 }
 

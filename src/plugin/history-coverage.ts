@@ -12,12 +12,12 @@ export const noHistoryMessage = (cluster: EtcdCluster): string =>
 /** Why the history does not cover the recovery target. Undefined if nothing speaks against it. The status has no revisions. */
 export function whyNotCovered(
   cluster: EtcdCluster,
-  moment: ParsedRecoveryTarget,
+  target: ParsedRecoveryTarget,
   clock: LocalClock,
 ): string | undefined {
   if (cluster.spec.backup?.history === undefined) return noHistoryMessage(cluster);
-  const tooNew = moment.target === 'Time' ? whyNewerVersion(cluster, moment.time) : undefined;
-  return tooNew ?? whyOutsideRange(cluster, moment, clock);
+  const tooNew = target.target === 'Time' ? whyNewerVersion(cluster, target.time) : undefined;
+  return tooNew ?? whyOutsideRange(cluster, target, clock);
 }
 
 /** The message if only a newer etcd can restore this time, because it is from before a downgrade. */
@@ -30,13 +30,13 @@ function whyNewerVersion({ status }: EtcdCluster, time: number): string | undefi
 }
 
 /** The message if the recovery target is outside of the recovery window, or there is no window yet. */
-function whyOutsideRange(cluster: EtcdCluster, moment: ParsedRecoveryTarget, clock: LocalClock): string | undefined {
+function whyOutsideRange(cluster: EtcdCluster, target: ParsedRecoveryTarget, clock: LocalClock): string | undefined {
   const { from, until } = cluster.status?.backup ?? {};
   if (from === undefined || until === undefined)
     return `The history of ${clusterDisplayKey(cluster)} has no recovery window yet. To see why: ${pluginCommandFor(cluster, 'history')}`;
-  if (moment.target !== 'Time') return undefined;
-  if (moment.time < parseTimeMs(from)) return `The history begins later. ${formatNearestTimes([from], clock)}`;
-  return whyTooNew(cluster, moment.time, until, clock) ?? whyInGap(cluster, moment.time, clock);
+  if (target.target !== 'Time') return undefined;
+  if (target.time < parseTimeMs(from)) return `The history begins later. ${formatNearestTimes([from], clock)}`;
+  return whyTooNew(cluster, target.time, until, clock) ?? whyInGap(cluster, target.time, clock);
 }
 
 const isInSpan = ({ from, until }: { readonly from: string; readonly until: string }, time: number): boolean =>

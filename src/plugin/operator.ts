@@ -117,7 +117,7 @@ export async function readOperatorHeartbeats(
   return new Map(
     found.items.map((lease) => {
       const renewed = leaders.get(lease.spec?.holderIdentity ?? '');
-      const sign: OperatorHeartbeat =
+      const heartbeat: OperatorHeartbeat =
         renewed === undefined
           ? { at: renewedAt(lease), patienceMs: namespaceLeaseTimeoutMs(lease) }
           : // Without a Lease of its replicas, the holder is no installation, and its duration means nothing.
@@ -125,7 +125,7 @@ export async function readOperatorHeartbeats(
               at: renewedAt(renewed.spec?.renewTime === undefined ? lease : renewed),
               patienceMs: replicaLeaseTimeoutMs,
             };
-      return [lease.metadata?.namespace ?? '', sign];
+      return [lease.metadata?.namespace ?? '', heartbeat];
     }),
   );
 }

@@ -181,7 +181,7 @@ export function formatLocalTime(time: number, { zone }: Pick<LocalClock, 'zone'>
 export const formatLocalAndUTC = (time: number, clock: LocalClock): string =>
   clock.zone(time) === 0 ? formatLocalTime(time, clock) : `${formatLocalTime(time, clock)} (${formatExactUTC(time)})`;
 
-export function formatRecoveryTarget(moment: ParsedRecoveryTarget, clock: LocalClock): string {
-  if (moment.target === 'Time') return formatLocalAndUTC(moment.time, clock);
-  return moment.target === 'Newest' ? 'the newest point in time' : `revision ${String(moment.revision)}`;
+export function formatRecoveryTarget(target: ParsedRecoveryTarget, clock: LocalClock): string {
+  if (target.target === 'Time') return formatLocalAndUTC(target.time, clock);
+  return target.target === 'Newest' ? 'the newest point in time' : `revision ${String(target.revision)}`;
 }

@@ -37,13 +37,14 @@ const widthOf = ({ width = 0 }: ScreenContext): number => (width === 0 ? maxLine
 const noColour: Paint = (_, text) => text;
 
 /** The output of `kubectl etcdc status` for one cluster. */
-export function statusScreen(cluster: EtcdCluster, seen: ScreenContext): string {
+export function statusScreen(cluster: EtcdCluster, context: ScreenContext): string {
   const { metadata, status } = cluster;
-  const { now, paint = noColour } = seen;
-  const title = `${paint('bold', clusterDisplayKey(cluster))}  ${headline(status, seen)}`;
-  if (status?.plan === undefined) return joinLines([title, '', ...formatLabelled([['NOW', notObservedMessage]], seen)]);
-  const isOld = operatorAbsentMessage(seen) !== undefined;
-  const actions = isOld ? operatorAbsentActions(seen) : userActionsOf(cluster);
+  const { now, paint = noColour } = context;
+  const title = `${paint('bold', clusterDisplayKey(cluster))}  ${headline(status, context)}`;
+  if (status?.plan === undefined)
+    return joinLines([title, '', ...formatLabelled([['NOW', notObservedMessage]], context)]);
+  const isOld = operatorAbsentMessage(context) !== undefined;
+  const actions = isOld ? operatorAbsentActions(context) : userActionsOf(cluster);
   const isEdited = status.observedGeneration !== metadata?.generation;
   return joinLines([
     title,
@@ -52,7 +53,7 @@ export function statusScreen(cluster: EtcdCluster, seen: ScreenContext): string 
         summaryLine(status, now),
         ...optionalText(externalAddressOf(status), (urls) => `Outside Kubernetes: ${urls}`),
         ...optionalText(status.backup, historyLine),
-      ].flatMap((text) => wrapText(text, widthOf(seen) - 2)),
+      ].flatMap((text) => wrapText(text, widthOf(context) - 2)),
     ),
     '',
     ...formatLabelled(
@@ -65,10 +66,10 @@ export function statusScreen(cluster: EtcdCluster, seen: ScreenContext): string 
         ...(isEdited ? [['NEXT', 'The operator has not looked at the last change of the spec yet.'] as const] : []),
         ...(actions.length === 0 ? [defaultAction(status)] : actions).map((text) => ['YOU', text] as const),
       ],
-      seen,
+      context,
     ),
-    ...migrationLines(cluster, seen),
-    ...memberTable(status, seen),
+    ...migrationLines(cluster, context),
+    ...memberTable(status, context),
   ]);
 }
 
@@ -86,8 +87,8 @@ export function overviewScreen(clusters: readonly EtcdCluster[], seenIn: (namesp
 }
 
 /** One cluster's line in the status overview: its name and its availability. */
-const overviewLine = (cluster: EtcdCluster, length: number, seen: ScreenContext): string =>
-  `${(seen.paint ?? noColour)('bold', clusterDisplayKey(cluster).padEnd(length))}  ${headline(cluster.status, seen)}`;
+const overviewLine = (cluster: EtcdCluster, length: number, context: ScreenContext): string =>
+  `${(context.paint ?? noColour)('bold', clusterDisplayKey(cluster).padEnd(length))}  ${headline(cluster.status, context)}`;
 
 /** The message for a cluster that no operator has reconciled yet. */
 const notObservedMessage = 'No operator has looked at this cluster yet. If this lasts, read the log of the operator.';
@@ -95,9 +96,9 @@ const notObservedMessage = 'No operator has looked at this cluster yet. If this 
 const joinLines = (all: readonly string[]): string => `${all.join('\n')}\n`;
 
 /** Whether clients are served, in capital letters, and what the cluster can lose. */
-function headline(status: EtcdClusterStatus | undefined, seen: ScreenContext): string {
-  const { paint = noColour } = seen;
-  const silent = operatorAbsentMessage(seen);
+function headline(status: EtcdClusterStatus | undefined, context: ScreenContext): string {
+  const { paint = noColour } = context;
+  const silent = operatorAbsentMessage(context);
   if (silent !== undefined) return `${paint('red', 'UNKNOWN')}: ${silent}`;
   const available = status?.conditions?.find(({ type }) => type === 'Available');
   if (status === undefined || available === undefined) return paint('yellow', 'NEW');
@@ -212,11 +213,11 @@ const pluginActionFor = (cluster: EtcdCluster, reason = ''): string | undefined 
     : undefined;
 
 /** Each text beside its label, and the same label only once. */
-function formatLabelled(texts: readonly (readonly [string, string])[], seen: ScreenContext): readonly string[] {
-  const { paint = noColour } = seen;
+function formatLabelled(texts: readonly (readonly [string, string])[], context: ScreenContext): readonly string[] {
+  const { paint = noColour } = context;
   return texts.flatMap(([label, text], index) => {
     const shown = texts[index - 1]?.[0] === label ? '' : label;
-    return wrapText(text, widthOf(seen) - 6).map((line, i) =>
+    return wrapText(text, widthOf(context) - 6).map((line, i) =>
       `${paint('bold', (i === 0 ? shown : '').padEnd(6))}${line}`.trimEnd(),
     );
   });
@@ -228,13 +229,13 @@ function migrationLines(cluster: EtcdCluster, { now, paint = noColour }: ScreenC
   return heading === undefined ? [] : ['', paint('bold', heading), ...rows];
 }
 
-function memberTable({ members = [], phase }: EtcdClusterStatus, seen: ScreenContext): readonly string[] {
-  const { now, paint = noColour } = seen;
+function memberTable({ members = [], phase }: EtcdClusterStatus, context: ScreenContext): readonly string[] {
+  const { now, paint = noColour } = context;
   if (members.length === 0 || phase === 'Hibernated') return [];
   const [heading = '', ...rows] = formatTable([columns, ...members.map((member) => memberRow(member, now))]);
   const noted = rows.flatMap((row, index) => {
     const { healthy, message = '' } = members[index] ?? { healthy: true };
-    return healthy ? [row] : [paint('yellow', row), ...indented(wrapText(message, widthOf(seen) - 4), 4)];
+    return healthy ? [row] : [paint('yellow', row), ...indented(wrapText(message, widthOf(context) - 4), 4)];
   });
   return ['', paint('bold', heading), ...noted];
 }

@@ -46,10 +46,10 @@ export function historyGauges(registers: Registry[]) {
   }));
   return {
     /** Sets the gauges of one cluster (`namespace/name`). Without figures: removes them. */
-    set: (key: string, figures: HistoryMetricValues | undefined): void => {
+    set: (key: string, values: HistoryMetricValues | undefined): void => {
       const { namespace, name } = splitKey(key);
       for (const { figure, unit, gauge } of gauges) {
-        const value = figures?.[figure];
+        const value = values?.[figure];
         if (value === undefined) gauge.remove({ namespace, name });
         else gauge.set({ namespace, name }, value / unit);
       }

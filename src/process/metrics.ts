@@ -32,7 +32,7 @@ function registerBuildInfo(registers: Registry[]): void {
 function shardGauges(registers: Registry[]) {
   const of = metricConfigFactory(registers);
   const leading = new Gauge(of('leading', '1 while this replica holds the Lease. The others work, too.', []));
-  const shares = new Gauge(of('shares', 'Number of shards of the namespaces that this replica works in, of 240.', []));
+  const shards = new Gauge(of('shares', 'Number of shards of the namespaces that this replica works in, of 240.', []));
   const clusters = clusterGauges(registers);
   const users = userGauges(registers);
   const histories = historyGauges(registers);
@@ -41,13 +41,13 @@ function shardGauges(registers: Registry[]) {
   return {
     inaccessible: clusters.setInaccessible,
     leading: (is: boolean): void => leading.set(is ? 1 : 0),
-    shares: (n: number): void => shares.set(n),
+    shards: (n: number): void => shards.set(n),
     cluster(key: string, status: EtcdClusterStatus | undefined): void {
       clusters.set(key, status);
       costs.show(key, status !== undefined);
     },
-    spent(controller: ControllerName, { key, ranMs }: ReconcileReport, spending: RequestCounts): void {
-      if (clusterKeyedControllers.has(controller)) costs.add(key, ranMs, spending);
+    spent(controller: ControllerName, { key, ranMs }: ReconcileReport, counts: RequestCounts): void {
+      if (clusterKeyedControllers.has(controller)) costs.add(key, ranMs, counts);
     },
     waitingCreations: (n: number): void => waiting.set(n),
     history: histories.set,

@@ -15,13 +15,13 @@ import { isTransientStatus, tokenProvider, type TokenError } from './tokens.ts';
 const hasWorkloadIdentity = (): boolean => process.env['AZURE_FEDERATED_TOKEN_FILE'] !== undefined;
 
 /** The credential of the Pod's Workload Identity, or of the node's managed identity. Its `getToken` throws a `TokenError`. */
-export function azureCloudIdentity(connecting: TokenCredentialOptions, patience: RetryPolicy): TokenCredential {
+export function azureCloudIdentity(connecting: TokenCredentialOptions, policy: RetryPolicy): TokenCredential {
   // No retries here: the request to the store is retried, and the token request with it.
   const options = { ...connecting, retryOptions: { maxRetries: 0 } };
   const getToken = tokenProvider(() => {
     const credential = hasWorkloadIdentity() ? workloadIdentityCredential(options) : managedIdentityCredential(options);
     return () => credential.getToken('https://storage.azure.com/.default');
-  }, patience);
+  }, policy);
   return { getToken };
 }
 

@@ -40,12 +40,12 @@ const uploadConcurrency = 2;
 export async function createAzureClient(
   details: AzureDestination,
   credentials: string,
-  patience: RetryPolicy,
+  policy: RetryPolicy,
 ): Promise<StoreClient> {
   const { credentialsSecret: secret, serviceURL } = details;
   const login =
     secret === undefined
-      ? await credentialsFromIdentity(patience)
+      ? await credentialsFromIdentity(policy)
       : credentialsFromSecret(await readAzureSecret(credentials, secret), secret, serviceURL);
   const containerWith = containerClientFactory(details, login);
   const container = containerWith((request, next) => next.sendRequest(request));
@@ -150,13 +150,13 @@ const sendWithRetry =
     ask((abortSignal, onUploadProgress) => next.sendRequest(Object.assign(request, { abortSignal, onUploadProgress })));
 
 /** The Azure credentials of the Pod's cloud identity. */
-async function credentialsFromIdentity(patience: RetryPolicy): Promise<AzureCredentials> {
+async function credentialsFromIdentity(policy: RetryPolicy): Promise<AzureCredentials> {
   const { azureCloudIdentity: cloudIdentity, azureTokenFailure: tokenFailure } = await import('./azure-identity.ts');
   const advise = adviceByErrorCode({
     AuthorizationPermissionMismatch: 'It needs the role Storage Blob Data Contributor',
   });
   return {
-    credential: cloudIdentity({ proxyOptions }, patience),
+    credential: cloudIdentity({ proxyOptions }, policy),
     query: '',
     secrets: [],
     refineFailure: (failure, error) => (error instanceof TokenError ? tokenFailure(error) : advise(failure)),

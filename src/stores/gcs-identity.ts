@@ -35,7 +35,7 @@ export const placeholderProjectId = 'none';
 export function authHeadersProvider(
   account: JWTInput | undefined,
   agent: (url: URL) => Agent,
-  patience: RetryPolicy,
+  policy: RetryPolicy,
 ): () => Promise<Headers> {
   // Only the metadata server is asked through this instance, which would otherwise use HTTPS_PROXY.
   gaxios.instance.defaults.agent = new Agent();
@@ -52,7 +52,7 @@ export function authHeadersProvider(
       Object.assign(Object(Object(client).stsCredential), { transporter: client.transporter });
       return client.getRequestHeaders();
     };
-  }, patience);
+  }, policy);
 }
 
 /** Classifies a failure to get a Google token. */

@@ -24,11 +24,11 @@ interface ListPage {
 export async function createGcsClient(
   { bucket, credentialsSecret: secret }: NonNullable<Destination['gcs']>,
   credentials: string,
-  patience: RetryPolicy,
+  policy: RetryPolicy,
 ): Promise<StoreClient> {
   const account = secret === undefined ? undefined : await readServiceAccountKey(credentials, secret);
   const agent = httpAgentCache();
-  const send = authorizedSender(authHeadersProvider(account, agent, patience), agent);
+  const send = authorizedSender(authHeadersProvider(account, agent, policy), agent);
   const { apiEndpoint } = new Storage({ projectId: placeholderProjectId });
   const path = `/storage/v1/b/${encodeURIComponent(bucket)}/o`;
   const objects = `${apiEndpoint}${path}`;

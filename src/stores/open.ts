@@ -29,11 +29,11 @@ export async function openStore(
 async function createClient(
   { type, s3, gcs, azure }: Destination,
   folders: StoreFolders,
-  patience: RetryPolicy,
+  policy: RetryPolicy,
 ): Promise<StoreClient> {
   if (type === 'VolumeClaim') return (await import('./volume.ts')).createVolumeClient(folders.volume);
-  if (s3 !== undefined) return (await import('./s3.ts')).createS3Client(s3, folders, patience);
-  if (gcs !== undefined) return (await import('./gcs.ts')).createGcsClient(gcs, folders.credentials, patience);
-  if (azure !== undefined) return (await import('./azure.ts')).createAzureClient(azure, folders.credentials, patience);
+  if (s3 !== undefined) return (await import('./s3.ts')).createS3Client(s3, folders, policy);
+  if (gcs !== undefined) return (await import('./gcs.ts')).createGcsClient(gcs, folders.credentials, policy);
+  if (azure !== undefined) return (await import('./azure.ts')).createAzureClient(azure, folders.credentials, policy);
   throw new Bug(`a destination of type ${type} without its details`);
 }

@@ -16,9 +16,9 @@ export class RetryingStore implements Store {
   /** Whether the store has ever responded. Then the destination is right, and later failures are outages. */
   #hasAnswered = false;
 
-  constructor(client: StoreClient, patience: RetryPolicy) {
+  constructor(client: StoreClient, policy: RetryPolicy) {
     this.#client = client;
-    this.#retryPolicy = patience;
+    this.#retryPolicy = policy;
   }
 
   write(name: string, body: AsyncIterable<Uint8Array> | Uint8Array, expectedSize?: number): Promise<void> {

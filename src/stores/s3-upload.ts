@@ -29,10 +29,10 @@ export async function uploadToS3(
   bucket: S3Bucket,
   name: string,
   body: AsyncIterable<Uint8Array>,
-  writing: StoreWriteOptions,
+  options: StoreWriteOptions,
 ) {
-  const partSize = partSizeFor(writing.expectedSize);
-  const upload = new S3Upload(bucket, name, writing.ask, name.endsWith('.json') ? 'Default' : 'Configured');
+  const partSize = partSizeFor(options.expectedSize);
+  const upload = new S3Upload(bucket, name, options.ask, name.endsWith('.json') ? 'Default' : 'Configured');
   try {
     await sendParts(splitIntoParts(body, partSize), (part, number) =>
       // One request is enough for a small object.
@@ -88,10 +88,10 @@ class S3Upload {
 
   async putObject(Body: Uint8Array): Promise<void> {
     const { details } = this.#bucket;
-    await withObjectOptions(details, this.#preferredClass, (wishes) =>
+    await withObjectOptions(details, this.#preferredClass, (options) =>
       withIfNoneMatch((condition) =>
         withChecksumFallback(details, (checksum) => {
-          const input = { ...this.#object, ...wishes, ...condition, ...checksumFields(Body, checksum), Body };
+          const input = { ...this.#object, ...options, ...condition, ...checksumFields(Body, checksum), Body };
           return this.#retry(
             (signal, alive) => this.#bucket.send(new PutObjectCommand(input), signal, alive),
             partTimeoutFactor,
@@ -119,8 +119,8 @@ class S3Upload {
     return withChecksumFallback(details, async (checksum) => {
       // An upload has one kind of checksum from its start.
       await this.abort();
-      const { UploadId } = await withObjectOptions(details, this.#preferredClass, (wishes) => {
-        const input = { ...this.#object, ...wishes, ...(checksum === 'CRC32' ? crc32Option : {}) };
+      const { UploadId } = await withObjectOptions(details, this.#preferredClass, (options) => {
+        const input = { ...this.#object, ...options, ...(checksum === 'CRC32' ? crc32Option : {}) };
         return this.#retry((signal) => this.#bucket.send(new CreateMultipartUploadCommand(input), signal));
       });
       if (UploadId === undefined) throw new StoreError('Refused', 'The answer is not one of S3. Check `s3.endpoint`');
@@ -225,7 +225,7 @@ function withIfNoneMatch<T>(write: (condition: { readonly IfNoneMatch?: '*' }) =
 async function withObjectOptions<T>(
   details: S3Destination,
   preferredClass: PreferredClass,
-  write: (wishes: ObjectOptions) => Promise<T>,
+  write: (options: ObjectOptions) => Promise<T>,
 ): Promise<T> {
   const { encryption: ServerSideEncryption, kmsKeyID: SSEKMSKeyId, storageClass } = details;
   // The type has only the classes of AWS, and other stores have their own.
@@ -234,10 +234,10 @@ async function withObjectOptions<T>(
     preferredClass === 'Default' && storageClass !== undefined ? [{ ...all, StorageClass: undefined }] : [];
   const isDenied = (error: unknown): boolean => parseS3Error(error).name === 'AccessDenied';
   const [first, ...others] = [...spared, all, { ...all, ACL: 'bucket-owner-full-control' } as const];
-  const next = (tried: Promise<T>, wishes: ObjectOptions): Promise<T> =>
+  const next = (tried: Promise<T>, options: ObjectOptions): Promise<T> =>
     tried.catch((error: unknown) => {
       if (!isDenied(error)) throw error;
-      return write(wishes).catch(preferEarlierRefusal(error));
+      return write(options).catch(preferEarlierRefusal(error));
     });
   return others.reduce(next, write(first));
 }

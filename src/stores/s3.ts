@@ -21,9 +21,9 @@ import { putToS3, uploadToS3 } from './s3-upload.ts';
 export async function createS3Client(
   details: S3Destination,
   folders: SecretFolders,
-  patience: RetryPolicy,
+  policy: RetryPolicy,
 ): Promise<StoreClient> {
-  const bucket = await connectToBucket(details, folders, patience);
+  const bucket = await connectToBucket(details, folders, policy);
   const Bucket = details.bucket;
   return {
     write: (name, body, writing) => uploadToS3(bucket, name, body, writing),

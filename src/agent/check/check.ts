@@ -63,12 +63,12 @@ export async function runPerformanceCheck(task: CheckTask, tools: CheckTools): P
 /** Connects to the members, sends the load test's puts, and logs the progress each second. */
 async function runWriteLoad(
   task: CheckTask,
-  ways: readonly MemberAccess[],
+  accesses: readonly MemberAccess[],
   keyOf: KeyOfWrite,
   tools: CheckTools,
 ): Promise<WriteTimings> {
   using stack = new DisposableStack();
-  const links = ways.map((way) => stack.use(new PutConnection(way, task.holdsMembers)));
+  const links = accesses.map((way) => stack.use(new PutConnection(way, task.holdsMembers)));
   await waitForConnections(links, tools);
   const value = randomBytes(1024);
   const began = performance.now();
@@ -101,7 +101,7 @@ async function waitForConnections(
 
 /** The numbers of the acknowledged writes that this member lacks. Undefined if the member does not answer. */
 async function findLostWrites(
-  way: MemberAccess,
+  access: MemberAccess,
   { answered }: WriteTimings,
   keyOf: KeyOfWrite,
   { stopping: signal, patienceMs }: CheckTools,
@@ -110,7 +110,7 @@ async function findLostWrites(
   let first = 0;
   for (let end = performance.now() + patienceMs; performance.now() < end; await delay(250, undefined, { signal })) {
     // Retried until the timeout. If no member answers, the verdict says so.
-    await withMemberConnection(way, putTimeoutMs, async (call) => {
+    await withMemberConnection(access, putTimeoutMs, async (call) => {
       for (; first < answered.length; first += checkKeyDeleteBatchSize) {
         const page = { key: keyOf(first), rangeEnd: keyOf(first + checkKeyDeleteBatchSize), keysOnly: true };
         const found = new Set(

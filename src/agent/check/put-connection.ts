@@ -52,8 +52,8 @@ export class PutConnection implements Disposable {
   #open: { readonly session: ClientHttp2Session; readonly token: string | undefined; leave(): void } | undefined;
 
   /** `holds`: keeps a call open, as a client with a watch does. */
-  constructor(way: MemberAccess, holds = false) {
-    this.#access = way;
+  constructor(access: MemberAccess, holds = false) {
+    this.#access = access;
     this.#keepsCallOpen = holds;
     void this.#reconnectLoop();
   }

@@ -19,12 +19,15 @@ export interface HistoryBranch {
 }
 
 /** A map key for a run of segments: its generation, and the hash of its last segment. */
-const runID = (part: Generation, hash: string): string => `${generationName(part)}/${hash}`;
+const runID = (generation: Generation, hash: string): string => `${generationName(generation)}/${hash}`;
 
 /** Links runs of backup segments by their hashes into unbroken chains, one for each tip. Leaves out invalidated runs. */
-export function branchesOf(all: readonly SegmentRun[], voids: readonly Invalidation[]): readonly HistoryBranch[] {
+export function branchesOf(
+  all: readonly SegmentRun[],
+  invalidations: readonly Invalidation[],
+): readonly HistoryBranch[] {
   const valid = new Map(
-    all.filter((run) => !isInvalidated(run, voids)).map((run) => [runID(run.part, run.end.hash), run]),
+    all.filter((run) => !isInvalidated(run, invalidations)).map((run) => [runID(run.part, run.end.hash), run]),
   );
   const continued = new Set([...valid.values()].map(({ part, before }) => runID(part, before)));
   const previousOf = predecessorsIn(all);
@@ -33,7 +36,7 @@ export function branchesOf(all: readonly SegmentRun[], voids: readonly Invalidat
     .map(([, tip]) => {
       const runs = chainEndingAt(tip, ({ part, before }) => valid.get(runID(part, before)));
       const [first = tip] = runs;
-      const cause = interruptionCauseOf(first, previousOf.get(first), voids);
+      const cause = interruptionCauseOf(first, previousOf.get(first), invalidations);
       const { last, time: until } = tip.end;
       return { part: tip.part, cause, runs, after: first.after, last, since: first.since, until };
     });
@@ -66,15 +69,15 @@ function predecessorsIn(all: readonly SegmentRun[]): ReadonlyMap<SegmentRun, Seg
 function interruptionCauseOf(
   { part, before }: SegmentRun,
   previous: SegmentRun | undefined,
-  voids: readonly Invalidation[],
+  invalidations: readonly Invalidation[],
 ): InterruptionCause {
-  if (previous !== undefined && isInvalidated(previous, voids)) return 'MemberDiverged';
+  if (previous !== undefined && isInvalidated(previous, invalidations)) return 'MemberDiverged';
   return previous?.part.begin === part.begin && before !== noHash ? 'SegmentMissing' : part.cause;
 }
 
 /** Whether a run of segments has writes from a member that was later found to have divergent data. */
-const isInvalidated = ({ part, since, end }: SegmentRun, voids: readonly Invalidation[]): boolean =>
-  voids.some(
+const isInvalidated = ({ part, since, end }: SegmentRun, invalidations: readonly Invalidation[]): boolean =>
+  invalidations.some(
     ({ clusterID, id, equalRevision, time }) =>
       clusterID === part.clusterID && id === end.member && end.last > BigInt(equalRevision) && since <= time,
   );

@@ -121,8 +121,9 @@ const readConcurrency = 8;
 /** The revisions at which the time of a run must stay exact: those of snapshots and invalidations. */
 export const boundaryRevisions = (
   snapshots: readonly ListedSnapshot[],
-  voids: readonly Invalidation[],
+  invalidations: readonly Invalidation[],
 ): readonly bigint[] =>
-  [...snapshots.map(({ manifest }) => manifest.revision), ...voids.map(({ equalRevision }) => equalRevision)].map(
-    BigInt,
-  );
+  [
+    ...snapshots.map(({ manifest }) => manifest.revision),
+    ...invalidations.map(({ equalRevision }) => equalRevision),
+  ].map(BigInt);

@@ -29,10 +29,10 @@ export class SegmentChain {
   #markedHour = '';
 
   /** `end`: the last segment, to continue a generation that exists. */
-  constructor(catalog: HistoryCatalog, recipients: readonly string[], part: Generation, end?: Segment) {
+  constructor(catalog: HistoryCatalog, recipients: readonly string[], generation: Generation, end?: Segment) {
     this.#catalog = catalog;
     this.#recipients = recipients;
-    this.part = part;
+    this.part = generation;
     this.#end = end;
   }
 

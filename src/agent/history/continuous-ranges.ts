@@ -33,7 +33,7 @@ export interface BaseSnapshot extends ListedSnapshot {
   readonly from: number;
 }
 
-/** An unbroken sequence of recorded revisions, with its base snapshots. Fields call it `stretch`. */
+/** An unbroken sequence of recorded revisions, with its base snapshots. */
 export interface ContinuousRange extends TimelineBranch {
   /** The oldest first. Without one, nothing of this range can be restored. */
   readonly bases: readonly BaseSnapshot[];
@@ -48,17 +48,17 @@ export function continuousRangesOf(listing: HistoryListing): readonly Continuous
     times: timeSpanOfRuns(branch.runs),
   }));
   const byTimeline = Map.groupBy(trustedSnapshots(listing), ({ manifest }) => timelineOfSnapshot(manifest, all));
-  return all.map((stretch) => {
-    const bases = (byTimeline.get(stretch.timeline) ?? []).flatMap((snapshot) => asBaseOfRange(snapshot, stretch));
-    return { ...stretch, bases: bases.sort((a, b) => Number(a.revision - b.revision) || a.from - b.from) };
+  return all.map((range) => {
+    const bases = (byTimeline.get(range.timeline) ?? []).flatMap((snapshot) => asBaseOfRange(snapshot, range));
+    return { ...range, bases: bases.sort((a, b) => Number(a.revision - b.revision) || a.from - b.from) };
   });
 }
 
 /** The same ranges for a reader who can use only some of the snapshots. */
 export const filterBases = (
-  stretches: readonly ContinuousRange[],
+  ranges: readonly ContinuousRange[],
   isUsable: (base: BaseSnapshot) => boolean,
-): readonly ContinuousRange[] => stretches.map((stretch) => ({ ...stretch, bases: stretch.bases.filter(isUsable) }));
+): readonly ContinuousRange[] => ranges.map((range) => ({ ...range, bases: range.bases.filter(isUsable) }));
 
 /** The first time that a base can restore in a clock period. The times of earlier periods say nothing about it. */
 export function earliestRestorableTime({ period, from, manifest }: BaseSnapshot, inPeriod: number): number {
@@ -104,7 +104,7 @@ const beganWithin = (manifest: SnapshotManifest, { part, times }: RangeWithoutBa
 
 /** The timeline that a snapshot belongs to. Only the time tells: timelines of one cluster ID have the same revisions. Undefined if none or several fit. */
 function timelineOfSnapshot(manifest: SnapshotManifest, all: readonly RangeWithoutBases[]): Timeline | undefined {
-  const possible = all.filter((stretch) => beganWithin(manifest, stretch));
+  const possible = all.filter((range) => beganWithin(manifest, range));
   const start = parseTimeMs(manifest.startTime);
   const observing = ({ periods }: RangeWithoutBases): boolean =>
     periods.some(({ observed }) => observed.some((span) => spanContains(widenSpan(span, 1000), start)));
@@ -117,14 +117,14 @@ function onlyTimeline([first, ...others]: readonly RangeWithoutBases[]): Timelin
 }
 
 /** The snapshot as a base of this range, or an empty list if it is none. Revisions decide. Times only exclude. */
-function asBaseOfRange(snapshot: ListedSnapshot, stretch: RangeWithoutBases): readonly BaseSnapshot[] {
+function asBaseOfRange(snapshot: ListedSnapshot, range: RangeWithoutBases): readonly BaseSnapshot[] {
   const { manifest } = snapshot;
-  const { after, times, periods } = stretch;
+  const { after, times, periods } = range;
   const revision = BigInt(manifest.revision);
   const completed = parseTimeMs(manifest.completionTime);
   // A segment before this range can have a user or a lease of the same revision, which came after the snapshot.
   const lacksNothing = revision > after || (revision === after && beganSince(manifest, times.from));
-  if (!lacksNothing || !beganWithin(manifest, stretch) || completed > times.until) return [];
+  if (!lacksNothing || !beganWithin(manifest, range) || completed > times.until) return [];
   const reaches = ({ end }: SegmentRun): boolean => end.last >= revision;
   const period = periods.findIndex(({ runs }) => runs.some(reaches));
   const reached = periods[period]?.runs.find(reaches);

@@ -21,8 +21,8 @@ export interface RecoveryOverview {
 
 /** Merges recovery windows into one span with its gaps. `windows`: those of the ranges, or some of them. */
 export function recoveryOverviewOf(
-  stretches: readonly ContinuousRange[],
-  windows = recoveryWindows(stretches),
+  ranges: readonly ContinuousRange[],
+  windows = recoveryWindows(ranges),
 ): RecoveryOverview {
   const offered = unionOfSpans(windows);
   const [first] = offered;
@@ -31,12 +31,12 @@ export function recoveryOverviewOf(
   const byStart = new Map(windows.map((window) => [window.from, window]));
   const gaps = gapsBetween(offered).map((gap) => {
     const next = byStart.get(gap.until + 1);
-    return { span: widenSpan(gap, 1), cause: next && gapCauseOf(gap, next, stretches) };
+    return { span: widenSpan(gap, 1), cause: next && gapCauseOf(gap, next, ranges) };
   });
   const closed = gaps.flatMap(({ span, cause }) => (cause === undefined ? [] : [{ ...span, cause }]));
-  const newest = stretches.at(-1);
+  const newest = ranges.at(-1);
   const isOpen = newest?.bases.length === 0;
-  const open = isOpen ? [{ from: last.until, cause: firstCauseAfter(last.until, stretches) ?? newest.cause }] : [];
+  const open = isOpen ? [{ from: last.until, cause: firstCauseAfter(last.until, ranges) ?? newest.cause }] : [];
   return {
     span: { from: first.from, until: last.until },
     interruptions: [...closed, ...open],
@@ -47,14 +47,12 @@ export function recoveryOverviewOf(
 /** Why there is a gap before this window. Undefined: the range after the gap has all writes of the gap, and only their times are in doubt. */
 function gapCauseOf(
   gap: TimeSpan,
-  { stretch, period }: RecoveryWindow,
+  { range, period }: RecoveryWindow,
   all: readonly ContinuousRange[],
 ): InterruptionCause | undefined {
-  if (!stretch.bases.some((base) => earliestRestorableTime(base, period) < gap.from))
-    return firstCauseAfter(gap.from - 1, all, gap.until + 1) ?? stretch.cause;
-  return all.some(({ timeline }) => timeline !== stretch.timeline && spansOverlap(timeline, gap))
-    ? 'Overlap'
-    : undefined;
+  if (!range.bases.some((base) => earliestRestorableTime(base, period) < gap.from))
+    return firstCauseAfter(gap.from - 1, all, gap.until + 1) ?? range.cause;
+  return all.some(({ timeline }) => timeline !== range.timeline && spansOverlap(timeline, gap)) ? 'Overlap' : undefined;
 }
 
 /** The interruption cause of the first continuous range that begins after this time. */

@@ -13,7 +13,7 @@ import type { RecoveryTarget } from './restore-plan.ts';
 
 /** Which part of a history to read: from a revision up to a recovery target. */
 export interface HistoryRead {
-  readonly stretch: ContinuousRange;
+  readonly range: ContinuousRange;
   /** The revision that the receiver has already, such as that of the base. */
   readonly after: bigint;
   readonly moment: RecoveryTarget;
@@ -26,12 +26,12 @@ export async function* readHistoryEntries(
   catalog: HistoryCatalog,
   reading: HistoryRead,
 ): AsyncGenerator<readonly HistoryEntry[]> {
-  const { stretch, after, moment, identities } = reading;
-  if (after < stretch.after) throw missingHistoryError(after);
-  const lastPeriod = lastPeriodIndex(stretch, moment);
-  for (const [period, { runs }] of stretch.periods.slice(0, lastPeriod + 1).entries()) {
+  const { range, after, moment: target, identities } = reading;
+  if (after < range.after) throw missingHistoryError(after);
+  const lastPeriod = lastPeriodIndex(range, target);
+  for (const [period, { runs }] of range.periods.slice(0, lastPeriod + 1).entries()) {
     // All writes of an earlier clock period came before the time, whatever their own times say.
-    const limit = moment.target === 'Time' && period < lastPeriod ? ({ target: 'Newest' } as const) : moment;
+    const limit = target.target === 'Time' && period < lastPeriod ? ({ target: 'Newest' } as const) : target;
     for await (const packed of downloadSegments(catalog, runs, after)) {
       const entries = await unpackSegment(packed, identities);
       const end = entries.findIndex((entry) => entry.kind === 'Transaction' && isPastTarget(entry, limit));
@@ -43,15 +43,15 @@ export async function* readHistoryEntries(
 }
 
 /** The index of the clock period in which the reading ends. */
-function lastPeriodIndex(stretch: ContinuousRange, moment: RecoveryTarget): number {
-  if (moment.target !== 'Time') return stretch.periods.length - 1;
-  const window = recoveryWindows([stretch]).findLast((each) => spanContains(each, moment.time));
+function lastPeriodIndex(range: ContinuousRange, target: RecoveryTarget): number {
+  if (target.target !== 'Time') return range.periods.length - 1;
+  const window = recoveryWindows([range]).findLast((each) => spanContains(each, target.time));
   if (window === undefined) throw new Bug('a reading of a time that no recovery window has');
   return window.period;
 }
 
-const isPastTarget = ({ time, revision }: Pick<HistoryEntry, 'time' | 'revision'>, moment: RecoveryTarget): boolean =>
-  moment.target === 'Time' ? time > moment.time : moment.target === 'Revision' && revision > moment.revision;
+const isPastTarget = ({ time, revision }: Pick<HistoryEntry, 'time' | 'revision'>, target: RecoveryTarget): boolean =>
+  target.target === 'Time' ? time > target.time : target.target === 'Revision' && revision > target.revision;
 
 /** Yields in order the backup segments of these runs that reach revision `after` or a later one. */
 async function* downloadSegments(catalog: HistoryCatalog, runs: readonly SegmentRun[], after: bigint) {

@@ -8,9 +8,9 @@ import { maxSegmentDistanceMs } from './runs.ts';
 import { subtractSpans, gapsBetween, intersectSpans, overlappingSpans, unionOfSpans, widenSpan } from './spans.ts';
 import { earliestRestorableTime, type ContinuousRange } from './continuous-ranges.ts';
 
-/** A time span in which each point can be restored from the continuous range `stretch`. */
+/** A time span in which each point can be restored from one continuous range. */
 export interface RecoveryWindow extends TimeSpan {
-  readonly stretch: ContinuousRange;
+  readonly range: ContinuousRange;
   /** The index of the clock period that has these times. */
   readonly period: number;
 }
@@ -19,28 +19,28 @@ export interface RecoveryWindow extends TimeSpan {
 export function recoveryWindows(all: readonly ContinuousRange[]): readonly RecoveryWindow[] {
   const observedByAny = unionOfSpans(all.flatMap(({ periods }) => observedSpansOf(periods)));
   const timelines = [...new Set(all.map(({ timeline }) => timeline))];
-  return all.flatMap((stretch, at) => {
-    if (stretch.bases.length === 0) return [];
-    const further = all.slice(at + 1).filter(({ timeline }) => timeline === stretch.timeline);
-    if (further.some((other) => isClockBehind(stretch, other))) return [];
-    const siblings = all.filter((other) => other !== stretch && other.timeline === stretch.timeline);
-    const otherTimelines = timelines.filter((timeline) => timeline !== stretch.timeline);
+  return all.flatMap((range, at) => {
+    if (range.bases.length === 0) return [];
+    const further = all.slice(at + 1).filter(({ timeline }) => timeline === range.timeline);
+    if (further.some((other) => isClockBehind(range, other))) return [];
+    const siblings = all.filter((other) => other !== range && other.timeline === range.timeline);
+    const otherTimelines = timelines.filter((timeline) => timeline !== range.timeline);
     const observedFurther = further.flatMap(({ periods }) => observedSpansOf(periods));
-    return stretch.periods.flatMap((own, period) => {
+    return range.periods.flatMap((own, period) => {
       const bounds = {
-        from: Math.min(...stretch.bases.map((base) => earliestRestorableTime(base, period))),
-        until: Math.min(stretch.until, stretch.timeline.until),
+        from: Math.min(...range.bases.map((base) => earliestRestorableTime(base, period))),
+        until: Math.min(range.until, range.timeline.until),
       };
-      const observedLater = unionOfSpans([...observedSpansOf(stretch.periods.slice(period + 1)), ...observedFurther]);
+      const observedLater = unionOfSpans([...observedSpansOf(range.periods.slice(period + 1)), ...observedFurther]);
       const covered = intersectSpans(coveredSpans(own, observedLater, observedByAny), [bounds]);
       const doubtful = [
         ...own.late,
-        ...repeatedClockSpans(own, stretch.periods),
+        ...repeatedClockSpans(own, range.periods),
         ...spansAfterClockJump(own, siblings),
         ...observedFurther,
         ...otherTimelines,
       ];
-      return subtractSpans(covered, doubtful).map((span) => ({ ...span, stretch, period }));
+      return subtractSpans(covered, doubtful).map((span) => ({ ...span, range, period }));
     });
   });
 }

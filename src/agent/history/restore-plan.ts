@@ -17,7 +17,7 @@ export type RecoveryTarget =
 export interface RestorePlan {
   readonly kind: 'Way';
   readonly base: BaseSnapshot;
-  readonly stretch: ContinuousRange;
+  readonly range: ContinuousRange;
   readonly moment: RecoveryTarget;
 }
 
@@ -39,23 +39,23 @@ export type Unrestorable =
  * Chooses the base and range for a recovery target, or says why there are none. `Newest` is the end of the last range with a base. A snapshot can be newer than
  * that, and the cluster can be a new and empty one.
  */
-export function planRestore(all: readonly ContinuousRange[], moment: RecoveryTarget): RestorePlan | Unrestorable {
-  if (moment.target === 'Newest') return planToNewest(all);
-  return moment.target === 'Time' ? planToTime(all, moment.time) : planToRevision(all, moment.revision);
+export function planRestore(all: readonly ContinuousRange[], target: RecoveryTarget): RestorePlan | Unrestorable {
+  if (target.target === 'Newest') return planToNewest(all);
+  return target.target === 'Time' ? planToTime(all, target.time) : planToRevision(all, target.revision);
 }
 
-const timelinesOf = (stretches: readonly ContinuousRange[]): readonly Timeline[] => [
-  ...new Set(stretches.map(({ timeline }) => timeline)),
+const timelinesOf = (ranges: readonly ContinuousRange[]): readonly Timeline[] => [
+  ...new Set(ranges.map(({ timeline }) => timeline)),
 ];
 
 /** Plans a restore to the latest point of the history. */
 function planToNewest(all: readonly ContinuousRange[]): RestorePlan | Unrestorable {
-  const stretch = all.findLast(({ bases }) => bases.length > 0);
-  const base = stretch?.bases.at(-1);
-  if (stretch === undefined || base === undefined) return { kind: 'Outside' };
-  const rivals = all.filter((other) => isPossiblyNewer(other, stretch));
-  if (rivals.length > 0) return { kind: 'Unclear', timelines: timelinesOf([...rivals, stretch]) };
-  return { kind: 'Way', base, stretch, moment: { target: 'Newest' } };
+  const range = all.findLast(({ bases }) => bases.length > 0);
+  const base = range?.bases.at(-1);
+  if (range === undefined || base === undefined) return { kind: 'Outside' };
+  const rivals = all.filter((other) => isPossiblyNewer(other, range));
+  if (rivals.length > 0) return { kind: 'Unclear', timelines: timelinesOf([...rivals, range]) };
+  return { kind: 'Way', base, range, moment: { target: 'Newest' } };
 }
 
 /** Whether the other range is possibly the one with the newest data. */
@@ -87,9 +87,9 @@ const isSuccessor = (later: Timeline, earlier: Timeline): boolean =>
 function planToTime(all: readonly ContinuousRange[], time: number): RestorePlan | Unrestorable {
   const windows = recoveryWindows(all);
   const window = windows.findLast((each) => spanContains(each, time));
-  const base = window?.stretch.bases.findLast((each) => earliestRestorableTime(each, window.period) <= time);
+  const base = window?.range.bases.findLast((each) => earliestRestorableTime(each, window.period) <= time);
   if (window !== undefined && base !== undefined)
-    return { kind: 'Way', base, stretch: window.stretch, moment: { target: 'Time', time } };
+    return { kind: 'Way', base, range: window.range, moment: { target: 'Time', time } };
   const timelines = timelinesOf(all).filter((timeline) => spanContains(timeline, time));
   if (timelines.length > 1) return { kind: 'Unclear', timelines };
   const span = recoveryOverviewOf(all, windows).late.find((each) => spanContains(each, time));
@@ -105,9 +105,9 @@ function planToTime(all: readonly ContinuousRange[], time: number): RestorePlan 
 function planToRevision(all: readonly ContinuousRange[], revision: bigint): RestorePlan | Unrestorable {
   const isEarlyEnough = (base: BaseSnapshot): boolean => base.revision <= revision;
   const reaching = all.filter(({ last }) => last >= revision);
-  const stretch = reaching.findLast(({ bases }) => bases.some(isEarlyEnough));
-  const base = stretch?.bases.findLast(isEarlyEnough);
-  if (stretch === undefined || base === undefined) {
+  const range = reaching.findLast(({ bases }) => bases.some(isEarlyEnough));
+  const base = range?.bases.findLast(isEarlyEnough);
+  if (range === undefined || base === undefined) {
     const { starts, ends } = restorableBounds(all);
     return outsideHistory(
       ends.findLast((end) => end.revision < revision),
@@ -116,14 +116,14 @@ function planToRevision(all: readonly ContinuousRange[], revision: bigint): Rest
   }
   const timelines = timelinesOf(reaching.filter(({ after, bases }) => after < revision || bases.some(isEarlyEnough)));
   if (timelines.length > 1) return { kind: 'Unclear', timelines };
-  return { kind: 'Way', base, stretch, moment: { target: 'Revision', revision } };
+  return { kind: 'Way', base, range, moment: { target: 'Revision', revision } };
 }
 
 /** The first and the last time and revision that each range can restore, the oldest first. */
 export function restorableBounds(
   all: readonly ContinuousRange[],
 ): Readonly<Record<'starts' | 'ends', readonly RestorablePoint[]>> {
-  const byStretch = [...Map.groupBy(recoveryWindows(all), ({ stretch }) => stretch)];
+  const byStretch = [...Map.groupBy(recoveryWindows(all), ({ range }) => range)];
   const starts = byStretch.map(([{ bases, last }, windows]) => ({
     time: Math.min(...windows.map(({ from }) => from)),
     revision: bases[0]?.revision ?? last,
@@ -146,8 +146,8 @@ const outsideHistory = (before: RestorablePoint | undefined, after: RestorablePo
 });
 
 /** The revision at which the replay ends at the latest. For a time, the listing only has the last revision of that hour. */
-export function highestRevisionOf({ base, stretch, moment }: RestorePlan): bigint {
-  if (moment.target === 'Revision') return moment.revision;
-  const time = moment.target === 'Time' ? moment.time : Infinity;
-  return stretch.runs.find(({ end }) => end.time >= time && end.last >= base.revision)?.end.last ?? stretch.last;
+export function highestRevisionOf({ base, range, moment: target }: RestorePlan): bigint {
+  if (target.target === 'Revision') return target.revision;
+  const time = target.target === 'Time' ? target.time : Infinity;
+  return range.runs.find(({ end }) => end.time >= time && end.last >= base.revision)?.end.last ?? range.last;
 }

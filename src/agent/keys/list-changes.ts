@@ -23,13 +23,13 @@ const maxChanges = 25;
 /** Runs the task ListChanges: finds the newest puts and deletes of one key in the history. */
 export async function listKeyChanges(task: ListChangesTask, tools: KeysTools): Promise<AgentAnswer> {
   const catalog = historyCatalogOf(task, tools);
-  const stretches = continuousRangesOf(await listOnceCaughtUp(catalog, task, { target: 'Newest' }, tools));
-  const first = stretches[0];
-  const last = stretches.at(-1);
+  const ranges = continuousRangesOf(await listOnceCaughtUp(catalog, task, { target: 'Newest' }, tools));
+  const first = ranges[0];
+  const last = ranges.at(-1);
   if (first === undefined || last === undefined)
     throw new AgentError('MomentNotCovered', 'The store has no history of this cluster yet.');
   const found: ListedChange[] = [];
-  const hours = stretches.flatMap((stretch, at) => splitIntoHours(stretch, stretches.slice(at + 1))).toReversed();
+  const hours = ranges.flatMap((range, at) => splitIntoHours(range, ranges.slice(at + 1))).toReversed();
   const report = throttleReports(tools);
   // The search can end at any change, so it has no total.
   let done = 0;
@@ -52,16 +52,16 @@ export async function listKeyChanges(task: ListChangesTask, tools: KeysTools): P
 const timeLimitOf = ({ time }: ListChangesTask): number => (time === undefined ? Infinity : parseTimeMs(time));
 
 /** Splits a range into one for each hour. It ends where one of its timeline begins that reaches further, so no change is listed twice. */
-function splitIntoHours(stretch: ContinuousRange, later: readonly ContinuousRange[]): readonly ContinuousRange[] {
+function splitIntoHours(range: ContinuousRange, later: readonly ContinuousRange[]): readonly ContinuousRange[] {
   const last = later
-    .filter(({ timeline }) => timeline === stretch.timeline)
-    .reduce((lowest, { after }) => (after < lowest ? after : lowest), stretch.last);
-  return stretch.periods.flatMap((period) => {
+    .filter(({ timeline }) => timeline === range.timeline)
+    .reduce((lowest, { after }) => (after < lowest ? after : lowest), range.last);
+  return range.periods.flatMap((period) => {
     const needed = period.runs.filter(({ after }) => after < last);
     return [...Map.groupBy(needed, hourFolder).values()].map((runs) => ({
-      ...stretch,
+      ...range,
       periods: [{ ...period, runs }],
-      after: runs[0]?.after ?? stretch.after,
+      after: runs[0]?.after ?? range.after,
       last,
     }));
   });
@@ -70,18 +70,18 @@ function splitIntoHours(stretch: ContinuousRange, later: readonly ContinuousRang
 /** The last changes of the key in this range, the oldest first, and one more than the answer takes. */
 async function readChanges(
   catalog: HistoryCatalog,
-  stretch: ContinuousRange,
+  continuousRange: ContinuousRange,
   task: ListChangesTask,
   tools: KeysTools & { readonly onRead: (entries: readonly HistoryEntry[]) => void },
 ) {
   const range = new KeySelection({ key: task.key });
   const counts = ({ time, revision }: HistoryEntry) =>
     time <= timeLimitOf(task) && revision <= (task.revision ?? Infinity);
-  const reading = { stretch, after: stretch.after, identities: tools.identities };
+  const reading = { range: continuousRange, after: continuousRange.after, identities: tools.identities };
   let found: readonly ListedChange[] = [];
   for await (const entries of readHistoryEntries(catalog, {
     ...reading,
-    moment: { target: 'Revision', revision: stretch.last },
+    moment: { target: 'Revision', revision: continuousRange.last },
   })) {
     tools.stopping.throwIfAborted();
     tools.onRead(entries);

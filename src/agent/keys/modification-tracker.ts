@@ -18,7 +18,7 @@ export interface KeyRestoreContext {
   readonly tools: KeysTools;
   readonly range: KeySelection;
   readonly old: HistoricalKeyStore;
-  readonly line: MemberConnection;
+  readonly connection: MemberConnection;
 }
 
 const watchIdleTimeoutMs = 60_000;
@@ -32,8 +32,8 @@ export class ModificationTracker {
   /** The revision of this agent's last write. It never returns to those keys, so they need no mark. */
   ownRevision = 0n;
 
-  constructor(site: KeyRestoreContext, previewRevision: bigint) {
-    this.#context = site;
+  constructor(context: KeyRestoreContext, previewRevision: bigint) {
+    this.#context = context;
     this.#trackedRevision = previewRevision;
   }
 
@@ -63,12 +63,12 @@ export class ModificationTracker {
   }
 
   async #openWatch(): Promise<AsyncGenerator<readonly Transaction[]>> {
-    const { line } = this.#context;
-    if (await line.isCompacted(this.#trackedRevision)) await this.#readHistory();
-    if (await line.isCompacted(this.#trackedRevision))
+    const { connection } = this.#context;
+    if (await connection.isCompacted(this.#trackedRevision)) await this.#readHistory();
+    if (await connection.isCompacted(this.#trackedRevision))
       throw stalePreviewError(`Neither etcd nor the history has the writes after revision ${this.#trackedRevision}`);
     const silent = () => new AgentError('KeysInterrupted', `Etcd sent nothing for ${watchIdleTimeoutMs / 1000} s.`);
-    return withIdleTimeout(line.watch(this.#trackedRevision + 1n), watchIdleTimeoutMs, silent);
+    return withIdleTimeout(connection.watch(this.#trackedRevision + 1n), watchIdleTimeoutMs, silent);
   }
 
   /** Reads modifications from the history instead: etcd keeps revisions for some minutes, and a person can think for longer. */
@@ -78,11 +78,11 @@ export class ModificationTracker {
     const own = continuousRangesOf(await listOwnHistory(catalog, task)).filter(
       ({ part }) => part.clusterID === task.cluster.id,
     );
-    const stretch = own.findLast(
+    const range = own.findLast(
       ({ timeline, after }) => timeline === own.at(-1)?.timeline && after <= this.#trackedRevision,
     );
-    if (stretch === undefined) return;
-    const reading = { stretch, after: this.#trackedRevision, identities: tools.identities };
+    if (range === undefined) return;
+    const reading = { range, after: this.#trackedRevision, identities: tools.identities };
     for await (const entries of readHistoryEntries(catalog, { ...reading, moment: { target: 'Newest' } })) {
       for (const entry of entries) this.#markKeys(entry);
       this.#trackedRevision = entries.at(-1)?.revision ?? this.#trackedRevision;

@@ -18,18 +18,18 @@ export interface KeyFacts {
 
 /** Whether a key restore writes one key back, and in which category it counts it. */
 export interface KeyDecision {
-  readonly fate: KeyOutcome;
+  readonly outcome: KeyOutcome;
   readonly writes: boolean;
 }
 
 /** Decides whether a key restore writes one key back, and in which category it counts it. */
 export function decideKey({ now, isTouched, hasLeaseEnded }: KeyFacts, overwrite: boolean): KeyDecision {
   // An earlier agent of the operation has brought such a key back.
-  if (now?.hasOldValue === true) return { fate: now.isCreatedSincePreview ? 'missing' : 'unchanged', writes: false };
-  if (isTouched) return { fate: 'writtenSince', writes: false };
-  if (now !== undefined && !overwrite) return { fate: 'changed', writes: false };
-  if (hasLeaseEnded) return { fate: 'leaseEnded', writes: false };
-  return { fate: now === undefined ? 'missing' : 'changed', writes: true };
+  if (now?.hasOldValue === true) return { outcome: now.isCreatedSincePreview ? 'missing' : 'unchanged', writes: false };
+  if (isTouched) return { outcome: 'writtenSince', writes: false };
+  if (now !== undefined && !overwrite) return { outcome: 'changed', writes: false };
+  if (hasLeaseEnded) return { outcome: 'leaseEnded', writes: false };
+  return { outcome: now === undefined ? 'missing' : 'changed', writes: true };
 }
 
 /** How many key names each group lists. The answer of an agent has 4,096 bytes for five groups. */
@@ -46,9 +46,9 @@ export class OutcomeTally {
   };
   #unchanged = 0;
 
-  add(key: Uint8Array, fate: KeyOutcome): void {
-    if (fate === 'unchanged') this.#unchanged += 1;
-    else this.#addToGroup(key, this.#groups[fate]);
+  add(key: Uint8Array, outcome: KeyOutcome): void {
+    if (outcome === 'unchanged') this.#unchanged += 1;
+    else this.#addToGroup(key, this.#groups[outcome]);
   }
 
   #addToGroup(key: Uint8Array, group: KeyRestoreOutcome['missing']): void {

@@ -48,17 +48,17 @@ const extraWaitMs = { Newest: 0, Revision: clockSkewToleranceMs, Time: 60_000 + 
 export async function listOnceCaughtUp(
   catalog: HistoryCatalog,
   task: HistoryTaskFields,
-  moment: ReplayTarget,
+  target: ReplayTarget,
   tools: KeysTools,
 ): Promise<HistoryListing> {
   const asked = parseTimeMs(task.askedTime);
   for (;;) {
-    const isLast = tools.now() > asked + task.delayMs + extraWaitMs[moment.target];
+    const isLast = tools.now() > asked + task.delayMs + extraWaitMs[target.target];
     const listing = await listOwnHistory(catalog, task);
     const { until = 0, last = 0n } = continuousRangesOf(listing).at(-1) ?? {};
     // Kubernetes notes whole seconds.
-    const time = moment.target === 'Time' ? parseTimeMs(moment.time) : asked + 1_000;
-    if (isLast || until >= time || (moment.target === 'Revision' && last >= BigInt(moment.revision))) return listing;
+    const time = target.target === 'Time' ? parseTimeMs(target.time) : asked + 1_000;
+    if (isLast || until >= time || (target.target === 'Revision' && last >= BigInt(target.revision))) return listing;
     await delay(1_000, undefined, { signal: tools.stopping });
   }
 }
@@ -70,26 +70,26 @@ export async function loadKeysAtTarget(
   old: HistoricalKeyStore,
   tools: KeysTools,
 ) {
-  const { moment, askedTime, folder } = task;
+  const { moment: target, askedTime, folder } = task;
   const catalog = historyCatalogOf(task, tools);
-  const { way } = chooseRestore(await listOnceCaughtUp(catalog, task, moment, tools), {
-    ...moment,
+  const { restorePlan } = chooseRestore(await listOnceCaughtUp(catalog, task, target, tools), {
+    ...target,
     askedTime,
     copy: folder,
   });
-  if (way === undefined) throw new Error('the recovery target has no restore plan');
+  if (restorePlan === undefined) throw new Error('the recovery target has no restore plan');
   const path = join(folder, 'base');
-  const { base } = await fetchFirstUsableBase(way, async (each) => {
+  const { base } = await fetchFirstUsableBase(restorePlan, async (each) => {
     await rm(path, { force: true });
     await downloadVerifiedSnapshot(each, path, tools);
   });
   const report = throttleReports(tools);
   for await (const changes of changesInBase(path, range, report)) old.apply(changes);
   await rm(path);
-  const total = Number(highestRevisionOf(way) - base.revision);
+  const total = Number(highestRevisionOf(restorePlan) - base.revision);
   let last = { revision: base.revision, time: 0 };
   for await (const entries of readHistoryEntries(catalog, {
-    ...way,
+    ...restorePlan,
     after: base.revision,
     identities: tools.identities,
   })) {
@@ -98,6 +98,6 @@ export async function loadKeysAtTarget(
     for (const entry of entries) old.apply(range.changesIn(entry));
     report({ done: Number(last.revision - base.revision), total, unit: 'Revisions' });
   }
-  const written = correctedTime(way.stretch.periods, last.revision, last.time, tools.now());
-  if (isLaterThanRequest(written, askedTime)) throw futureTargetError([way.stretch]);
+  const written = correctedTime(restorePlan.range.periods, last.revision, last.time, tools.now());
+  if (isLaterThanRequest(written, askedTime)) throw futureTargetError([restorePlan.range]);
 }

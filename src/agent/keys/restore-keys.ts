@@ -48,8 +48,8 @@ export async function runRestoreKeys(task: RestoreKeysTask, tools: RestoreKeysTo
   const { cluster, endpoints, shunned } = task;
   const settings = { clusterID: fromHex(cluster.id), endpoints, shunned: shunned.map(fromHex) };
   try {
-    using line = await new SourceCluster({ ...settings, identity: tools.identity }).connect();
-    return { ok: true, outcome: await new KeyRestorer({ task, tools, range, old, line }).run() };
+    using connection = await new SourceCluster({ ...settings, identity: tools.identity }).connect();
+    return { ok: true, outcome: await new KeyRestorer({ task, tools, range, old, connection }).run() };
   } catch (error) {
     if (error instanceof DiscontinuityError)
       throw new AgentError('KeysInterrupted', 'Etcd has ended the watch of the agent.');
@@ -85,16 +85,16 @@ export class KeyRestorer {
   #uncountedBytes = 0;
   #status: { readonly readAt: number; readonly response: StatusResponse } | undefined;
 
-  constructor(site: KeyRestoreContext) {
-    const { previewRevision } = site.task;
-    this.#context = site;
+  constructor(context: KeyRestoreContext) {
+    const { previewRevision } = context.task;
+    this.#context = context;
     this.#modifications =
-      previewRevision === undefined ? undefined : new ModificationTracker(site, BigInt(previewRevision));
+      previewRevision === undefined ? undefined : new ModificationTracker(context, BigInt(previewRevision));
   }
 
   async run(): Promise<KeyRestoreOutcome> {
-    const { line, old, range, task, tools } = this.#context;
-    const revision = await line.call(batchDeadlineMs).linearizableRead();
+    const { connection, old, range, task, tools } = this.#context;
+    const revision = await connection.call(batchDeadlineMs).linearizableRead();
     await this.#modifications?.trackUpTo(revision);
     const report = throttleReports(tools);
     const total = old.count();
@@ -110,7 +110,7 @@ export class KeyRestorer {
         done += keys.length;
       }
     }
-    const call = line.call(batchDeadlineMs);
+    const call = connection.call(batchDeadlineMs);
     const isPreview = this.#modifications === undefined && this.#uncountedBytes > 0;
     return withoutUndefined<KeyRestoreOutcome>({
       ...this.#tally.counts,
@@ -122,8 +122,8 @@ export class KeyRestorer {
 
   /** Reads, decides and writes one batch. False: a client was faster. The next attempt leaves its key alone, so the attempts come to an end. */
   async #restoreBatch(keys: readonly HistoricalKey[]): Promise<boolean> {
-    const call = this.#context.line.call(batchDeadlineMs);
-    const calls = { connection: this.#context.line, deadline: Date.now() + batchDeadlineMs };
+    const call = this.#context.connection.call(batchDeadlineMs);
+    const calls = { connection: this.#context.connection, deadline: Date.now() + batchDeadlineMs };
     const judged = await this.#decideBatch(calls, keys);
     const writes = judged.filter((each) => each.writes);
     const size = totalBytes(writes);
@@ -134,7 +134,7 @@ export class KeyRestorer {
       this.#modifications.ownRevision = revision;
     }
     this.#uncountedBytes += size;
-    for (const { key, fate } of judged) this.#tally.add(key, fate);
+    for (const { key, outcome } of judged) this.#tally.add(key, outcome);
     const isThere = ({ modRevision, writes }: DecidedKey) =>
       modRevision !== 0n || (writes && this.#modifications !== undefined);
     this.#present += judged.filter(isThere).length;
@@ -154,12 +154,12 @@ export class KeyRestorer {
         isCreatedSincePreview: live.createRevision > (task.previewRevision ?? Infinity),
       };
       const facts = { now, isTouched: old.isModified(each.key), hasLeaseEnded: ended.has(each.lease) };
-      const { fate, writes } = decideKey(facts, task.overwrite);
+      const { outcome, writes } = decideKey(facts, task.overwrite);
       return {
         key: each.key,
         value: each.value,
         lease: each.lease,
-        fate,
+        outcome,
         writes,
         modRevision: live?.modRevision ?? 0n,
       };

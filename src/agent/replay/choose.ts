@@ -25,7 +25,7 @@ import type { ReplayOptions, ReplayTarget } from '../protocol/replay-task.ts';
 export interface RestoreChoice {
   readonly snapshot: ListedSnapshot;
   /** Absent: nothing is replayed. */
-  readonly way?: RestorePlan;
+  readonly restorePlan?: RestorePlan;
   readonly warning?: string;
 }
 
@@ -36,12 +36,12 @@ export const chooseRestore = (listing: HistoryListing, replay: ReplayOptions, na
     : chooseForTrial(continuousRangesOf(listing), replay.trialMs);
 
 /** Chooses a base that is at least `trialMs` old, if there is one: after the newest snapshot come only some seconds, and no hash. */
-function chooseForTrial(stretches: readonly ContinuousRange[], trialMs: number): RestoreChoice {
-  const way = planRestore(stretches, { target: 'Newest' });
-  if (way.kind !== 'Way') throw unrestorableError(way, stretches);
-  const { bases, until } = way.stretch;
-  const base = bases.findLast(({ from }) => from <= until - trialMs) ?? bases[0] ?? way.base;
-  return { snapshot: base, way: { ...way, base } };
+function chooseForTrial(ranges: readonly ContinuousRange[], trialMs: number): RestoreChoice {
+  const restorePlan = planRestore(ranges, { target: 'Newest' });
+  if (restorePlan.kind !== 'Way') throw unrestorableError(restorePlan, ranges);
+  const { bases, until } = restorePlan.range;
+  const base = bases.findLast(({ from }) => from <= until - trialMs) ?? bases[0] ?? restorePlan.base;
+  return { snapshot: base, restorePlan: { ...restorePlan, base } };
 }
 
 /** Chooses the snapshot and the replay plan for a real restore, as opposed to a restore test. */
@@ -53,13 +53,12 @@ function chooseForRestore(
   const own = replay.ofAnyCluster === true ? undefined : named;
   const listing = own === undefined ? all : filterByClusterID(all, own.manifest.cluster.id);
   const ofCluster = continuousRangesOf(listing);
-  const stretches =
-    replay.orLess === true && replay.target === 'Newest' ? ofCluster : rangesInTimelineOf(ofCluster, own);
-  const way = planRestore(stretches, parseRecoveryTarget(replay));
-  if (way.kind !== 'Way') return fallBackToSnapshot(unrestorableError(way, stretches), replay, named);
-  if (isTargetAfterRequest(replay)) throw futureTargetError(stretches);
-  if (replay.target !== 'Newest') return { snapshot: way.base, way };
-  return chooseNewest(way, stretches, stretches.at(-1) === ofCluster.at(-1) ? trustedSnapshots(listing) : [], replay);
+  const ranges = replay.orLess === true && replay.target === 'Newest' ? ofCluster : rangesInTimelineOf(ofCluster, own);
+  const restorePlan = planRestore(ranges, parseRecoveryTarget(replay));
+  if (restorePlan.kind !== 'Way') return fallBackToSnapshot(unrestorableError(restorePlan, ranges), replay, named);
+  if (isTargetAfterRequest(replay)) throw futureTargetError(ranges);
+  if (replay.target !== 'Newest') return { snapshot: restorePlan.base, restorePlan };
+  return chooseNewest(restorePlan, ranges, ranges.at(-1) === ofCluster.at(-1) ? trustedSnapshots(listing) : [], replay);
 }
 
 /** Narrows a listing of the history to the segments and snapshots of one etcd cluster ID. */
@@ -79,11 +78,11 @@ function parseRecoveryTarget(asked: ReplayTarget): RecoveryTarget {
 
 /** The ranges in the timeline of the named snapshot, or else all. One cluster ID has two timelines after its volumes went back in time. */
 function rangesInTimelineOf(
-  stretches: readonly ContinuousRange[],
+  ranges: readonly ContinuousRange[],
   named: ListedSnapshot | undefined,
 ): readonly ContinuousRange[] {
-  const own = stretches.find(({ bases }) => bases.some((base) => base.manifestName === named?.manifestName));
-  return own === undefined ? stretches : stretches.filter(({ timeline }) => timeline === own.timeline);
+  const own = ranges.find(({ bases }) => bases.some((base) => base.manifestName === named?.manifestName));
+  return own === undefined ? ranges : ranges.filter(({ timeline }) => timeline === own.timeline);
 }
 
 /** Chooses the named snapshot alone, with a warning, if the restore accepts less than its target. Otherwise throws `why`. */
@@ -98,22 +97,23 @@ function fallBackToSnapshot(
 
 /** The choice for the target Newest. The history can end before a snapshot, and its newest writes can lack one. */
 function chooseNewest(
-  way: RestorePlan,
-  stretches: readonly ContinuousRange[],
+  restorePlan: RestorePlan,
+  ranges: readonly ContinuousRange[],
   snapshots: readonly ListedSnapshot[],
   { orLess }: ReplayOptions,
 ): RestoreChoice {
-  const { part, last, timeline } = way.stretch;
-  const later = laterSnapshot(way.stretch, stretches, snapshots);
+  const { part, last, timeline } = restorePlan.range;
+  const later = laterSnapshot(restorePlan.range, ranges, snapshots);
   const clusterID = later?.manifest.cluster.id ?? part.clusterID;
   const revision = later?.manifest.revision ?? last;
-  assertNewestUnambiguous({ clusterID, revision: String(revision) }, stretches);
-  const end = formatPoint(endPointOf(way.stretch));
-  if (later !== undefined) return snapshotOnlyChoice(later, stretches, end);
-  if (stretches.at(-1)?.timeline === timeline && timeline.last === last) return { snapshot: way.base, way };
+  assertNewestUnambiguous({ clusterID, revision: String(revision) }, ranges);
+  const end = formatPoint(endPointOf(restorePlan.range));
+  if (later !== undefined) return snapshotOnlyChoice(later, ranges, end);
+  if (ranges.at(-1)?.timeline === timeline && timeline.last === last)
+    return { snapshot: restorePlan.base, restorePlan };
   const gap = `The history is interrupted after ${end}, and later writes have no snapshot`;
   if (orLess !== true) throw notCoveredError(`${gap}. Set \`target\` to Revision`);
-  return { snapshot: way.base, way, warning: `${gap}, so they are lost.` };
+  return { snapshot: restorePlan.base, restorePlan, warning: `${gap}, so they are lost.` };
 }
 
 /** A snapshot that is newer than the end of this range. In one timeline the revision tells what is later: the clock of the recorder can be ahead. */
@@ -131,13 +131,9 @@ function laterSnapshot(
 }
 
 /** The choice to restore a snapshot without any replay, with a warning that says why. */
-function snapshotOnlyChoice(
-  snapshot: ListedSnapshot,
-  stretches: readonly ContinuousRange[],
-  end: string,
-): RestoreChoice {
+function snapshotOnlyChoice(snapshot: ListedSnapshot, ranges: readonly ContinuousRange[], end: string): RestoreChoice {
   const { cluster, revision } = snapshot.manifest;
-  const newest = stretches.at(-1)?.timeline;
+  const newest = ranges.at(-1)?.timeline;
   const hasLaterWrites = newest?.clusterID === cluster.id && newest.last > BigInt(revision);
   const why = hasLaterWrites
     ? 'the later writes in the history do not continue it'
@@ -148,9 +144,9 @@ function snapshotOnlyChoice(
 /** Throws SnapshotUnclear if another etcd cluster's history has a higher revision: a lost cluster is often created again first, but empty. */
 function assertNewestUnambiguous(
   chosen: { clusterID: string; revision: string },
-  stretches: readonly ContinuousRange[],
+  ranges: readonly ContinuousRange[],
 ): void {
-  const all = stretches.map(({ part, last }) => ({ clusterID: part.clusterID, revision: String(last) }));
+  const all = ranges.map(({ part, last }) => ({ clusterID: part.clusterID, revision: String(last) }));
   const other = olderWithHigherRevision([chosen, ...all.toReversed()]);
   if (other === undefined) return;
   const but = `but that of the etcd cluster ${other.clusterID} has revision ${other.revision}`;
@@ -166,11 +162,11 @@ const isTargetAfterRequest = (replay: ReplayOptions): boolean =>
   replay.target === 'Time' && isLaterThanRequest(parseTimeMs(replay.time), replay.askedTime);
 
 /** The error for a recovery target that lies after the request for the restore. */
-export const futureTargetError = (stretches: readonly ContinuousRange[]): AgentError =>
-  notCoveredError(`The recovery target is later than the EtcdOperation. ${describeRestorableRange(stretches)}`);
+export const futureTargetError = (ranges: readonly ContinuousRange[]): AgentError =>
+  notCoveredError(`The recovery target is later than the EtcdOperation. ${describeRestorableRange(ranges)}`);
 
 /** The error that explains why a recovery target cannot be restored. */
-function unrestorableError(noWay: Unrestorable, stretches: readonly ContinuousRange[]): AgentError {
+function unrestorableError(noWay: Unrestorable, ranges: readonly ContinuousRange[]): AgentError {
   if (noWay.kind === 'Unclear') {
     const ends = noWay.timelines.slice(-2).map(({ until }) => rfc3339(until));
     return new AgentError(
@@ -186,21 +182,21 @@ function unrestorableError(noWay: Unrestorable, stretches: readonly ContinuousRa
   }
   const { before, after } = noWay;
   return before === undefined || after === undefined
-    ? notCoveredError(describeRestorableRange(stretches))
+    ? notCoveredError(describeRestorableRange(ranges))
     : notCoveredError(
         `The history is interrupted between ${formatPoint(before)} and ${formatPoint(roundPointUp(after))}`,
       );
 }
 
-function describeRestorableRange(stretches: readonly ContinuousRange[]): string {
-  if (stretches.length === 0)
+function describeRestorableRange(ranges: readonly ContinuousRange[]): string {
+  if (ranges.length === 0)
     return 'The store has no history beside the snapshots. Without `target`, a snapshot is enough';
-  const { starts, ends } = restorableBounds(stretches);
+  const { starts, ends } = restorableBounds(ranges);
   const [first] = starts;
   const last = ends.at(-1);
   if (first !== undefined && last !== undefined)
     return `The history reaches only from ${formatPoint(roundPointUp(first))} to ${formatPoint(last)}`;
-  const based = stretches.findLast(({ bases }) => bases.length > 0);
+  const based = ranges.findLast(({ bases }) => bases.length > 0);
   if (based === undefined) return 'The history has no whole snapshot to begin with';
   return `The history has no reliable times. Set \`target\` to Revision, from ${based.bases[0]?.revision} to ${based.last}`;
 }

@@ -40,19 +40,19 @@ export class RaftFeeder implements Disposable {
   #proposed: RaftEntryContent[] = [];
   #activeReadScopes = 0;
 
-  private constructor(leading: LeaderSettings) {
-    this.#followers = new FollowerGroup(leading, (follower, message) => this.#onMessage(follower, message));
+  private constructor(settings: LeaderSettings) {
+    this.#followers = new FollowerGroup(settings, (follower, message) => this.#onMessage(follower, message));
   }
 
   /** Resolves when the ports of the votes are open. */
-  static async open(leading: LeaderSettings): Promise<RaftFeeder> {
-    const { ownURLs, peerURLs, lostURLs = [] } = leading;
+  static async open(settings: LeaderSettings): Promise<RaftFeeder> {
+    const { ownURLs, peerURLs, lostURLs = [] } = settings;
     if (ownURLs.length !== peerURLs.length + lostURLs.length)
       throw new LeadershipError('WrongMembers', 'A feeder needs as many votes as the standby has members.');
     // The others can have taken over and accepted writes. Only a majority has a member that knows of it.
     if (peerURLs.length < quorumSize(ownURLs.length))
       throw new LeadershipError('WrongMembers', 'Most members of the standby are lost.');
-    const feeder = new RaftFeeder(leading);
+    const feeder = new RaftFeeder(settings);
     try {
       await feeder.#followers.port.listen();
       return feeder;

@@ -61,13 +61,13 @@ export async function fetchReplayBase(task: FetchTask, replay: ReplayOptions, to
   await rm(replay.copy, { recursive: true, force: true });
   await mkdir(replay.copy, { mode: 0o700 });
   await writeTemporaryIdentity(replay.copy, isolatedServerName);
-  const route: ReplayPlan = {
+  const plan: ReplayPlan = {
     ...choice,
     replay,
     place,
     newest: newestSnapshotAfter(choice.snapshot, listing.snapshots),
   };
-  await writeFile(join(replay.copy, replayPlanFile), serialize(route));
+  await writeFile(join(replay.copy, replayPlanFile), serialize(plan));
   return { ok: true, manifestName: choice.snapshot.manifestName };
 }
 
@@ -94,15 +94,15 @@ const readNamedSnapshot = async ({ manifest }: FetchTask, store: Store): Promise
 
 /** Downloads the chosen base snapshot, or another usable one of the same range. Returns the choice with the one that was taken. */
 async function downloadBase(task: FetchTask, choice: RestoreChoice, tools: FetchTools): Promise<RestoreChoice> {
-  if (choice.way === undefined) {
+  if (choice.restorePlan === undefined) {
     await checkAndDownload(task, choice.snapshot, tools);
     return choice;
   }
-  const { base, stretch } = choice.way;
-  if (choice.way.moment.target !== 'Newest')
-    assertSomeBaseReadable(stretch.bases.slice(0, stretch.bases.indexOf(base) + 1), task);
-  const way = await fetchFirstUsableBase(choice.way, (base) => checkAndDownload(task, base, tools));
-  return { ...choice, snapshot: way.base, way };
+  const { base, range } = choice.restorePlan;
+  if (choice.restorePlan.moment.target !== 'Newest')
+    assertSomeBaseReadable(range.bases.slice(0, range.bases.indexOf(base) + 1), task);
+  const restorePlan = await fetchFirstUsableBase(choice.restorePlan, (base) => checkAndDownload(task, base, tools));
+  return { ...choice, snapshot: restorePlan.base, restorePlan };
 }
 
 /** Throws SnapshotTooNew if the target's etcd version can read none of these base snapshots. */

@@ -49,11 +49,11 @@ export class FollowerGroup implements Disposable {
   readonly #verifying = new Set<RaftFollower>();
   #wake = (): void => undefined;
 
-  constructor(leading: LeaderSettings, hear: (follower: RaftFollower, message: RaftMessage) => void) {
-    this.#settings = leading;
-    this.size = leading.ownURLs.length;
-    this.#minTerm = BigInt(leading.number) * termsPerFeeder;
-    this.port = new RaftTransport(leading, (message, clusterID) => {
+  constructor(settings: LeaderSettings, hear: (follower: RaftFollower, message: RaftMessage) => void) {
+    this.#settings = settings;
+    this.size = settings.ownURLs.length;
+    this.#minTerm = BigInt(settings.number) * termsPerFeeder;
+    this.port = new RaftTransport(settings, (message, clusterID) => {
       const follower = this.all.find(({ id }) => id === message.from);
       if (follower === undefined || clusterID !== this.voters?.clusterID || this.fatalError !== undefined) return false;
       if (isLeaderMessage(message)) {
@@ -65,7 +65,7 @@ export class FollowerGroup implements Disposable {
       this.#wake();
       return true;
     });
-    this.all = leading.peerURLs.map((url) => new RaftFollower(url, this.port));
+    this.all = settings.peerURLs.map((url) => new RaftFollower(url, this.port));
   }
 
   /** A message of the feeder as the leader. */

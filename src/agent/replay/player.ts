@@ -28,11 +28,11 @@ export class HistoryPlayer {
   /** The batch in flight. Etcd applies it while the agent reads the entries of the next one. */
   #applied: Promise<void> = Promise.resolve();
 
-  constructor(copy: ReplayEtcd, requests: RaftRequestBuilder, quota: number) {
-    this.#etcd = copy;
+  constructor(etcd: ReplayEtcd, requests: RaftRequestBuilder, quota: number) {
+    this.#etcd = etcd;
     this.#requests = requests;
     this.#quota = quota;
-    this.revision = copy.revision;
+    this.revision = etcd.revision;
   }
 
   async add(entries: readonly HistoryEntry[]): Promise<void> {

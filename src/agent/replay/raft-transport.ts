@@ -65,9 +65,9 @@ export class RaftTransport implements Disposable {
   readonly #httpsAgent = new https.Agent({ keepAlive: true });
   #clusterHeaders: Readonly<Record<string, string>> = {};
 
-  constructor(settings: TransportSettings, hear: MessageHandler) {
+  constructor(settings: TransportSettings, onMessage: MessageHandler) {
     this.#settings = settings;
-    this.#onMessage = hear;
+    this.#onMessage = onMessage;
   }
 
   async listen(): Promise<void> {
@@ -126,23 +126,23 @@ export class RaftTransport implements Disposable {
     });
   }
 
-  async #receive(question: http.IncomingMessage, answer: http.ServerResponse): Promise<void> {
-    const { socket, method, url = '' } = question;
+  async #receive(request: http.IncomingMessage, response: http.ServerResponse): Promise<void> {
+    const { socket, method, url = '' } = request;
     if (socket instanceof TLSSocket && socket.getPeerX509Certificate()?.checkHost(this.#tls.peerName) === undefined)
-      return void answer.writeHead(401).end();
+      return void response.writeHead(401).end();
     // Members prefer streams, and send single requests while they have none. After a refusal they would connect again ten times a second.
     if (url.startsWith('/raft/stream/')) return;
     // Otherwise members fill their logs with warnings.
-    if (url === '/raft/probing') return void answer.end(JSON.stringify({ OK: true, Now: new Date() }));
-    if (method !== 'POST' || url !== '/raft') return void answer.writeHead(404).end();
-    await this.#receiveMessage(question, answer);
+    if (url === '/raft/probing') return void response.end(JSON.stringify({ OK: true, Now: new Date() }));
+    if (method !== 'POST' || url !== '/raft') return void response.writeHead(404).end();
+    await this.#receiveMessage(request, response);
   }
 
-  async #receiveMessage(question: http.IncomingMessage, answer: http.ServerResponse): Promise<void> {
-    const { headers } = question;
-    const body = await readBody(question);
+  async #receiveMessage(request: http.IncomingMessage, response: http.ServerResponse): Promise<void> {
+    const { headers } = request;
+    const body = await readBody(request);
     const introduction = Object.fromEntries(echoedHeaders.map((name) => [name, String(headers[name])]));
-    answer.writeHead(204, introduction).end();
+    response.writeHead(204, introduction).end();
     if (body === undefined) return;
     const isAccepted = this.#onMessage(fromBinary(RaftMessageSchema, body), String(headers['x-etcd-cluster-id']));
     if (isAccepted) this.#clusterHeaders = introduction;

@@ -34,10 +34,10 @@ export type ReplayTools = FetchTools & SaveCloneTools;
 /** Runs the task Replay: applies the history to the downloaded snapshot, up to the recovery target. */
 export async function replayHistory(task: ReplayTask, tools: ReplayTools): Promise<AgentAnswer> {
   const route = await readReplayPlan(task.copy);
-  const { snapshot, way, warning, newest } = route;
+  const { snapshot, restorePlan, warning, newest } = route;
   const { revision, startTime, cluster } = snapshot.manifest;
   const ofSnapshot = { revision, time: startTime, clusterID: cluster.id };
-  const replayed = way && (await replayOntoSnapshot(task, { ...route, way }, tools));
+  const replayed = restorePlan && (await replayOntoSnapshot(task, { ...route, restorePlan }, tools));
   const path = restorePaths(task.folder).snapshot;
   const ofPasswords = newest && (await applyNewestPasswords(path, newest, tools));
   const warnings = [warning, replayed?.warning, ofPasswords].filter((each) => each !== undefined);
@@ -54,12 +54,12 @@ export async function replayHistory(task: ReplayTask, tools: ReplayTools): Promi
 }
 
 /** A recovery plan that has history to replay, and not only a snapshot. */
-type PlanWithReplay = ReplayPlan & { readonly way: RestorePlan };
+type PlanWithReplay = ReplayPlan & { readonly restorePlan: RestorePlan };
 
 /** Replaces the downloaded snapshot by the replayed data. Returns how the result differs from the snapshot. */
 async function replayOntoSnapshot(
   task: ReplayTask,
-  route: PlanWithReplay,
+  plan: PlanWithReplay,
   tools: ReplayTools,
 ): Promise<Partial<RestoredPoint>> {
   const path = restorePaths(task.folder).snapshot;
@@ -68,10 +68,10 @@ async function replayOntoSnapshot(
   const player = new HistoryPlayer(copy, requests, task.quota);
   let ended: Pick<RestoredPoint, 'time' | 'warning'>;
   try {
-    ended = await playToTarget(player, route, tools);
+    ended = await playToTarget(player, plan, tools);
   } catch (error) {
     // The replayed data is wrong, and the download is still there.
-    if (!allowsPartialRestore(error, route, ['VerificationFailed'])) throw error;
+    if (!allowsPartialRestore(error, plan, ['VerificationFailed'])) throw error;
     return { warning: `Only the snapshot was restored. ${error.message}` };
   }
   await saveSnapshotIndex(task.folder);
@@ -90,13 +90,13 @@ const walReserveBytes = 256 * 2 ** 20;
 /** Applies history entries up to the recovery target. Returns the time reached, and a warning if it had to stop early. */
 async function playToTarget(
   player: HistoryPlayer,
-  route: PlanWithReplay,
+  plan: PlanWithReplay,
   tools: ReplayTools,
 ): Promise<Pick<RestoredPoint, 'time' | 'warning'>> {
-  const { place, way, replay } = route;
-  const { base, stretch, moment } = way;
+  const { place, restorePlan, replay } = plan;
+  const { base, range, moment: target } = restorePlan;
   const catalog = new HistoryCatalog(tools.store, place.destination, place.cluster);
-  const total = Number(highestRevisionOf(way) - base.revision);
+  const total = Number(highestRevisionOf(restorePlan) - base.revision);
   using _ = startProgressReports(tools, () => ({
     done: Number(player.revision - base.revision),
     total,
@@ -104,17 +104,17 @@ async function playToTarget(
   }));
   const lastTime = (): number => player.time ?? base.from;
   try {
-    for await (const entries of readHistoryEntries(catalog, { stretch, after: base.revision, moment, ...tools }))
+    for await (const entries of readHistoryEntries(catalog, { range, after: base.revision, moment: target, ...tools }))
       await player.add(entries);
   } catch (error) {
-    if (!allowsPartialRestore(error, route, ['SnapshotDamaged', 'SnapshotNotFound', 'DecryptionFailed'])) throw error;
+    if (!allowsPartialRestore(error, plan, ['SnapshotDamaged', 'SnapshotNotFound', 'DecryptionFailed'])) throw error;
     await player.close();
     return { time: rfc3339(lastTime()), warning: `Later writes are lost. ${error.message}` };
   }
   await player.close();
-  if (moment.target !== 'Revision') return { time: rfc3339(moment.target === 'Time' ? moment.time : stretch.until) };
-  const written = correctedTime(stretch.periods, player.revision, player.time ?? 0, Date.now());
-  if (isLaterThanRequest(written, replay.askedTime)) throw futureTargetError([stretch]);
+  if (target.target !== 'Revision') return { time: rfc3339(target.target === 'Time' ? target.time : range.until) };
+  const written = correctedTime(range.periods, player.revision, player.time ?? 0, Date.now());
+  if (isLaterThanRequest(written, replay.askedTime)) throw futureTargetError([range]);
   return { time: rfc3339(lastTime()) };
 }
 

@@ -19,18 +19,18 @@ const isUnusableSnapshot = (error: unknown): error is AgentError =>
 
 /** Resolves to the plan with the first base that `fetch` accepts. Without one, it throws the failure of the preferred base. */
 export async function fetchFirstUsableBase(
-  way: RestorePlan,
+  restorePlan: RestorePlan,
   fetch: (base: BaseSnapshot) => Promise<void>,
 ): Promise<RestorePlan> {
-  const { bases } = way.stretch;
-  const at = bases.indexOf(way.base);
+  const { bases } = restorePlan.range;
+  const at = bases.indexOf(restorePlan.base);
   // Only a trial begins before the last possible base.
-  const later = way.moment.target === 'Newest' ? bases.slice(at + 1) : [];
+  const later = restorePlan.moment.target === 'Newest' ? bases.slice(at + 1) : [];
   let first: AgentError | undefined;
   for (const base of [...bases.slice(0, at + 1).reverse(), ...later]) {
     try {
       await fetch(base);
-      return { ...way, base };
+      return { ...restorePlan, base };
     } catch (error) {
       if (!isUnusableSnapshot(error)) throw error;
       first ??= error;

@@ -44,10 +44,10 @@ export class AttemptFence {
 
   /** Raises the fence, and resolves to the last revision of the source. Checks the expiry before each call, because the process can freeze between two. */
   raise(signal: AbortSignal): Promise<bigint> {
-    return this.#runRaise((line) => {
+    return this.#runRaise((connection) => {
       const call = () => {
         if (performance.now() > this.#expiresAt) throw new FenceOrderExpiredError();
-        return line.call();
+        return connection.call();
       };
       return raiseFence({ call }, this.#standbyID, this.#alarm);
     }, signal);
@@ -55,20 +55,20 @@ export class AttemptFence {
 
   /** Raises the fence again if necessary, after the decision to take over, which never expires. Resolves to whether the source was open for writes. */
   keep(signal: AbortSignal): Promise<boolean> {
-    return this.#runRaise((line) => keepFence(line, this.#standbyID, this.#alarm), signal);
+    return this.#runRaise((connection) => keepFence(connection, this.#standbyID, this.#alarm), signal);
   }
 
   end(signal: AbortSignal): Promise<void> {
     return endAttemptFences(this.#tools, this.#standbyID, [this.#alarm], signal);
   }
 
-  async #runRaise<T>(calls: (line: SourceConnection) => Promise<T>, signal: AbortSignal): Promise<T> {
+  async #runRaise<T>(calls: (connection: SourceConnection) => Promise<T>, signal: AbortSignal): Promise<T> {
     const { source, atFence } = this.#tools;
-    const answer = await source.withConnection((line) =>
+    const answer = await source.withConnection((connection) =>
       atFence.runExclusive(async () => {
         signal.throwIfAborted();
         try {
-          return await calls(line);
+          return await calls(connection);
         } catch (error) {
           // Thrown below: `withConnection` would take these for failures of the connection.
           if (error instanceof FenceRefusedError || error instanceof FenceOrderExpiredError) return error;
@@ -89,14 +89,14 @@ export async function endAttemptFences(
   alarms: readonly string[],
   signal: AbortSignal,
 ): Promise<void> {
-  const end = (line: SourceConnection) =>
+  const end = (connection: SourceConnection) =>
     atFence.runExclusive(async () => {
       signal.throwIfAborted();
-      await endFence(line, copy, ...alarms);
+      await endFence(connection, copy, ...alarms);
     });
   // The open connection comes first: a health check turns new ones away from a fenced source. If it fails, the error of the new one counts.
   await source.withConnection(end).catch(async () => {
-    using line = await source.connect({ ofAnyPast: true });
-    await end(line);
+    using connection = await source.connect({ ofAnyPast: true });
+    await end(connection);
   });
 }

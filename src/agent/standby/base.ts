@@ -95,20 +95,20 @@ export class BaseSnapshotter implements Disposable {
 
   async #take(signal: AbortSignal): Promise<TakenBase> {
     const { source, users, folder, notifier } = this.#tools;
-    using line = await source.connect();
+    using connection = await source.connect();
     if ((await source.survey([])).clusters > 1) throw severalClustersError();
     // A user that can read keys but is not root gets its cause here.
-    await users.fingerprint(line, true);
-    const origin = await source.checkPosition(line);
+    await users.fingerprint(connection, true);
+    const origin = await source.checkPosition(connection);
     signal.throwIfAborted();
     source.setExpectedPosition(origin);
     this.#problem = undefined;
     const reading = (this.#watch = new SourceWatch(this.#tools));
     await notifier.waitUntil(() => reading.isWatching || reading.end !== undefined, signal);
     const began = (progress: () => number) => void (this.#progress = progress);
-    const revision = await line.call().linearizableRead();
-    const { version, raftIndex } = await line.call().status();
-    const file = await saveSnapshotFile(line, { folder, revision, signal, began });
+    const revision = await connection.call().linearizableRead();
+    const { version, raftIndex } = await connection.call().status();
+    const file = await saveSnapshotFile(connection, { folder, revision, signal, began });
     const { contents, size } = file.database;
     const { storageVersion, contains } = contents;
     users.updateFromSnapshot(file.leasesAndAuth);

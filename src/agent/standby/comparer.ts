@@ -39,20 +39,22 @@ export class HashComparer {
 
   /** Compares with a follower of the source if it has one. Throws a `HaltError` if hashes differ. */
   async compare(): Promise<void> {
-    using line = await this.#source.connectToFollower();
-    if (await isLargeLeader(line).catch(throwAsSourceError)) await this.#compareWithLargeLeader(line);
-    else await this.#compareWith((revision) => hashOfSource(line, revision));
+    using connection = await this.#source.connectToFollower();
+    if (await isLargeLeader(connection).catch(throwAsSourceError)) await this.#compareWithLargeLeader(connection);
+    else await this.#compareWith((revision) => hashOfSource(connection, revision));
   }
 
   /** Compares over the open connection: behind the fence, a health check can turn new ones away. False: compactions were in the way. */
   compareInSwitch(): Promise<boolean> {
-    return this.#compareWith((revision) => this.#source.withConnection((line) => hashOfSource(line, revision)));
+    return this.#compareWith((revision) =>
+      this.#source.withConnection((connection) => hashOfSource(connection, revision)),
+    );
   }
 
   /** An earlier comparison counts while the same process answers. Where that is unknown, it counts while the watch lasts. */
-  async #compareWithLargeLeader(line: SourceConnection): Promise<void> {
+  async #compareWithLargeLeader(connection: SourceConnection): Promise<void> {
     const { leaderHashes, comparedBefore } = this.#inputs;
-    const run = await runOfOnlyMember(line).catch(throwAsSourceError);
+    const run = await runOfOnlyMember(connection).catch(throwAsSourceError);
     let earlier = this.compared;
     if (run !== undefined) earlier = leaderHashes.hasPassed(run) ? (earlier ?? comparedBefore) : undefined;
     if (earlier !== undefined && !this.#source.isInDoubt) {
@@ -63,7 +65,7 @@ export class HashComparer {
     }
     let hash: ReturnType<SourceHash> | undefined;
     const hashOnce: SourceHash = (revision, isLastAttempt = false) => {
-      if (hash === undefined || isLastAttempt) hash = leaderHashes.run(() => hashOfSource(line, revision));
+      if (hash === undefined || isLastAttempt) hash = leaderHashes.run(() => hashOfSource(connection, revision));
       return hash;
     };
     if (await this.#compareWith(hashOnce)) leaderHashes.recordPass(run);
@@ -110,20 +112,20 @@ function throwAsSourceError(error: unknown): never {
 }
 
 /** The hash of a member of the source, once it has applied the revision. */
-const hashOfSource = (line: SourceConnection, revision: bigint): ReturnType<SourceHash> =>
-  line
+const hashOfSource = (connection: SourceConnection, revision: bigint): ReturnType<SourceHash> =>
+  connection
     .call()
     .linearizableRead()
-    .then(() => hashAtRevision(line, revision))
+    .then(() => hashAtRevision(connection, revision))
     .catch(throwAsSourceError);
 
 /**
  * Identifies the process of a source's only member by its start time. A restore needs a new process, but can keep IDs and term. Undefined without metrics, and
  * with several members, where the metrics can be those of another one.
  */
-async function runOfOnlyMember(line: SourceConnection): Promise<string | undefined> {
-  const { members } = await line.call().sendUnary(Cluster.method.memberList, {});
-  return members.length === 1 ? (await line.metrics())('process_start_time_seconds')?.toString() : undefined;
+async function runOfOnlyMember(connection: SourceConnection): Promise<string | undefined> {
+  const { members } = await connection.call().sendUnary(Cluster.method.memberList, {});
+  return members.length === 1 ? (await connection.metrics())('process_start_time_seconds')?.toString() : undefined;
 }
 
 /** The error that halts replication when the standby's members differ from each other or from the source. */

@@ -21,11 +21,11 @@ export class Defragmenter {
   #attempts = 0;
   #notBefore = 0;
 
-  /** `turn`: the mutex of all that feeds the members, which answer no call while they defragment. */
-  constructor(members: StandbyMembers, source: SourceClient, turn: Mutex) {
+  /** `mutex`: the mutex of all that feeds the members, which answer no call while they defragment. */
+  constructor(members: StandbyMembers, source: SourceClient, mutex: Mutex) {
     this.#members = members;
     this.#source = source;
-    this.#mutex = turn;
+    this.#mutex = mutex;
   }
 
   async defragmentIfNeeded(): Promise<void> {
@@ -48,7 +48,7 @@ export class Defragmenter {
   async #membersToDefragment(): Promise<readonly string[]> {
     const near = (await this.#members.databaseSizes()).filter(({ space, quota }) => isNearQuota(space, quota));
     if (near.length === 0) return [];
-    const { dbSize } = await this.#source.withConnection((line) => line.call().status());
+    const { dbSize } = await this.#source.withConnection((connection) => connection.call().status());
     return near
       .filter(({ space, quota }) => needsDefragmentation(space, quota, Number(dbSize)))
       .map(({ name }) => name);

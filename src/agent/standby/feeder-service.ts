@@ -136,17 +136,17 @@ export class FeederService implements Disposable {
     this.#base = new BaseSnapshotter(this.#tools, origin);
   }
 
-  #follow(copy: StandbyTarget): StandbySession {
+  #follow(standby: StandbyTarget): StandbySession {
     const { source } = this.#tools;
-    if (this.#session?.copy.base === copy.base) return this.#session;
-    const base = this.#base?.taken?.base.id === copy.base ? this.#base : undefined;
+    if (this.#session?.copy.base === standby.base) return this.#session;
+    const base = this.#base?.taken?.base.id === standby.base ? this.#base : undefined;
     if (base === undefined) {
       this.#disposeBaseAndSession();
-      source.setExpectedPosition(copy.origin);
+      source.setExpectedPosition(standby.origin);
       this.#monitor.reset();
     }
     this.#base = undefined;
-    this.#session = new StandbySession(copy, this.#tools, base);
+    this.#session = new StandbySession(standby, this.#tools, base);
     return this.#session;
   }
 

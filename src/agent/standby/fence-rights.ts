@@ -16,21 +16,21 @@ import { changedPasswords, isAuthEnabledIn, type AuthData } from './users.ts';
  * Whether all voters of the source check admin rights behind a fence. Each applies a change by itself, so the oldest decides. One that does not answer counts
  * as old.
  */
-export async function checksRightsBehindFence(source: SourceClient, line: SourceConnection): Promise<boolean> {
-  const { version, storageVersion } = await line.call().status();
+export async function checksRightsBehindFence(source: SourceClient, connection: SourceConnection): Promise<boolean> {
+  const { version, storageVersion } = await connection.call().status();
   if (!isVersionAtLeast(version, checksRightsWhileCorruptFrom)) return false;
   // The storage version follows the cluster version, so no member is older.
   if (isVersionAtLeast(storageVersion, '3.6.0')) return true;
-  const { members } = await line.call().sendUnary(Cluster.method.memberList, {});
-  const others = members.filter(({ ID, isLearner }) => !isLearner && ID !== line.memberID);
+  const { members } = await connection.call().sendUnary(Cluster.method.memberList, {});
+  const others = members.filter(({ ID, isLearner }) => !isLearner && ID !== connection.memberID);
   if (others.length === 0) return true;
-  const lines = await source.connectToEach();
+  const connections = await source.connectToEach();
   try {
-    const found = await Promise.all(lines.map((each) => each.call().identity()));
+    const found = await Promise.all(connections.map((each) => each.call().identity()));
     const fixed = found.filter((each) => isVersionAtLeast(each.version, checksRightsWhileCorruptFrom));
     return others.every(({ ID }) => fixed.some(({ memberID }) => memberID === ID));
   } finally {
-    for (const each of lines) each[Symbol.dispose]();
+    for (const each of connections) each[Symbol.dispose]();
   }
 }
 
@@ -46,8 +46,9 @@ export async function assertUserChangeAuthorized(
 ) {
   if (!isAuthEnabledIn(have)) return;
   const isUnchecked = await source.withConnection(
-    async (line) =>
-      (wasFenced || (await listCorruptAlarms(line)).length > 0) && !(await checksRightsBehindFence(source, line)),
+    async (connection) =>
+      (wasFenced || (await listCorruptAlarms(connection)).length > 0) &&
+      !(await checksRightsBehindFence(source, connection)),
   );
   if (!isUnchecked) return;
   const [first = 'users differ', ...more] = describeUserChanges(have, wanted);

@@ -9,9 +9,9 @@ import { abortableSleep } from '../waiting.ts';
 const backOff = { factor: 10, maxMs: 3_600_000 };
 
 /** Whether a hash of this member stops the clients of the source for a time that they notice. */
-export async function isLargeLeader(line: MemberConnection): Promise<boolean> {
-  const { leader, dbSize } = await line.call().status();
-  return leader === line.memberID && dbSize > maxHashBytesOnLeader;
+export async function isLargeLeader(connection: MemberConnection): Promise<boolean> {
+  const { leader, dbSize } = await connection.call().status();
+  return leader === connection.memberID && dbSize > maxHashBytesOnLeader;
 }
 
 /** Remembers for which check of one standby a large leader was hashed, and delays the retries. */

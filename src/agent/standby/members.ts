@@ -74,23 +74,23 @@ export class StandbyMembers implements Disposable {
   readonly #signal: AbortSignal;
   #hasAuthenticated = false;
 
-  private constructor(copy: StandbyTarget, tools: FeederContext, feeder: RaftFeeder, signal: AbortSignal) {
-    this.#standby = copy;
+  private constructor(standby: StandbyTarget, tools: FeederContext, feeder: RaftFeeder, signal: AbortSignal) {
+    this.#standby = standby;
     this.#tools = tools;
     this.#feeder = feeder;
     this.#signal = signal;
-    this.#all = copy.members.map((member) => ({ ...member, quota: new QuotaReader() }));
+    this.#all = standby.members.map((member) => ({ ...member, quota: new QuotaReader() }));
   }
 
   /** Opens the ports of the votes. */
-  static async open(copy: StandbyTarget, tools: FeederContext, stopping: AbortSignal): Promise<StandbyMembers> {
-    const { members, votes: ownURLs, lostURLs = [], peerName } = copy;
+  static async open(standby: StandbyTarget, tools: FeederContext, stopping: AbortSignal): Promise<StandbyMembers> {
+    const { members, votes: ownURLs, lostURLs = [], peerName } = standby;
     const { number, host: listenHost = '' } = tools.task;
     const identity = () => readClientIdentity(join(tools.root, feederFolders.peer));
     const tls = peerName === undefined ? {} : { tls: { identity, peerName } };
     const urls = { peerURLs: members.map(({ peerURL }) => peerURL), lostURLs, ownURLs };
     const feeder = await RaftFeeder.open({ ...urls, listenHost, number, stopping, patienceMs: Infinity, ...tls });
-    return new StandbyMembers(copy, tools, feeder, stopping);
+    return new StandbyMembers(standby, tools, feeder, stopping);
   }
 
   /** Why the feeder leads no longer. */

@@ -65,13 +65,13 @@ export class Replicator {
   /** Until it is aborted, a switch runs. `isSealed`: the standby has all, and an entry that is still on its way is older than that. */
   #switch: { readonly signal: AbortSignal; isSealed: boolean } | undefined;
 
-  constructor(fed: ReplicatorInputs, tools: FeederContext) {
-    this.#inputs = fed;
+  constructor(inputs: ReplicatorInputs, tools: FeederContext) {
+    this.#inputs = inputs;
     this.#tools = tools;
-    this.#requests = new RaftRequestBuilder(fed.leasesAndAuth);
-    this.#users = fed.leasesAndAuth;
-    this.#comparer = new HashComparer(fed, tools.source, this.#mutexes.members);
-    this.#defragmenter = new Defragmenter(fed.members, tools.source, this.#mutexes.members);
+    this.#requests = new RaftRequestBuilder(inputs.leasesAndAuth);
+    this.#users = inputs.leasesAndAuth;
+    this.#comparer = new HashComparer(inputs, tools.source, this.#mutexes.members);
+    this.#defragmenter = new Defragmenter(inputs.members, tools.source, this.#mutexes.members);
   }
 
   get problem(): FeederError | undefined {
@@ -150,7 +150,7 @@ export class Replicator {
     await this.#mutexes.members.runExclusive(async () => {
       const leases = await this.#grantMissingLeases(signal);
       // Otherwise the standby would delete the keys of a lease by itself.
-      if ((await source.withConnection((line) => line.call().linearizableRead())) !== this.revision)
+      if ((await source.withConnection((connection) => connection.call().linearizableRead())) !== this.revision)
         throw new RetryableError('SourceRefused', 'The source accepts writes.');
       await this.#applyLeaseChanges([{ kind: 'Leases', leases }]);
       if (running !== undefined) running.isSealed = true;
@@ -165,7 +165,7 @@ export class Replicator {
 
   /** The final comparison, behind the fence. For much data, the last equal hash counts: each member has confirmed each revision since. */
   async compareWhileFenced(): Promise<boolean> {
-    const { dbSizeInUse } = await this.#tools.source.withConnection((line) => line.call().status());
+    const { dbSizeInUse } = await this.#tools.source.withConnection((connection) => connection.call().status());
     if (dbSizeInUse > maxHashBytesWhileFenced && this.compared !== undefined) return true;
     return this.#mutexes.hashes.runExclusive(() => this.#comparer.compareInSwitch());
   }
@@ -251,14 +251,16 @@ export class Replicator {
   /** Grants the source's leases that the standby lacks, and returns all of them. The stream reports a lease without keys, and the end of a lease, late. */
   async #grantMissingLeases(signal: AbortSignal): Promise<readonly bigint[]> {
     const { source } = this.#tools;
-    const leases = await source.withConnection(async (line) => {
-      await line.call().linearizableRead();
-      return (await line.call().sendUnary(Lease.method.leaseLeases, {})).leases.map(({ ID }) => ID);
+    const leases = await source.withConnection(async (connection) => {
+      await connection.call().linearizableRead();
+      return (await connection.call().sendUnary(Lease.method.leaseLeases, {})).leases.map(({ ID }) => ID);
     });
     const missing = leases.filter((lease) => !this.#requests.hasLease(lease));
     while (missing.length > 0) {
       const batch = missing.splice(-leaseLookupsAtOnce);
-      const grants = await source.withConnection((line) => Promise.all(batch.map((lease) => grantOf(line, lease))));
+      const grants = await source.withConnection((connection) =>
+        Promise.all(batch.map((lease) => grantOf(connection, lease))),
+      );
       signal.throwIfAborted();
       await this.#applyLeaseChanges(grants.flat());
     }
@@ -295,7 +297,7 @@ export class Replicator {
 }
 
 /** The entry that grants a lease of the source. None if the lease has ended meanwhile. */
-async function grantOf(line: SourceConnection, lease: bigint): Promise<readonly HistoryEntryContent[]> {
-  const { grantedTTL: ttl } = await line.call().sendUnary(Lease.method.leaseTimeToLive, { ID: lease });
+async function grantOf(connection: SourceConnection, lease: bigint): Promise<readonly HistoryEntryContent[]> {
+  const { grantedTTL: ttl } = await connection.call().sendUnary(Lease.method.leaseTimeToLive, { ID: lease });
   return ttl > 0n ? [{ kind: 'Grant', lease, ttl }] : [];
 }

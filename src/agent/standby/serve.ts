@@ -76,14 +76,21 @@ const logChangeKey = ({ base, copy, halt, trouble, switch: running }: FeederStat
   JSON.stringify([base && 'id' in base, copy?.base, copy?.compared, copy?.hasUsers, halt, trouble, running]);
 
 /** Routes an HTTP request to the feeder: its state, an order, or the download of the base snapshot. */
-async function handleRequest(feed: FeederService, question: IncomingMessage, answer: ServerResponse): Promise<unknown> {
-  const asked = `${question.method} ${question.url}`;
-  if (asked === 'GET /state') return answer.end(JSON.stringify(feed.state));
+async function handleRequest(
+  feed: FeederService,
+  request: IncomingMessage,
+  response: ServerResponse,
+): Promise<unknown> {
+  const asked = `${request.method} ${request.url}`;
+  if (asked === 'GET /state') return response.end(JSON.stringify(feed.state));
   if (asked === 'POST /order')
-    return answer.end(JSON.stringify(await feed.handleOrder(JSON.parse(await text(question)))));
+    return response.end(JSON.stringify(await feed.handleOrder(JSON.parse(await text(request)))));
   const { takenBase: taken } = feed;
-  if (taken === undefined || asked !== `GET /base/${taken.base.id}`) return answer.writeHead(404).end('not found');
+  if (taken === undefined || asked !== `GET /base/${taken.base.id}`) return response.writeHead(404).end('not found');
   const { path } = taken.file;
-  answer.writeHead(200, { [baseHeaderName]: JSON.stringify(taken.header), 'content-length': (await stat(path)).size });
-  return pipeline(createReadStream(path, { highWaterMark: 2 ** 18 }), answer);
+  response.writeHead(200, {
+    [baseHeaderName]: JSON.stringify(taken.header),
+    'content-length': (await stat(path)).size,
+  });
+  return pipeline(createReadStream(path, { highWaterMark: 2 ** 18 }), response);
 }

@@ -33,12 +33,12 @@ export class StandbySession implements Disposable {
   #comparedBefore: HashComparison | undefined;
   #problem: FeederError | undefined;
 
-  constructor(copy: StandbyTarget, tools: FeederContext, base: BaseSnapshotter | undefined) {
-    this.copy = copy;
+  constructor(standby: StandbyTarget, tools: FeederContext, base: BaseSnapshotter | undefined) {
+    this.copy = standby;
     this.#tools = tools;
     this.base = base;
-    this.leaderHashes = new LeaderHashes(copy, this.#stopping.signal);
-    this.#comparedBefore = copy.compared;
+    this.leaderHashes = new LeaderHashes(standby, this.#stopping.signal);
+    this.#comparedBefore = standby.compared;
     void this.#run(this.#stopping.signal);
   }
 

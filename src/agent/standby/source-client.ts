@@ -89,7 +89,7 @@ export class SourceClient {
   }
 
   /** Runs short calls on a shared connection that stays open. Throws a `FeederError`. */
-  async withConnection<T>(calls: (line: SourceConnection) => Promise<T>): Promise<T> {
+  async withConnection<T>(calls: (connection: SourceConnection) => Promise<T>): Promise<T> {
     const standing = (this.#sharedConnection ??= this.#reconnect());
     try {
       return await calls(await standing);
@@ -100,21 +100,21 @@ export class SourceClient {
   }
 
   /** Opens a new connection, which the caller owns. Throws a `FeederError`. */
-  async connect(wish: SourceConnectOptions = {}): Promise<SourceConnection> {
+  async connect(options: SourceConnectOptions = {}): Promise<SourceConnection> {
     const { addresses: usable, problems } = await this.#usableAddresses();
     const { promise: found, resolve } = Promise.withResolvers<SourceConnection | undefined>();
     let first: SourceConnection | undefined;
     const attempt = async (address: ClientAddress): Promise<void> => {
       try {
-        const line = await this.#openAndCheck(address, wish);
-        if (first === undefined) resolve((first = line));
-        else line[Symbol.dispose]();
+        const connection = await this.#openAndCheck(address, options);
+        if (first === undefined) resolve((first = connection));
+        else connection[Symbol.dispose]();
       } catch (error) {
         problems.push(toSourceError(error));
       }
     };
     const attempts: Promise<void>[] = [];
-    const start = (wish.rotation ?? 0) % usable.length;
+    const start = (options.rotation ?? 0) % usable.length;
     for (const address of [...usable.slice(start), ...usable.slice(0, start)]) {
       if (first !== undefined) break;
       attempts.push(attempt(address));
@@ -135,17 +135,19 @@ export class SourceClient {
   async connectToEach(): Promise<readonly SourceConnection[]> {
     const { addresses } = await this.#usableAddresses();
     // A member that is down serves no client, so it stands in the way of no switch.
-    const lines = (await Promise.all(addresses.map((each) => this.#openAndCheck(each, {}).catch(() => [])))).flat();
-    const distinct = [...new Map(lines.map((line) => [line.memberID, line])).values()];
-    for (const line of lines) if (!distinct.includes(line)) line[Symbol.dispose]();
+    const connections = (
+      await Promise.all(addresses.map((each) => this.#openAndCheck(each, {}).catch(() => [])))
+    ).flat();
+    const distinct = [...new Map(connections.map((connection) => [connection.memberID, connection])).values()];
+    for (const connection of connections) if (!distinct.includes(connection)) connection[Symbol.dispose]();
     return distinct;
   }
 
   /** Whether the password in the Secret works now. */
   async acceptsPassword(): Promise<boolean> {
     // The caller reports the refusal of the members, and the next poll reports that of the source.
-    using line = await new SourceClient(this.#settings, this.#root).connect().catch(() => undefined);
-    return line?.connection.visit.token !== undefined;
+    using connection = await new SourceClient(this.#settings, this.#root).connect().catch(() => undefined);
+    return connection?.connection.visit.token !== undefined;
   }
 
   /**
@@ -163,13 +165,13 @@ export class SourceClient {
       this.#heldIfAnswering(),
       ...[...all.values()].map((each) => this.#probe(each)),
     ]);
-    const lines = glanced.flat();
+    const connections = glanced.flat();
     const keys = new Set(given.addresses.map(addressKey));
     const ids = new Set(
-      lines.filter(({ address }) => keys.has(addressKey(address))).map((each) => toHex(each.clusterID)),
+      connections.filter(({ address }) => keys.has(addressKey(address))).map((each) => toHex(each.clusterID)),
     );
-    const meantLines = [...held, ...lines].filter(({ clusterID }) => toHex(clusterID) === meant);
-    const own = [...new Map(meantLines.map((line) => [addressKey(line.address), line])).values()];
+    const meantLines = [...held, ...connections].filter(({ clusterID }) => toHex(clusterID) === meant);
+    const own = [...new Map(meantLines.map((connection) => [addressKey(connection.address), connection])).values()];
     for (const { address } of own) this.#seen.set(addressKey(address), { address, time: performance.now() });
     const answering = own.map(({ address, memberID }) => ({
       address: address.host,
@@ -181,13 +183,13 @@ export class SourceClient {
   }
 
   /** The source's revision and term, by a linearizable read. Throws a `HaltError` if they are lower than before. */
-  async checkPosition(line: SourceConnection): Promise<SourcePosition> {
+  async checkPosition(connection: SourceConnection): Promise<SourcePosition> {
     const known = this.#origin;
-    const revision = await line.call().linearizableRead();
-    const { raftTerm } = await line.call().status();
-    const seen = { clusterID: toHex(line.clusterID), revision: String(revision), term: String(raftTerm) };
+    const revision = await connection.call().linearizableRead();
+    const { raftTerm } = await connection.call().status();
+    const seen = { clusterID: toHex(connection.clusterID), revision: String(revision), term: String(raftTerm) };
     if (known === undefined) return seen;
-    this.#assertSameCluster(line);
+    this.#assertSameCluster(connection);
     this.isInDoubt ||= revision < BigInt(known.revision) || raftTerm < BigInt(known.term);
     if (revision < BigInt(known.revision))
       throw new HaltError('LowerRevision', `The source has revision ${revision}, but it had ${known.revision} before.`);
@@ -199,12 +201,12 @@ export class SourceClient {
 
   async #reconnect(): Promise<SourceConnection> {
     try {
-      const line = await this.connect();
+      const connection = await this.connect();
       const replaced = this.#lastConnection;
-      this.#lastConnection = line;
+      this.#lastConnection = connection;
       // Other calls are possibly under way.
       setTimeout(() => replaced?.[Symbol.dispose](), 5_000).unref();
-      return line;
+      return connection;
     } catch (error) {
       const held = this.#lastConnection;
       if (held === undefined) throw error;
@@ -258,8 +260,8 @@ export class SourceClient {
     ...address
   }: ClientAddress & { otherName?: string | undefined }): Promise<SourceConnection[]> {
     try {
-      using line = await this.#open(address, false);
-      return [line];
+      using connection = await this.#open(address, false);
+      return [connection];
     } catch {
       // An address without an answer is a result of the survey. Where none works, `connect` says why.
       const isWorthIt = address.isSecure && otherName !== undefined && otherName !== address.serverName;
@@ -267,26 +269,26 @@ export class SourceClient {
     }
   }
 
-  async #openAndCheck(address: ClientAddress, wish: SourceConnectOptions): Promise<SourceConnection> {
-    const line = await this.#open(address, true);
+  async #openAndCheck(address: ClientAddress, options: SourceConnectOptions): Promise<SourceConnection> {
+    const connection = await this.#open(address, true);
     try {
-      await this.#check(line, wish);
-      return line;
+      await this.#check(connection, options);
+      return connection;
     } catch (error) {
-      line[Symbol.dispose]();
+      connection[Symbol.dispose]();
       throw error;
     }
   }
 
-  async #check(line: SourceConnection, { ofAnyPast, notLeader }: SourceConnectOptions): Promise<void> {
-    this.#assertSameCluster(line);
-    await line.logIn();
-    const { version, isLearner, leader } = await line.call().status();
+  async #check(connection: SourceConnection, { ofAnyPast, notLeader }: SourceConnectOptions): Promise<void> {
+    this.#assertSameCluster(connection);
+    await connection.logIn();
+    const { version, isLearner, leader } = await connection.call().status();
     if (!isVersionAtLeast(version, '3.4.0'))
       throw new RetryableError('SourceTooOld', `The source has etcd ${version}. Upgrade it to 3.4 first.`);
-    if (isLearner || leader === 0n || (notLeader === true && leader === line.memberID))
+    if (isLearner || leader === 0n || (notLeader === true && leader === connection.memberID))
       throw new EtcdError('NoLeader', 'the member is no voter with a leader');
-    if (ofAnyPast === undefined) await this.checkPosition(line);
+    if (ofAnyPast === undefined) await this.checkPosition(connection);
   }
 
   #assertSameCluster({ clusterID, address }: SourceConnection): void {

@@ -61,11 +61,11 @@ export class SourceConnection extends MemberConnection {
 
   /** Does nothing without a password, or if authentication is off. */
   async logIn(): Promise<void> {
-    const door = this.connection.authenticator(
+    const authenticator = this.connection.authenticator(
       { ...this.address, clusterID: this.clusterID },
       () => Date.now() + loginTimeoutMs,
     );
-    if (door !== undefined) await this.connection.visit.logInEagerly(door);
+    if (authenticator !== undefined) await this.connection.visit.logInEagerly(authenticator);
   }
 
   get(path: string): Promise<HttpResponse> {

@@ -65,9 +65,9 @@ export class SourceMonitor {
   #differences: { readonly base: string; readonly until: number; readonly all: readonly SwitchObstacle[] } | undefined;
   #pollCount = 0;
 
-  constructor(tools: FeederContext, around: MonitorContext) {
+  constructor(tools: FeederContext, context: MonitorContext) {
     this.#tools = tools;
-    this.#context = around;
+    this.#context = context;
   }
 
   get problem(): FeederError | undefined {
@@ -134,7 +134,7 @@ export class SourceMonitor {
   async poll(): Promise<void> {
     const number = (this.#pollCount += 1);
     try {
-      const source = await this.#tools.source.withConnection((line) => this.#stateAt(line));
+      const source = await this.#tools.source.withConnection((connection) => this.#stateAt(connection));
       if (number === this.#pollCount) {
         this.#source = source;
         this.#problem = undefined;
@@ -144,20 +144,20 @@ export class SourceMonitor {
     }
   }
 
-  async #stateAt(line: SourceConnection): Promise<SourceState> {
+  async #stateAt(connection: SourceConnection): Promise<SourceState> {
     const { source, users } = this.#tools;
     const time = new Date().toISOString();
-    const origin = await source.checkPosition(line);
-    const status = await line.call().status();
+    const origin = await source.checkPosition(connection);
+    const status = await connection.call().status();
     const { version, dbSize, errors } = status;
     const [{ members }, { isOn, fences }, { alarms }, corrupt] = await Promise.all([
-      line.call().sendUnary(Cluster.method.memberList, {}),
-      users.fingerprint(line),
-      errors.length === 0 ? { alarms: [] } : readFence(line, ''),
-      errors.length === 0 ? [] : listCorruptAlarms(line),
+      connection.call().sendUnary(Cluster.method.memberList, {}),
+      users.fingerprint(connection),
+      errors.length === 0 ? { alarms: [] } : readFence(connection, ''),
+      errors.length === 0 ? [] : listCorruptAlarms(connection),
     ]);
-    const quota = await this.#quota.read(status, () => line.metrics());
-    const isPasswordPlain = !line.address.isSecure && line.connection.visit.token !== undefined;
+    const quota = await this.#quota.read(status, () => connection.metrics());
+    const isPasswordPlain = !connection.address.isSecure && connection.connection.visit.token !== undefined;
     return {
       ...origin,
       time,
@@ -207,15 +207,15 @@ export class SourceMonitor {
   async #findingsOf({ copy: { base, members }, leaderHashes }: StandbySession): Promise<ObstacleCheckResult> {
     const { source, task } = this.#tools;
     const given = { urls: task.source.urls, clientNames: task.clientNames ?? [] };
-    using line = await source.connect();
-    const canHaveV2 = !isVersionAtLeast((await line.call().identity()).version, '3.6.0');
-    const get = canHaveV2 && (await line.servesHTTP()) ? (path: string) => line.get(path) : undefined;
+    using connection = await source.connect();
+    const canHaveV2 = !isVersionAtLeast((await connection.call().identity()).version, '3.6.0');
+    const get = canHaveV2 && (await connection.servesHTTP()) ? (path: string) => connection.get(path) : undefined;
     const clientURLs = members.map(({ clientURL }) => clientURL);
-    const inputs = { ...given, members: clientURLs, identity: line.identity, get };
+    const inputs = { ...given, members: clientURLs, identity: connection.identity, get };
     const [found, missingNames] = await Promise.all([findSwitchObstacles(inputs), findMissingNames(inputs)]);
     const differences = await this.#differencesFor(base, leaderHashes);
     if (differences === undefined) throw new Error('the members of the source have compacted different revisions');
-    const checksRights = await checksRightsBehindFence(source, line);
+    const checksRights = await checksRightsBehindFence(source, connection);
     return {
       base,
       all: [...found, ...differences],
@@ -229,26 +229,26 @@ export class SourceMonitor {
     const before = this.#differences?.base === base ? this.#differences : undefined;
     if (before !== undefined && performance.now() < before.until) return before.all;
     await leaderHashes.waitForBackOff();
-    const lines = await this.#tools.source.connectToEach();
+    const connections = await this.#tools.source.connectToEach();
     try {
-      const all = await compareWithLeaderOnce(lines, leaderHashes);
+      const all = await compareWithLeaderOnce(connections, leaderHashes);
       if (all === undefined) return before?.all;
       // Somebody is possibly replacing the odd member.
       this.#differences = { base, all, until: performance.now() + intervalsMs.members / (all.length === 0 ? 1 : 60) };
       return all;
     } finally {
-      for (const line of lines) line[Symbol.dispose]();
+      for (const connection of connections) connection[Symbol.dispose]();
     }
   }
 }
 
 /** Compares the members of the source. A large leader takes part only until all were equal once. */
-async function compareWithLeaderOnce(lines: readonly SourceConnection[], leaderHashes: LeaderHashes) {
-  if (lines.length < 2) return [];
-  const isLarge = await Promise.all(lines.map(isLargeLeader));
+async function compareWithLeaderOnce(connections: readonly SourceConnection[], leaderHashes: LeaderHashes) {
+  if (connections.length < 2) return [];
+  const isLarge = await Promise.all(connections.map(isLargeLeader));
   if (!isLarge.includes(true) || leaderHashes.hasPassed('members'))
-    return compareSourceMembers(lines.filter((_, at) => isLarge[at] === false));
-  const found = await leaderHashes.run(() => compareSourceMembers(lines));
+    return compareSourceMembers(connections.filter((_, at) => isLarge[at] === false));
+  const found = await leaderHashes.run(() => compareSourceMembers(connections));
   if (found?.length === 0) leaderHashes.recordPass('members');
   return found;
 }

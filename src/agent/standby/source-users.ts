@@ -64,19 +64,20 @@ export class SourceUsers {
   }
 
   /** The current fingerprint. Each request about users is an entry in the raft log, so a source that nobody changes gets none, unless `isLast`. */
-  async fingerprint(line: SourceConnection, isLast = false): Promise<AuthFingerprint> {
-    const { raftIndex } = await line.call().status();
-    const before = !isLast && this.#cachedFingerprint?.cluster === line.clusterID ? this.#cachedFingerprint : undefined;
+  async fingerprint(connection: SourceConnection, isLast = false): Promise<AuthFingerprint> {
+    const { raftIndex } = await connection.call().status();
+    const before =
+      !isLast && this.#cachedFingerprint?.cluster === connection.clusterID ? this.#cachedFingerprint : undefined;
     if (before !== undefined && isCurrent(before, raftIndex)) return before.mark;
-    const mark = await readFingerprint(line, before?.mark);
+    const mark = await readFingerprint(connection, before?.mark);
     const index = mark.hasAuthStatus ? raftIndex + 1n : raftIndex;
-    this.#cachedFingerprint = { mark, cluster: line.clusterID, index, time: performance.now() };
+    this.#cachedFingerprint = { mark, cluster: connection.clusterID, index, time: performance.now() };
     return mark;
   }
 
   /** The cached users, or undefined if they have changed since the last snapshot. `isLast`: a change that goes unnoticed now is lost. */
   async cachedIfCurrent(isLast: boolean): Promise<AuthData | undefined> {
-    const mark = await this.#source.withConnection((line) => this.fingerprint(line, isLast));
+    const mark = await this.#source.withConnection((connection) => this.fingerprint(connection, isLast));
     if (!mark.hasAny) return noUsers;
     if (this.#stored === undefined) return undefined;
     const { leasesAndAuth, users, time } = this.#stored;
@@ -89,17 +90,17 @@ export class SourceUsers {
 
   /** Reads the users from a new snapshot. `isLast`: behind the fence, where a health check can turn new connections away. */
   async readFromSnapshot(isLast: boolean): Promise<AuthData> {
-    const readAt = async (line: SourceConnection) => {
-      await using file = await saveSnapshotFile(line, {
+    const readAt = async (connection: SourceConnection) => {
+      await using file = await saveSnapshotFile(connection, {
         folder: this.#folder,
-        revision: await line.call().linearizableRead(),
+        revision: await connection.call().linearizableRead(),
       });
       return this.updateFromSnapshot(file.leasesAndAuth);
     };
     if (isLast) return this.#source.withConnection(readAt);
     try {
-      using line = await this.#source.connect();
-      return await readAt(line);
+      using connection = await this.#source.connect();
+      return await readAt(connection);
     } catch (error) {
       throw toSourceError(error);
     }
@@ -113,26 +114,31 @@ const authRevisionWithFences = ({ auth, authRevision }: StoredLeasesAndAuth, fen
   authRevision + BigInt(fences.filter((role) => !auth.some((each) => 'role' in each && each.role === role)).length);
 
 /** Reads a summary of the source's authentication state. Lists users and roles only if the auth revision is new or unknown. */
-async function readFingerprint(line: SourceConnection, before: AuthFingerprint | undefined): Promise<AuthFingerprint> {
-  const status = await readAuthStatus(line.call());
+async function readFingerprint(
+  connection: SourceConnection,
+  before: AuthFingerprint | undefined,
+): Promise<AuthFingerprint> {
+  const status = await readAuthStatus(connection.call());
   const { isOn, revision } =
-    status === undefined ? await readLegacyAuthState(line) : { isOn: status.enabled, revision: status.authRevision };
+    status === undefined
+      ? await readLegacyAuthState(connection)
+      : { isOn: status.enabled, revision: status.authRevision };
   const found = { isOn, revision, hasAuthStatus: status !== undefined };
   if (revision !== undefined && revision === before?.revision) return { ...before, ...found };
   const [{ users }, { roles }] = await Promise.all([
-    line.call().sendUnary(Auth.method.userList, {}),
-    line.call().sendUnary(Auth.method.roleList, {}),
+    connection.call().sendUnary(Auth.method.userList, {}),
+    connection.call().sendUnary(Auth.method.roleList, {}),
   ]);
   return { ...found, fences: roles.filter(isFenceRole), hasAny: users.length > 0 || !roles.every(isFenceRole) };
 }
 
 /** The auth state of etcd 3.4, which has the auth revision only in its metrics. Behind a Service, those can be of a member that lags. */
-async function readLegacyAuthState(line: SourceConnection): Promise<Pick<AuthFingerprint, 'isOn' | 'revision'>> {
-  const isOn = await probeAuthByLogin(line.call());
-  await line.call().linearizableRead();
-  const { raftAppliedIndex } = await line.call().status();
+async function readLegacyAuthState(connection: SourceConnection): Promise<Pick<AuthFingerprint, 'isOn' | 'revision'>> {
+  const isOn = await probeAuthByLogin(connection.call());
+  await connection.call().linearizableRead();
+  const { raftAppliedIndex } = await connection.call().status();
   for (let left = 3; ; left -= 1) {
-    const metric = await line.metrics();
+    const metric = await connection.metrics();
     const revision = metric('etcd_debugging_auth_revision');
     if (revision === undefined || left === 0) return { isOn, revision: undefined };
     if ((metric('etcd_server_proposals_applied_total') ?? 0) >= raftAppliedIndex)

@@ -26,13 +26,13 @@ export interface ObstacleCheckInputs {
 }
 
 /** Checks for v2 keys and for certificates that clients would refuse. Throws if the source, or each member of the standby, does not answer. */
-export const findSwitchObstacles = async (looking: ObstacleCheckInputs): Promise<readonly SwitchObstacle[]> =>
-  (await Promise.all([checkV2Keys(looking), checkCertificates(looking)])).flat();
+export const findSwitchObstacles = async (inputs: ObstacleCheckInputs): Promise<readonly SwitchObstacle[]> =>
+  (await Promise.all([checkV2Keys(inputs), checkCertificates(inputs)])).flat();
 
 /** Reports keys of the v2 API. Neither a watch nor a snapshot has them, and the fence does not stop their writes. */
-async function checkV2Keys(looking: ObstacleCheckInputs): Promise<readonly SwitchObstacle[]> {
-  if (looking.get === undefined) return [];
-  const { status, text } = await looking.get('/v2/keys/');
+async function checkV2Keys(inputs: ObstacleCheckInputs): Promise<readonly SwitchObstacle[]> {
+  if (inputs.get === undefined) return [];
+  const { status, text } = await inputs.get('/v2/keys/');
   // 401: the v2 API has users of its own.
   if (status !== 401 && !(status === 200 && /"nodes":\s*\[\s*\{/.test(text))) return [];
   const message =
@@ -166,19 +166,19 @@ function probeTLS(url: string, identity: ClientIdentity, needed: ProbeDepth): Pr
 }
 
 /**
- * Compares the hashes of the source's members. `lines`: one connection to each that answers. A standby has the data of one member, so it must matter to nobody
+ * Compares the hashes of the source's members. `connections`: one connection to each that answers. A standby has the data of one member, so it must matter to nobody
  * which one. Each member reads all its keys for this. Undefined if a compaction came in between.
  */
 export async function compareSourceMembers(
-  lines: readonly MemberConnection[],
+  connections: readonly MemberConnection[],
 ): Promise<readonly SwitchObstacle[] | undefined> {
-  if (lines.length < 2) return [];
-  const revision = (await Promise.all(lines.map((line) => line.call().linearizableRead()))).reduce((a, b) =>
-    a < b ? a : b,
+  if (connections.length < 2) return [];
+  const revision = (await Promise.all(connections.map((connection) => connection.call().linearizableRead()))).reduce(
+    (a, b) => (a < b ? a : b),
   );
   const hashes = [];
   // One after the other: meanwhile, a member is slow.
-  for (const line of lines) hashes.push(await hashAtRevision(line, revision));
+  for (const connection of connections) hashes.push(await hashAtRevision(connection, revision));
   const verdict = compareKeyspaceHashes(hashes);
   if (verdict !== 'Different') return verdict === 'Equal' ? [] : undefined;
   const message = `The members of the source have different data at revision ${revision}. Run "etcdctl endpoint hashkv --rev=${revision}" on each, and replace the one that differs.`;

@@ -62,16 +62,16 @@ export class SwitchAttempt {
   }
 
   /** Starts fencing, or renews the order. `ageMs`: how long it has been in transit. */
-  fence(copying: StandbySession, ageMs: number): void {
+  fence(session: StandbySession, ageMs: number): void {
     this.#attemptFence.renew(ageMs);
     if (this.phase === undefined)
-      void this.#runPhase('Fencing', 'Equal', (signal) => this.#fence(copying, signal), copying);
+      void this.#runPhase('Fencing', 'Equal', (signal) => this.#fence(session, signal), session);
   }
 
-  takeOver(copying: StandbySession, revision: bigint): void {
+  takeOver(session: StandbySession, revision: bigint): void {
     if (this.isPastPointOfNoReturn) return;
     this.#revision = revision;
-    void this.#runPhase('TakingOver', 'TakenOver', (signal) => this.#takeOver(copying, revision, signal)).then(() =>
+    void this.#runPhase('TakingOver', 'TakenOver', (signal) => this.#takeOver(session, revision, signal)).then(() =>
       this.#guardFence(),
     );
   }
@@ -88,12 +88,12 @@ export class SwitchAttempt {
     this.#order.abort();
   }
 
-  /** Repeats the work until it succeeds, or until the next order. With `copying`, some failures are final. */
+  /** Repeats the work until it succeeds, or until the next order. With `session`, some failures are final. */
   async #runPhase(
     phase: SwitchState['phase'],
     done: SwitchState['phase'],
     work: (signal: AbortSignal) => Promise<void>,
-    copying?: StandbySession,
+    session?: StandbySession,
   ): Promise<void> {
     this.#order.abort();
     this.#order = new AbortController();
@@ -110,9 +110,9 @@ export class SwitchAttempt {
       } catch (error) {
         if (signal.aborted) return;
         const { isFinal, ...failure } = classifySwitchError(error);
-        if (copying === undefined || !isFinal) this.#setPhase(phase, toReportedError(failure));
+        if (session === undefined || !isFinal) this.#setPhase(phase, toReportedError(failure));
         else {
-          if (error instanceof HaltError && !isWrongSourceHalt(error)) copying.haltWith(error);
+          if (error instanceof HaltError && !isWrongSourceHalt(error)) session.haltWith(error);
           return this.#setPhase('Failed', toReportedError(failure));
         }
       }
@@ -125,21 +125,23 @@ export class SwitchAttempt {
     this.#tools.notifier.notify();
   }
 
-  async #fence(copying: StandbySession, signal: AbortSignal): Promise<void> {
+  async #fence(session: StandbySession, signal: AbortSignal): Promise<void> {
     const { source, notifier } = this.#tools;
-    const feeding = await this.#waitForReplication(copying, signal);
+    const feeding = await this.#waitForReplication(session, signal);
     // All that can take long comes before the outage.
-    await whileReplicating(copying, feeding, notifier, signal, (fed) => feeding.catchUpOnLeases(fed));
-    const before = await source.withConnection((line) => line.call().linearizableRead());
+    await whileReplicating(session, feeding, notifier, signal, (inputs) => feeding.catchUpOnLeases(inputs));
+    const before = await source.withConnection((connection) => connection.call().linearizableRead());
     await Promise.all([
       feeding.syncUsers('BeforeFence'),
-      notifier.waitUntil(() => feeding.revision >= before || copying.replicator !== feeding, signal),
+      notifier.waitUntil(() => feeding.revision >= before || session.replicator !== feeding, signal),
     ]);
     feeding.enterSwitch(this.#forward.signal);
     await feeding.waitForBackgroundWork();
-    if (copying.replicator !== feeding) throw notFollowingError(copying);
+    if (session.replicator !== feeding) throw notFollowingError(session);
     const revision = await this.#attemptFence.raise(signal);
-    await whileReplicating(copying, feeding, notifier, signal, (fed) => feeding.syncToFinalRevision(revision, fed));
+    await whileReplicating(session, feeding, notifier, signal, (inputs) =>
+      feeding.syncToFinalRevision(revision, inputs),
+    );
     const [isEqual] = await Promise.all([feeding.compareWhileFenced(), feeding.syncUsers('BehindFence')]);
     if (!isEqual)
       throw new RetryableError('SourceRefused', 'The source and the standby have compacted different revisions.');
@@ -147,57 +149,59 @@ export class SwitchAttempt {
     this.#revision = revision;
   }
 
-  async #waitForReplication(copying: StandbySession, signal: AbortSignal): Promise<Replicator> {
-    const isOver = () => copying.halt !== undefined || copying.isTakenOver;
-    await this.#tools.notifier.waitUntil(() => copying.replicator?.hasBegun === true || isOver(), signal);
-    if (copying.replicator === undefined || isOver()) throw notFollowingError(copying);
-    return copying.replicator;
+  async #waitForReplication(session: StandbySession, signal: AbortSignal): Promise<Replicator> {
+    const isOver = () => session.halt !== undefined || session.isTakenOver;
+    await this.#tools.notifier.waitUntil(() => session.replicator?.hasBegun === true || isOver(), signal);
+    if (session.replicator === undefined || isOver()) throw notFollowingError(session);
+    return session.replicator;
   }
 
-  async #takeOver(copying: StandbySession, revision: bigint, signal: AbortSignal): Promise<void> {
-    const isLed = () => copying.members?.revision !== undefined && copying.members.fatalError === undefined;
-    await this.#tools.notifier.waitUntil(() => copying.isTakenOver || isLed(), signal);
-    const { members } = copying;
-    if (members === undefined) throw notFollowingError(copying);
-    if (!copying.isTakenOver) {
-      await this.#replicateLastWrites(copying, signal);
+  async #takeOver(session: StandbySession, revision: bigint, signal: AbortSignal): Promise<void> {
+    const isLed = () => session.members?.revision !== undefined && session.members.fatalError === undefined;
+    await this.#tools.notifier.waitUntil(() => session.isTakenOver || isLed(), signal);
+    const { members } = session;
+    if (members === undefined) throw notFollowingError(session);
+    if (!session.isTakenOver) {
+      await this.#replicateLastWrites(session, signal);
       const { revision: reached = 0n } = members;
       if (reached < revision)
         throw new RetryableError('MembersUnreachable', `The members have revision ${reached} instead of ${revision}.`);
       await members.takeOver();
       this.#revision = reached;
-      copying.isTakenOver = true;
+      session.isTakenOver = true;
     }
     await members.completeTakeover();
   }
 
   /** Fences again and replicates any last writes. The order can come long after the comparison, and somebody can have ended the alarm in between. */
-  async #replicateLastWrites(copying: StandbySession, signal: AbortSignal): Promise<void> {
+  async #replicateLastWrites(session: StandbySession, signal: AbortSignal): Promise<void> {
     const { notifier } = this.#tools;
     const late = AbortSignal.any([signal, AbortSignal.timeout(sourceTimeoutMs)]);
     const found = await this.#refenceAndReadRevision(late, signal);
-    if (copying.halt !== undefined) return;
+    if (session.halt !== undefined) return;
     if (found === undefined)
-      return copying.replicator?.flush(AbortSignal.any([signal, AbortSignal.timeout(sourceTimeoutMs)]));
+      return session.replicator?.flush(AbortSignal.any([signal, AbortSignal.timeout(sourceTimeoutMs)]));
     const { wasOpen, last } = found;
-    if (wasOpen || last > (copying.members?.revision ?? 0n)) {
-      const feeding = await this.#waitForReplication(copying, signal);
+    if (wasOpen || last > (session.members?.revision ?? 0n)) {
+      const feeding = await this.#waitForReplication(session, signal);
       feeding.enterSwitch(this.#forward.signal);
       // The next attempt goes on, unless the source has gone.
       const patience = AbortSignal.any([signal, AbortSignal.timeout(sourceTimeoutMs)]);
-      await whileReplicating(copying, feeding, notifier, patience, (fed) => feeding.syncToFinalRevision(last, fed));
+      await whileReplicating(session, feeding, notifier, patience, (inputs) =>
+        feeding.syncToFinalRevision(last, inputs),
+      );
     }
     // A fence does not stop changes of users.
     // Users were equal at the comparison. No cluster accepts writes meanwhile, so a failure here does not hold the takeover back.
-    if (copying.replicator?.hasBegun === true)
-      await raceWithAbort(late, copying.replicator.syncUsers('BehindFence')).catch(() => undefined);
+    if (session.replicator?.hasBegun === true)
+      await raceWithAbort(late, session.replicator.syncUsers('BehindFence')).catch(() => undefined);
   }
 
   /** Raises the fence again if necessary, and reads the source's last revision. Undefined if the source does not answer until `late`. */
   async #refenceAndReadRevision(late: AbortSignal, signal: AbortSignal) {
     const ask = async () => ({
       wasOpen: await this.#keepFence(signal),
-      last: await this.#tools.source.withConnection((line) => line.call().linearizableRead()),
+      last: await this.#tools.source.withConnection((connection) => connection.call().linearizableRead()),
     });
     for (; !late.aborted; await abortableSleep(retryStepMs, late)) {
       // The takeover goes on without the source. Afterwards, the guard reports an error that stays.
@@ -229,7 +233,7 @@ export class SwitchAttempt {
   async #takeBack(signal: AbortSignal): Promise<void> {
     const { source, users } = this.#tools;
     await this.#attemptFence.end(signal);
-    const refreshed = source.withConnection((line) => users.fingerprint(line, true)).then(this.#tools.look);
+    const refreshed = source.withConnection((connection) => users.fingerprint(connection, true)).then(this.#tools.look);
     // Only makes the answer current. The next poll does the same, and reports its error.
     await raceWithAbort(AbortSignal.timeout(fenceGuardIntervalMs), refreshed).catch(() => undefined);
     if (!this.#attemptFence.hasUnansweredCall) return;
@@ -247,8 +251,8 @@ const notFollowingError = ({ problem }: StandbySession): Error =>
 
 /** Runs the work with a signal that is also aborted when this replicator ends. Then it rejects. */
 async function whileReplicating(
-  copying: StandbySession,
-  feeding: Replicator,
+  session: StandbySession,
+  replicator: Replicator,
   notifier: FeederContext['notifier'],
   signal: AbortSignal,
   work: (signal: AbortSignal) => Promise<void>,
@@ -256,8 +260,8 @@ async function whileReplicating(
   const done = new AbortController();
   const both = AbortSignal.any([signal, done.signal]);
   const ended = notifier
-    .waitUntil(() => copying.replicator !== feeding, both)
-    .then(() => Promise.reject(notFollowingError(copying)));
+    .waitUntil(() => session.replicator !== replicator, both)
+    .then(() => Promise.reject(notFollowingError(session)));
   await Promise.race([work(both), ended]).finally(() => done.abort());
 }
 

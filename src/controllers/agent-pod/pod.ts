@@ -115,8 +115,8 @@ function withoutPriority(pod: Pod): Pod | undefined {
 type PodSettings = NonNullable<EtcdClusterSpec['pod']>;
 
 /** The member Pod settings that an agent Pod inherits with this placement: none for `Apart`. */
-const inheritedPodSettings = ({ pod = {} }: AgentSpec, stands: AgentPlacement): PodSettings =>
-  stands === 'Apart' ? {} : pod;
+const inheritedPodSettings = ({ pod = {} }: AgentSpec, placement: AgentPlacement): PodSettings =>
+  placement === 'Apart' ? {} : pod;
 
 /** An agent Pod's ServiceAccount, node selector, runtime class, priority and tolerations. `backup.agent` overrides what it inherits. */
 function schedulingSettings({ pod = {}, backup = {} }: AgentSpec, like: PodSettings): Partial<Raw<V1PodSpec>> {

@@ -58,9 +58,9 @@ export interface TlsValidationContext {
 /** Reads and validates the Secrets that `spec.tls.client` names: server certificate, trusted CAs and revocation list. */
 export async function readUserProvidedTls(
   kube: Kube,
-  situation: TlsValidationContext,
+  context: TlsValidationContext,
 ): Promise<UserProvidedTls & { readonly read: SecretVersions }> {
-  const { spec, metadata: { namespace = '' } = {} } = situation.cluster;
+  const { spec, metadata: { namespace = '' } = {} } = context.cluster;
   const client = spec.tls?.client;
   if (client === undefined) return { trustedCAs: '', problems: [], read: {} };
   const versions: Record<string, string> = {};
@@ -72,8 +72,8 @@ export async function readUserProvidedTls(
     return found;
   };
   const [issued, ...others] = await Promise.all([
-    readIssuedCertificate(client.issuer, read, situation),
-    readTrustedCAs(client.trustedCAs ?? [], read, situation),
+    readIssuedCertificate(client.issuer, read, context),
+    readTrustedCAs(client.trustedCAs ?? [], read, context),
     client.revocationListSecret === undefined
       ? { problems: [] }
       : readRevocationListSecret(client.revocationListSecret, read),
@@ -107,13 +107,13 @@ export const secretVersionOf = (secret: Secret | undefined): string => secret?.m
 async function readIssuedCertificate(
   { type, secretName }: Client['issuer'],
   read: ReadSecret,
-  situation: TlsValidationContext,
+  context: TlsValidationContext,
 ): Promise<UserProvidedTls> {
-  const { cluster, request, now } = situation;
+  const { cluster, request, now } = context;
   const name = type === 'CertManager' ? tlsNames(cluster.metadata?.name ?? '').issued : secretName;
   if (name === undefined) return { problems: [] };
   const found = await read(name);
-  if (found !== undefined) return parseServerSecret(name, found, situation);
+  if (found !== undefined) return parseServerSecret(name, found, context);
   const why = whyNotIssued(request, now);
   return why === undefined
     ? { problems: [`Secret ${name} does not exist yet.`], isAwaited: type === 'CertManager' }
@@ -121,11 +121,11 @@ async function readIssuedCertificate(
 }
 
 /** Validates the Secret with another issuer's server certificate, and returns its files or the problem. */
-function parseServerSecret(name: string, { data }: Secret, situation: TlsValidationContext): UserProvidedTls {
-  const { now, shown } = situation;
+function parseServerSecret(name: string, { data }: Secret, context: TlsValidationContext): UserProvidedTls {
+  const { now, shown } = context;
   const read = readServerFiles(filesIn(data), {
     now,
-    names: requiredNames(situation),
+    names: requiredNames(context),
     known: secretFieldText(shown, 'ca.crt'),
   });
   if ('why' in read) return { problems: [`Members cannot use Secret ${name}: ${read.why}.`] };
@@ -171,7 +171,7 @@ function expiryProblems({ data }: Secret, name: string, now: number): readonly s
 async function readTrustedCAs(
   wanted: readonly Reference[],
   read: ReadSecret,
-  situation: TlsValidationContext,
+  context: TlsValidationContext,
 ): Promise<UserProvidedTls> {
   const found = await Promise.all(
     wanted.map(async ({ name, key }) => {
@@ -186,12 +186,12 @@ async function readTrustedCAs(
     }),
   );
   const trustedCAs = joinPemBundles(...found.map(({ pem = '' }) => pem));
-  const room = maxTrustedCABytes(situation.cluster);
+  const room = maxTrustedCABytes(context.cluster);
   const problems = [
     ...found.flatMap(({ problem }) => problem ?? []),
     ...(trustedCAs.length > room ? [tooManyCAsMessage(trustedCAs.length, room)] : []),
   ];
-  return problems.length === 0 ? { trustedCAs, problems } : { ...fallbackTrustedCAs(situation, room), problems };
+  return problems.length === 0 ? { trustedCAs, problems } : { ...fallbackTrustedCAs(context, room), problems };
 }
 
 const kibibyte = 1024;

@@ -76,13 +76,13 @@ export function startClusterController(options: ClusterControllerOptions): Clust
   const inaccessible = new InaccessibleClusters(options);
   const memory = new ClusterMemory(() => loop.isWatching(), options.budgets);
   const limit = new ClusterLimit(options.budgets.limits.clusters);
-  const { shares = unsharded } = options;
+  const { shards = unsharded } = options;
   const census = new ShardCensus();
   // Registered before the loop's own listener, which begins the first reconciles.
-  shares.listen({ opened: (_, notes) => memory.inherit(JSON.stringify(notes), Date.now()) });
+  shards.listen({ opened: (_, notes) => memory.inherit(JSON.stringify(notes), Date.now()) });
   const turns = new CreationLimiter(Date.now, (key) => memory.noteChange(key, undefined) && loop.enqueue(key));
   const precedence = new ClusterPriorities((key) => turns.isStuck(key));
-  const state: ListenerState = { memory, precedence, census, shares, limit };
+  const state: ListenerState = { memory, precedence, census, shards, limit };
   // After a start, a refused cluster must not take the slot of one that the watch reports later.
   const askForPass = (
     key: string,
@@ -121,7 +121,7 @@ export function startClusterController(options: ClusterControllerOptions): Clust
     observed: (key) => memory.observed(key),
     clustersIn: (share) => census.clustersIn(share),
     visit: async (key) =>
-      census.has(key) && !shares.isOpen(namespaceOfKey(key))
+      census.has(key) && !shards.isOpen(namespaceOfKey(key))
         ? observeWithoutReconciling(plain.sources, memory, key)
         : undefined,
   };
@@ -132,7 +132,7 @@ interface ListenerState {
   readonly memory: ClusterMemory;
   readonly precedence: ClusterPriorities;
   readonly census: ShardCensus;
-  readonly shares: Shards;
+  readonly shards: Shards;
   readonly limit: ClusterLimit;
 }
 
@@ -153,7 +153,7 @@ function createChangeListener(
   known: ListenerState,
   askForPass: ControllerLoop['enqueue'],
 ): LoopOptions['onChange'] {
-  const { memory, precedence, census, shares, limit } = known;
+  const { memory, precedence, census, shards, limit } = known;
   const enqueue = (key: string, change: WatchChangeType, version?: string): void => {
     if (!memory.noteChange(key, version)) return;
     // A watch that begins reports all objects as added.
@@ -174,7 +174,7 @@ function createChangeListener(
     census.note(key, change !== 'DELETED' && !limit.isRefusalReported(key));
     enqueue(key, change, cluster.metadata?.resourceVersion);
     // Mostly a status: the replica that works there has seen the changes so far.
-    if (!shares.isOpen(namespaceOfKey(key))) precedence.noteReconcile(key);
+    if (!shards.isOpen(namespaceOfKey(key))) precedence.noteReconcile(key);
   };
   const changed = (kind: WatchTarget['kind'], object: KubeObject, change: WatchChangeType): void => {
     if (kind === nodeKind) return nodeChanged(object, change);
@@ -244,14 +244,14 @@ function createPorts(
 }
 
 /** Adds the concurrency limit for new clusters: reconciles acquire and release slots, and are requeued less often while they wait. */
-const withCreationLimit = (ports: Ports, turns: CreationLimiter, metrics: OperatorMetrics): Ports => ({
+const withCreationLimit = (ports: Ports, limiter: CreationLimiter, metrics: OperatorMetrics): Ports => ({
   ...ports,
-  sources: { ...ports.sources, tryAcquireSlot: (key) => turns.tryAcquire(key) },
-  later: (key, ms) => ports.later(key, alignToTick(Math.max(ms, turns.minRequeueMs(key)), monotonicClock.now())),
+  sources: { ...ports.sources, tryAcquireSlot: (key) => limiter.tryAcquire(key) },
+  later: (key, ms) => ports.later(key, alignToTick(Math.max(ms, limiter.minRequeueMs(key)), monotonicClock.now())),
   onObservation(key, status) {
     ports.onObservation(key, status);
-    turns.note(key, status);
-    metrics.waitingCreations(turns.waitingCount());
+    limiter.note(key, status);
+    metrics.waitingCreations(limiter.waitingCount());
   },
 });
 
@@ -259,10 +259,10 @@ const withCreationLimit = (ports: Ports, turns: CreationLimiter, metrics: Operat
  * Drops the Normal Events of a cluster that is being created while others wait for its slot. Each Event is a write to the etcd of Kubernetes.
  * `status.history` and the log still have each step of a creation.
  */
-const withoutCreationEvents = (events: EventRecorder, turns: CreationLimiter): EventRecorder => ({
+const withoutCreationEvents = (events: EventRecorder, limiter: CreationLimiter): EventRecorder => ({
   flush: () => events.flush(),
   record(about, told) {
-    if (told.type === 'Warning' || !turns.holdsUpOthers(objectKeyOf(about))) events.record(about, told);
+    if (told.type === 'Warning' || !limiter.holdsUpOthers(objectKeyOf(about))) events.record(about, told);
   },
 });
 

@@ -7,10 +7,10 @@ import { internalErrorPlan } from './report/plan.ts';
 
 /** Computes the plan and the background act, once per observation. A rule that throws is a bug of the operator: the reconcile fails, and the status says so. */
 export const decide = memoizeByObject(
-  (o: Observed): { readonly decided: Plan; readonly aside?: Act | undefined; readonly bug?: unknown } => {
+  (o: Observed): { readonly decided: Plan; readonly backgroundAct?: Act | undefined; readonly bug?: unknown } => {
     try {
       const decided = planCluster(o);
-      return { decided, aside: planBackgroundAct(o, decided) };
+      return { decided, backgroundAct: planBackgroundAct(o, decided) };
     } catch (bug) {
       return { decided: internalErrorPlan(bug), bug };
     }

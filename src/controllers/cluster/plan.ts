@@ -26,12 +26,12 @@ export const rules: readonly StagedRule[] = stages.flatMap((stage) =>
 );
 
 /** Whether a rule is blocked because one of its preconditions is unmet. */
-const lacksNeed = ({ needs }: StagedRule, lacks: UnmetNeeds): boolean =>
-  lacks === 'everything' || lacks.some((need) => needs.includes(need));
+const lacksNeed = ({ needs }: StagedRule, unmet: UnmetNeeds): boolean =>
+  unmet === 'everything' || unmet.some((need) => needs.includes(need));
 
 /** The names of the rules that are skipped while these needs are unmet. */
-export const rulesBlockedBy = (lacks: UnmetNeeds): readonly string[] =>
-  rules.filter((rule) => lacksNeed(rule, lacks)).map(({ name }) => name);
+export const rulesBlockedBy = (unmet: UnmetNeeds): readonly string[] =>
+  rules.filter((rule) => lacksNeed(rule, unmet)).map(({ name }) => name);
 
 /** The decision of one reconcile: an act, a wait or stall, or nothing to do. */
 export type Plan = (Act | Held | Settled) & {

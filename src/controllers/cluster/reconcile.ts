@@ -73,16 +73,17 @@ async function fullReconcile(ports: Ports, key: string): Promise<void> {
   if (observation === 'outdated') return;
   if ('denied' in observation) return reportDenied(ports, key, observation);
   closeConnections(ports, ports.memory.recordObservation(key, observation));
-  const { decided, aside, bug } = decide(observation.observed);
+  const { decided, backgroundAct, bug } = decide(observation.observed);
   try {
-    const reported = await reportCluster(ports, key, observation, decided, aside !== undefined);
+    const reported = await reportCluster(ports, key, observation, decided, backgroundAct !== undefined);
     if (bug !== undefined) throw bug;
     if (decided.kind === 'act')
       await executePlan(ports, key, reported, decided).catch(async (error: unknown) => {
-        await executeBackgroundAct(ports, key, reported, aside);
+        await executeBackgroundAct(ports, key, reported, backgroundAct);
         throw error;
       });
-    const asideMs = decided.kind === 'act' ? settledRequeueMs : await executeBackgroundAct(ports, key, reported, aside);
+    const asideMs =
+      decided.kind === 'act' ? settledRequeueMs : await executeBackgroundAct(ports, key, reported, backgroundAct);
     ports.memory.recordSuccess(key, observation, decided);
     if (reported === observation) ports.memory.setIdleUntil(key, idleUntil(observation));
     ports.later(key, Math.min(asideMs, requeueDelayMs(observation, decided)));
@@ -114,17 +115,17 @@ async function executeBackgroundAct(
   ports: Ports,
   key: string,
   { observed }: Observation,
-  aside: Act | undefined,
+  backgroundAct: Act | undefined,
 ): Promise<number> {
-  if (aside === undefined) return settledRequeueMs;
-  const outcome = await runBackgroundAct(aside, (step) => executeSteps(ports.actors, observed, [step]));
+  if (backgroundAct === undefined) return settledRequeueMs;
+  const outcome = await runBackgroundAct(backgroundAct, (step) => executeSteps(ports.actors, observed, [step]));
   ports.memory.recordBackgroundOutcome(key, observed.now, outcome);
-  const { reason, message, steps } = aside;
+  const { reason, message, steps } = backgroundAct;
   if (outcome.isWhole && steps[0].kind === 'ChangeAccount')
     ports.onDecision(
       observed.cluster,
       observed.cluster.status ?? { observedGeneration: -1 },
-      { ...aside, held: [] },
+      { ...backgroundAct, held: [] },
       { type: 'Normal', reason, message },
     );
   return outcome.isWhole ? observeAgainMs : backgroundRetryMs;
@@ -200,8 +201,8 @@ async function observeFreshIfActing(ports: Ports, key: string): Promise<ObserveR
 /** The steps that this observation leads to: those of the plan and of the background act. */
 function plannedSteps(observation: ObserveResult): readonly Step[] {
   if (typeof observation !== 'object' || 'denied' in observation) return [];
-  const { decided, aside } = decide(observation.observed);
-  return [...(decided.kind === 'act' ? decided.steps : []), ...(aside?.steps ?? [])];
+  const { decided, backgroundAct } = decide(observation.observed);
+  return [...(decided.kind === 'act' ? decided.steps : []), ...(backgroundAct?.steps ?? [])];
 }
 
 /** Passes the result of one observation to the next one, as `last`. Empty if it has no observation. */

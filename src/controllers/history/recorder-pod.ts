@@ -81,9 +81,9 @@ export function recorderPods(input: RecorderInput): PodVariants {
       [annotations.podHash]: hash([task, shared, usesPasswordLogin(cluster)]),
     },
   };
-  const podThat = (stands: AgentPlacement): Pod => {
+  const podThat = (placement: AgentPlacement): Pod => {
     const pod = withFastDeadNodeEviction(
-      buildAgentPod({ spec, metadata, work, pullSecrets: program.pullSecrets, stands }),
+      buildAgentPod({ spec, metadata, work, pullSecrets: program.pullSecrets, stands: placement }),
     );
     return shared === undefined ? pod : withColocationAffinity(pod, shared);
   };

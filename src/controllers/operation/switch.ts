@@ -31,15 +31,18 @@ function rollbackProgress(cluster: EtcdCluster, { completionTime }: SwitchStatus
 }
 
 /** Refuses a Switch if the cluster is being deleted, or another Switch came first. */
-function permanentRefusal({ metadata, status }: EtcdCluster, asking: OperationIdentity): OperationProgress | undefined {
+function permanentRefusal(
+  { metadata, status }: EtcdCluster,
+  operation: OperationIdentity,
+): OperationProgress | undefined {
   const other = status?.switch;
   if (metadata?.deletionTimestamp !== undefined)
     return refusedProgress('ClusterDeleting', 'the cluster is being deleted');
   if (other === undefined) return undefined;
-  const isNamesake = other.operation === asking.operation;
+  const isNamesake = other.operation === operation.operation;
   // The operator takes back the switch of a deleted operation, unless the takeover has begun.
   const isTakenBack = other.cause !== undefined || (isNamesake && other.revision === undefined);
-  if (isTakenBack && isCreatedAfter(asking.createdAt, parseTimeMs(other.askedTime))) return undefined;
+  if (isTakenBack && isCreatedAfter(operation.createdAt, parseTimeMs(other.askedTime))) return undefined;
   const first = isNamesake ? 'a deleted operation with the same name' : `EtcdOperation ${other.operation}`;
   return refusedProgress('OtherSwitch', `${first} came first. status.switch of the cluster has its result`);
 }

@@ -71,8 +71,8 @@ type RunningReconciles = Map<string, RequestCounts>;
  * Names a reconcile in which no call has ended for too long. Its total time does not count: a slow member or a slow node prolongs it, and a restart of the
  * operator helps with neither.
  */
-function findStuckReconcile(subject: LoopOptions['subject'], passes: RunningReconciles): string | undefined {
-  for (const [key, { progressAt, longDeadlineMs = 0 }] of passes) {
+function findStuckReconcile(subject: LoopOptions['subject'], reconciles: RunningReconciles): string | undefined {
+  for (const [key, { progressAt, longDeadlineMs = 0 }] of reconciles) {
     const idleMs = monotonicClock.now() - progressAt;
     if (idleMs >= stuckAfterMs + longDeadlineMs)
       return `the reconcile of ${subject} ${key} has made no progress for ${String(Math.round(idleMs / 1000))} s`;
@@ -172,7 +172,7 @@ function createQueue(
 
 /** Starts the watches and the work queue of a controller. */
 export function startLoop(shared: ControllerOptions, options: LoopOptions): ControllerLoop {
-  const { kube, events, log, shares = unsharded } = shared;
+  const { kube, events, log, shards = unsharded } = shared;
   const { subject, watches, onChange, onLeft, onGap = () => undefined } = options;
   const stopping = new AbortController();
   const isNews = createLogDeduplicator(monotonicClock);
@@ -180,9 +180,9 @@ export function startLoop(shared: ControllerOptions, options: LoopOptions): Cont
     if (parked.admits(key)) queue.enqueue(key);
   };
   const isUrgent = (key: string): boolean => options.priorityOf?.(key) === 'urgent';
-  const parked = new ParkedKeys({ shares, clock: monotonicClock, enqueue, isUrgent, onLeft });
-  const passes: RunningReconciles = new Map();
-  const queue = createQueue(shared, options, parked, passes);
+  const parked = new ParkedKeys({ shards, clock: monotonicClock, enqueue, isUrgent, onLeft });
+  const reconciles: RunningReconciles = new Map();
+  const queue = createQueue(shared, options, parked, reconciles);
   const watcher = new Watcher({
     kube,
     clock: monotonicClock,
@@ -207,7 +207,7 @@ export function startLoop(shared: ControllerOptions, options: LoopOptions): Cont
     later: (key, ms) => queue.enqueueAfter(key, ms),
     size: () => queue.size(),
     isWatching: () => watcher.alive(),
-    stuck: () => findStuckReconcile(subject, passes),
+    stuck: () => findStuckReconcile(subject, reconciles),
     denied: () => watcher.denied(),
     async stop() {
       stopping.abort();

@@ -16,7 +16,7 @@ export interface ControllerOptions {
   /** The namespaces to watch. Empty: all. */
   readonly namespaces: readonly string[];
   /** The shards of these namespaces that this replica works in. Default: all. */
-  readonly shares?: Shards;
+  readonly shards?: Shards;
   /** Whether this operator works in the namespace, and not another one. */
   readonly worksIn: (namespace: string) => Promise<boolean>;
   /** Throws when a Lease is about to pass to another replica or operator. */

@@ -7,7 +7,7 @@ import { namespaceOfKey } from '../../values/object-key.ts';
 
 /** The options of `ParkedKeys`, which holds back the work queue keys of shards that this replica does not own. */
 export interface ParkingOptions {
-  readonly shares: Shards;
+  readonly shards: Shards;
   readonly clock: Pick<Clock, 'now'>;
   readonly enqueue: (key: string) => void;
   /** Of the keys of a shard that opens, these are enqueued first: the first keys get the free workers. */
@@ -32,13 +32,13 @@ export class ParkedKeys {
 
   constructor(options: ParkingOptions) {
     this.#options = options;
-    options.shares.listen({ opened: (among) => this.#opened(among), left: (among) => this.#left(among) });
+    options.shards.listen({ opened: (among) => this.#opened(among), left: (among) => this.#left(among) });
   }
 
   /** Whether this replica can reconcile the key now. If not, the key is parked. */
   admits(key: string): boolean {
     if (!this.#existing.has(key) && !this.#missing.has(key)) this.#noteMissing(key, false);
-    const isOpen = this.#options.shares.isOpen(namespaceOfKey(key));
+    const isOpen = this.#options.shards.isOpen(namespaceOfKey(key));
     if (!isOpen) this.#parked.add(key);
     else if (this.#options.onLeft !== undefined) this.#admitted.add(key);
     return isOpen;
@@ -46,7 +46,7 @@ export class ParkedKeys {
 
   /** Runs the reconcile, or parks the key. */
   async run(key: string, pass: () => Promise<void>): Promise<void> {
-    if (this.admits(key)) await this.#options.shares.during(namespaceOfKey(key), pass);
+    if (this.admits(key)) await this.#options.shards.during(namespaceOfKey(key), pass);
   }
 
   /** Records that the object of this key has changed. */

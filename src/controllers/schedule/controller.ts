@@ -70,10 +70,10 @@ export function startScheduleController(options: ControllerOptions): Controller 
 }
 
 /** The keys of the schedules to reconcile after a watch event of a cluster, a snapshot or a schedule. */
-function affectedSchedules(rests: IdleSchedules, object: KubeObject, change: WatchChangeType): readonly string[] {
-  if (isObjectOfKind(etcdClusters, object)) return rests.onClusterChange(object, change);
-  if (isObjectOfKind(etcdSnapshots, object)) return rests.onSnapshotChange(object, change);
-  return isObjectOfKind(etcdSnapshotSchedules, object) ? rests.onScheduleChange(object, change) : [];
+function affectedSchedules(schedules: IdleSchedules, object: KubeObject, change: WatchChangeType): readonly string[] {
+  if (isObjectOfKind(etcdClusters, object)) return schedules.onClusterChange(object, change);
+  if (isObjectOfKind(etcdSnapshots, object)) return schedules.onSnapshotChange(object, change);
+  return isObjectOfKind(etcdSnapshotSchedules, object) ? schedules.onScheduleChange(object, change) : [];
 }
 
 /** The Kubernetes Event for a schedule's Ready condition: a Warning unless it is True. */

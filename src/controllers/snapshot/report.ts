@@ -50,10 +50,10 @@ function statusOfPlan(o: ObservedSnapshot, { progress, data }: SnapshotPlan): Et
 }
 
 /** The status after the data has left the store or come back. The result stays: the snapshot was complete. */
-function withDataPresenceChange(o: ObservedSnapshot, news: DataPresenceChange): EtcdSnapshotStatus {
-  const verdicts = Object.entries(conditionsOf(news, news.message, true, false));
+function withDataPresenceChange(o: ObservedSnapshot, change: DataPresenceChange): EtcdSnapshotStatus {
+  const verdicts = Object.entries(conditionsOf(change, change.message, true, false));
   const conditions = verdicts.map(([type, verdict]) => buildCondition(o.snapshot, o.now, type, verdict));
-  return { ...withObservedGeneration(o), message: news.message, conditions };
+  return { ...withObservedGeneration(o), message: change.message, conditions };
 }
 
 /** Builds the status of an EtcdSnapshot from its progress: stored data, result, message and conditions. */

@@ -55,8 +55,8 @@ function nextReconcileMs({ now, user }: ObservedUser, { step, replaces, reason }
   const ready = user.status?.conditions?.find(({ type }) => type === 'Ready');
   const isOld = ready?.reason === reason && now - parseTimeMs(ready.lastTransitionTime) >= creationGraceMs;
   // The users of a cluster are reconciled at the same time, so that they share its reads. Each cluster has its own offset.
-  const moment = Number.parseInt(hash(clusterOfUser(user)).slice(0, 6), 16);
-  return unwatchedReasons.includes(reason) && !isOld ? fastPollMs : secretPollMs - ((now + moment) % secretPollMs);
+  const target = Number.parseInt(hash(clusterOfUser(user)).slice(0, 6), 16);
+  return unwatchedReasons.includes(reason) && !isOld ? fastPollMs : secretPollMs - ((now + target) % secretPollMs);
 }
 
 /** Reconciles one EtcdUser. `watched`: as its watch has it. While nothing is to do, only its Secret is read. Before a write, it reads again. */
@@ -86,18 +86,18 @@ const watchesOf = (namespaces: readonly string[]): readonly WatchTarget[] =>
 function affectedUsers(
   object: KubeObject,
   change: WatchChangeType,
-  concerned: UserIndex,
+  index: UserIndex,
   sources: UserSources,
 ): readonly string[] {
   const key = objectKeyOf(object);
   const present = <T>(it: T): T | undefined => (change === 'DELETED' ? undefined : it);
   if (isObjectOfKind(etcdClusters, object)) {
     sources.clusters.forget(key);
-    return concerned.onClusterChange(key, present(object));
+    return index.onClusterChange(key, present(object));
   }
   if (!isObjectOfKind(configMapKind, object) || !key.endsWith(grantsConfigMapName(''))) return [];
   sources.notes.forget(key);
-  return concerned.onNotesChange(key, present(object));
+  return index.onNotesChange(key, present(object));
 }
 
 export function startUserController(options: ControllerOptions): Controller {

@@ -34,8 +34,8 @@ export interface OperationNote {
 }
 
 /** The name and UID with which a cluster's status refers to an EtcdOperation. */
-export const operationNoteFor = (asking: OperationIdentity | undefined): OperationNote =>
-  withoutUndefined<OperationNote>({ operation: asking?.operation, operationUID: asking?.uid });
+export const operationNoteFor = (operation: OperationIdentity | undefined): OperationNote =>
+  withoutUndefined<OperationNote>({ operation: operation?.operation, operationUID: operation?.uid });
 
 /** Whether this part of a cluster's status refers to the operation: by UID or, if it has none, by name and `fits`. */
 const isNoteOf = (note: OperationNote, { operation, uid }: OperationIdentity, fits: boolean): boolean =>
@@ -58,11 +58,11 @@ export function isOwnRestore(
  * Whether the recovery belongs to this operation. The time of the note is by the clock of the operator, which can be behind that of the API server. So the
  * earlier of both times counts.
  */
-export function isOwnRecovery(note: RecoveryStatus, asking: OperationIdentity): boolean {
-  const existedAt = Math.min(asking.createdAt, asking.acceptedAt ?? Infinity);
-  return isNoteOf(note, asking, !isCreatedAfter(existedAt, parseTimeMs(note.time)));
+export function isOwnRecovery(note: RecoveryStatus, operation: OperationIdentity): boolean {
+  const existedAt = Math.min(operation.createdAt, operation.acceptedAt ?? Infinity);
+  return isNoteOf(note, operation, !isCreatedAfter(existedAt, parseTimeMs(note.time)));
 }
 
 /** Whether `status.switch` belongs to this operation. */
-export const isOwnSwitch = (note: SwitchStatus, asking: OperationIdentity): boolean =>
-  isNoteOf(note, asking, parseTimeMs(note.askedTime) === asking.createdAt);
+export const isOwnSwitch = (note: SwitchStatus, operation: OperationIdentity): boolean =>
+  isNoteOf(note, operation, parseTimeMs(note.askedTime) === operation.createdAt);

@@ -36,11 +36,11 @@ export interface ShardingOptions {
   readonly name: string;
   /** Unique for this process: two processes with the same identity would both work. */
   readonly identity: string;
-  readonly shares: OwnedShards;
+  readonly shards: OwnedShards;
   /** Whether this replica is able to work. While not, those that are get its shards. */
   readonly isAble: () => boolean;
   /** The number of clusters in a shard, whoever has it. */
-  readonly clustersIn: (share: number) => number;
+  readonly clustersIn: (shard: number) => number;
   /** What the next replica should know: a JSON object by `namespace/name`. */
   readonly note: () => string | undefined;
   /** This replica has become the holder of the Lease, or is no longer. The holder has no other task than the others. */
@@ -109,13 +109,13 @@ class ShardCoordinator {
   }
 
   async run(): Promise<void> {
-    const { clock, shares } = this.#options;
+    const { clock, shards } = this.#options;
     do {
       const ms = await this.#round().catch((error: unknown) => this.#handleError(error));
       const { signal } = this.#stopping.signal.aborted ? new AbortController() : this.#stopping;
       if (this.#shouldRun()) await sleepOnClock(clock, ms, signal);
     } while (this.#shouldRun());
-    shares.loseAll();
+    shards.loseAll();
     this.#setLeading(false);
   }
 
@@ -127,7 +127,7 @@ class ShardCoordinator {
 
   /** Polls the Lease once, and acts on it. Resolves to the time until the next round. */
   async #round(): Promise<number> {
-    const { clock, shares } = this.#options;
+    const { clock, shards } = this.#options;
     const lease = await (this.#table === undefined ? this.#join() : this.#poll());
     const isInTouch = clock.now() - this.#answeredAt < disconnectedAfterMs;
     this.#answeredAt = clock.now();
@@ -136,7 +136,7 @@ class ShardCoordinator {
     this.#table = table;
     if (!isInTouch) this.#others.reset();
     if (this.#lastHeartbeat === undefined) return 0;
-    shares.keepUntil(this.#lastHeartbeat.at + replicaGoneAfterMs - marginMs);
+    shards.keepUntil(this.#lastHeartbeat.at + replicaGoneAfterMs - marginMs);
     return this.#rebalance(table, this.#others.update(parseHeartbeats(lease), table, clock.now()), isInTouch);
   }
 
@@ -170,9 +170,9 @@ class ShardCoordinator {
   }
 
   #standDown(): number {
-    const wasPart = this.#options.shares.isLeaseValid();
+    const wasPart = this.#options.shards.isLeaseValid();
     this.#table = this.#lastHeartbeat = undefined;
-    this.#options.shares.loseAll();
+    this.#options.shards.loseAll();
     this.#others.reset();
     this.#setLeading(false);
     // If somebody has deleted the Lease, the others notice it first.
@@ -180,18 +180,18 @@ class ShardCoordinator {
   }
 
   async #rebalance(table: ShardTable, replicas: readonly Replica[], isInTouch: boolean): Promise<number> {
-    const { identity: me, shares, clustersIn, clock } = this.#options;
+    const { identity: me, shards, clustersIn, clock } = this.#options;
     const plan = planShards({ me, table, replicas, clustersIn, hasJustGiven: clock.now() < this.#nextHandoverAt });
-    const keeps = (share: number): boolean => plan.owners[share] === me;
-    shares.applyTable(shardsOwnedBy(table.owners, me), keeps, isInTouch ? table.notes : {});
+    const keeps = (shard: number): boolean => plan.owners[shard] === me;
+    shards.applyTable(shardsOwnedBy(table.owners, me), keeps, isInTouch ? table.notes : {});
     this.#setLeading(table.leader === me);
     const next = this.#nextTable(table, plan);
     if (this.#lastHeartbeat?.state === 'Ending' && !next.owners.includes(me)) return this.#leave(next, plan, replicas);
     if (deepEqual(next, table) && plan.gone.length === 0)
       return nextPollMs(replicas, deepEqual(next.owners, plan.owners));
     await this.#lease.change({ ...heartbeatRemovals(plan.gone), ...shardTableAnnotations(next) }, next.leader);
-    const given = shardsOwnedBy(table.owners, me).filter((share) => next.owners[share] !== me);
-    const clusters = given.reduce((sum, share) => sum + clustersIn(share), 0);
+    const given = shardsOwnedBy(table.owners, me).filter((shard) => next.owners[shard] !== me);
+    const clusters = given.reduce((sum, shard) => sum + clustersIn(shard), 0);
     if (clusters > 0)
       this.#nextHandoverAt = clock.now() + Math.min(clusters, handoverBatchClusters) * handoverPauseMsPerCluster;
     return 0;
@@ -199,12 +199,12 @@ class ShardCoordinator {
 
   /** The table to write: the plan, except for own shards in which a reconcile still runs. */
   #nextTable(table: ShardTable, { leader, owners: planned }: ShardPlan): ShardTable {
-    const { identity: me, shares, note } = this.#options;
-    const isMine = (share: number): boolean => table.owners[share] === me;
-    const owners = planned.map((owner, share) => (isMine(share) && !shares.isIdle(share) ? me : owner));
-    const moves = (share: number): boolean => owners[share] !== table.owners[share];
-    const isGiven = (share: number): boolean => isMine(share) && moves(share);
-    const unread = notesForShards(table.notes, (share) => !isMine(share) && !moves(share));
+    const { identity: me, shards, note } = this.#options;
+    const isMine = (shard: number): boolean => table.owners[shard] === me;
+    const owners = planned.map((owner, shard) => (isMine(shard) && !shards.isIdle(shard) ? me : owner));
+    const moves = (shard: number): boolean => owners[shard] !== table.owners[shard];
+    const isGiven = (shard: number): boolean => isMine(shard) && moves(shard);
+    const unread = notesForShards(table.notes, (shard) => !isMine(shard) && !moves(shard));
     const own: HandoverNotes = allShards.some(isGiven) ? notesForShards(parseHandoverNotes(note()), isGiven) : {};
     return { leader, owners, notes: { ...unread, ...own } };
   }
@@ -220,13 +220,13 @@ class ShardCoordinator {
   }
 
   #handleError(error: unknown): number {
-    const { onError, shares, random = Math.random } = this.#options;
+    const { onError, shards, random = Math.random } = this.#options;
     if (isWriteConflict(error)) return fastPollMs * random();
     onError(error);
     // A change of the table without an answer can still arrive. After a new heartbeat it fails, and only then a shard opens again.
     this.#lastHeartbeat = undefined;
-    if (!shares.isLeaseValid()) this.#setLeading(false);
-    if (this.#stopping.signal.aborted && allShards.every((share) => shares.isIdle(share))) this.#table = undefined;
+    if (!shards.isLeaseValid()) this.#setLeading(false);
+    if (this.#stopping.signal.aborted && allShards.every((shard) => shards.isIdle(shard))) this.#table = undefined;
     return pollMs;
   }
 

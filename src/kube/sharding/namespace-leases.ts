@@ -12,7 +12,7 @@ export interface NamespaceLeasesOptions {
   readonly clock: Clock;
   /** The namespaces of this installation. Empty: all. */
   readonly namespaces: readonly string[];
-  readonly shares: Pick<Shards, 'isOpen' | 'size' | 'listen'>;
+  readonly shards: Pick<Shards, 'isOpen' | 'size' | 'listen'>;
   /** Names this installation: `namespace/name` of the Lease that its replicas share. */
   readonly installation: string;
   /** Called when another installation is found to work there. */
@@ -72,7 +72,7 @@ export class NamespaceLeases {
   constructor(options: NamespaceLeasesOptions) {
     this.#options = options;
     this.#allNamespaces = this.#newState(allNamespacesLease, allNamespacesLabel, durationMs);
-    options.shares.listen({
+    options.shards.listen({
       opened: () => void this.#renewOwn(),
       // The next replica possibly asks for a shorter Lease.
       left: (among) => this.#forget((namespace) => among(namespace)),
@@ -107,17 +107,17 @@ export class NamespaceLeases {
   unreadyReason(): string | undefined {
     const { namespaces } = this.#options;
     if (namespaces.length === 0) return this.#isRedundant() ? this.#allNamespaces.trouble : undefined;
-    const troubles = namespaces.map((namespace) => this.#leases.get(namespace)?.trouble);
-    return troubles.includes(undefined) ? undefined : troubles[0];
+    const problems = namespaces.map((namespace) => this.#leases.get(namespace)?.trouble);
+    return problems.includes(undefined) ? undefined : problems[0];
   }
 
   /** Another installation for all namespaces has proved that it exists, by a Lease outside of `default`, and has left none to this replica. */
   #isRedundant(): boolean {
-    const rival = this.#rival();
+    const conflict = this.#rival();
     const places = [...this.#leases];
     const isProof = ([namespace, { lease }]: [string, LeaseState]): boolean =>
-      namespace !== allNamespacesLease.namespace && lease.holder() === rival;
-    return rival !== undefined && places.some(isProof) && places.every(([, { until }]) => until === -Infinity);
+      namespace !== allNamespacesLease.namespace && lease.holder() === conflict;
+    return conflict !== undefined && places.some(isProof) && places.every(([, { until }]) => until === -Infinity);
   }
 
   /** The holder of `allNamespacesLease`, if that is another installation. */
@@ -132,9 +132,9 @@ export class NamespaceLeases {
 
   /** The configured Leases that this replica renews. Several replicas can renew the one for all namespaces. One without shards needs none. */
   #ownLeases(): readonly LeaseState[] {
-    const { namespaces, shares } = this.#options;
-    if (namespaces.length === 0) return shares.size() > 0 ? [this.#allNamespaces] : [];
-    return namespaces.filter((namespace) => shares.isOpen(namespace)).map((namespace) => this.#stateOf(namespace));
+    const { namespaces, shards } = this.#options;
+    if (namespaces.length === 0) return shards.size() > 0 ? [this.#allNamespaces] : [];
+    return namespaces.filter((namespace) => shards.isOpen(namespace)).map((namespace) => this.#stateOf(namespace));
   }
 
   /** Renews the configured Leases. An error is not thrown: it is kept in the Lease's `trouble`. */
@@ -161,46 +161,46 @@ export class NamespaceLeases {
   }
 
   /** Renews the Lease if that is due. Concurrent reconciles share one request. */
-  async #renewIfDue(place: LeaseState): Promise<void> {
+  async #renewIfDue(state: LeaseState): Promise<void> {
     const now = this.#options.clock.now();
-    if (now < place.dueAt) return place.asking;
-    place.dueAt = now + renewMs;
-    place.asking = this.#renew(place, now);
+    if (now < state.dueAt) return state.asking;
+    state.dueAt = now + renewMs;
+    state.asking = this.#renew(state, now);
     try {
-      await place.asking;
+      await state.asking;
     } catch (error) {
       // The next reconcile asks again, if it depends on this Lease.
-      if (place !== this.#allNamespaces) place.dueAt = -Infinity;
-      place.trouble = `the operator cannot hold the Lease for ${place.words}: ${String(error)}`;
+      if (state !== this.#allNamespaces) state.dueAt = -Infinity;
+      state.trouble = `the operator cannot hold the Lease for ${state.words}: ${String(error)}`;
       throw error;
     }
   }
 
-  async #renew(place: LeaseState, now: number): Promise<void> {
-    if (await this.#yieldsToRival(place, now)) {
-      Object.assign(place, {
+  async #renew(state: LeaseState, now: number): Promise<void> {
+    if (await this.#yieldsToRival(state, now)) {
+      Object.assign(state, {
         until: -Infinity,
         dueAt: now + firstChoiceMs,
         trouble: this.#allNamespaces.trouble ?? '',
       });
       return;
     }
-    const everyMs = place === this.#allNamespaces ? renewMs : this.#renewalMs();
+    const everyMs = state === this.#allNamespaces ? renewMs : this.#renewalMs();
     const lastsMs = (everyMs * durationMs) / renewMs;
     // A renewal can shorten the Lease, also one without an answer.
-    place.until = Math.min(place.until, now + lastsMs);
-    const renewedAt = await retryOnConflict(() => place.lease.renew(lastsMs)).catch((error: unknown) =>
-      this.#withoutLease(place, now, error),
+    state.until = Math.min(state.until, now + lastsMs);
+    const renewedAt = await retryOnConflict(() => state.lease.renew(lastsMs)).catch((error: unknown) =>
+      this.#withoutLease(state, now, error),
     );
     if (renewedAt !== undefined) {
-      Object.assign(place, { until: renewedAt + lastsMs, dueAt: now + everyMs, trouble: undefined });
-      place.freeSince = undefined;
+      Object.assign(state, { until: renewedAt + lastsMs, dueAt: now + everyMs, trouble: undefined });
+      state.freeSince = undefined;
       return;
     }
-    const why = formatOtherOperatorMessage(place, this.#otherHolder(place) ?? this.#rival() ?? '');
-    if (place.trouble !== why) this.#options.onOther(why);
-    place.trouble = why;
-    place.until = -Infinity;
+    const why = formatOtherOperatorMessage(state, this.#otherHolder(state) ?? this.#rival() ?? '');
+    if (state.trouble !== why) this.#options.onOther(why);
+    state.trouble = why;
+    state.until = -Infinity;
   }
 
   #renewalMs(): number {
@@ -208,20 +208,20 @@ export class NamespaceLeases {
   }
 
   /** True while the holder of `allNamespacesLease` has the first choice of this namespace. What this installation holds, it keeps. */
-  async #yieldsToRival(place: LeaseState, now: number): Promise<boolean> {
-    if (place === this.#allNamespaces || this.#rival() === undefined || place.until > now) return false;
-    const isFree = ((await place.lease.read())?.spec?.holderIdentity ?? '') === '';
-    place.freeSince = isFree ? (place.freeSince ?? now) : undefined;
-    return place.freeSince !== undefined && now < place.freeSince + firstChoiceMs;
+  async #yieldsToRival(state: LeaseState, now: number): Promise<boolean> {
+    if (state === this.#allNamespaces || this.#rival() === undefined || state.until > now) return false;
+    const isFree = ((await state.lease.read())?.spec?.holderIdentity ?? '') === '';
+    state.freeSince = isFree ? (state.freeSince ?? now) : undefined;
+    return state.freeSince !== undefined && now < state.freeSince + firstChoiceMs;
   }
 
   /** Decides who works in a terminating namespace: it takes no Lease, and its deletion must not wait for one. Its last holder goes first. */
-  #withoutLease(place: LeaseState, now: number, error: unknown): number | undefined {
+  #withoutLease(state: LeaseState, now: number, error: unknown): number | undefined {
     const isEnding = error instanceof KubeError && (error.code === 'NotFound' || isTerminatingNamespaceError(error));
     if (!isEnding) throw error;
-    const isOurs = place.until > now || (this.#otherHolder(place) ?? this.#rival()) === undefined;
-    place.freeSince ??= now;
-    return isOurs || now >= place.freeSince + deletionGraceMs ? now : undefined;
+    const isOurs = state.until > now || (this.#otherHolder(state) ?? this.#rival()) === undefined;
+    state.freeSince ??= now;
+    return isOurs || now >= state.freeSince + deletionGraceMs ? now : undefined;
   }
 }
 

@@ -54,15 +54,15 @@ export class OwnedShards implements Shards {
   }
 
   async during(namespace: string, pass: () => Promise<void>): Promise<void> {
-    const share = shardOf(namespace);
-    this.#running.set(share, (this.#running.get(share) ?? 0) + 1);
+    const shard = shardOf(namespace);
+    this.#running.set(shard, (this.#running.get(shard) ?? 0) + 1);
     try {
       await pass();
     } finally {
-      const others = (this.#running.get(share) ?? 1) - 1;
-      if (others > 0) this.#running.set(share, others);
-      else this.#running.delete(share);
-      if (this.#states.get(share) === 'lost') this.#lose([share]);
+      const others = (this.#running.get(shard) ?? 1) - 1;
+      if (others > 0) this.#running.set(shard, others);
+      else this.#running.delete(shard);
+      if (this.#states.get(shard) === 'lost') this.#lose([shard]);
     }
   }
 
@@ -84,8 +84,8 @@ export class OwnedShards implements Shards {
     return this.#states.size;
   }
 
-  isIdle(share: number): boolean {
-    return !this.#running.has(share);
+  isIdle(shard: number): boolean {
+    return !this.#running.has(shard);
   }
 
   /** Extends the ownership: no other replica takes a shard from this one before `until`. */
@@ -104,26 +104,26 @@ export class OwnedShards implements Shards {
   }
 
   /** Opens, closes and drops shards. `owned`: as the table says. `keeps`: the shard is not about to move. */
-  applyTable(owned: readonly number[], keeps: (share: number) => boolean, notes: HandoverNotes): void {
-    this.#lose([...this.#states.keys()].filter((share) => !owned.includes(share)));
+  applyTable(owned: readonly number[], keeps: (shard: number) => boolean, notes: HandoverNotes): void {
+    this.#lose([...this.#states.keys()].filter((shard) => !owned.includes(shard)));
     const before = new Map(this.#states);
     // A reconcile that began before its shard was lost has an old view, so it never writes again.
-    const usable = this.isLeaseValid() ? owned.filter((share) => before.get(share) !== 'lost') : [];
-    for (const share of usable) this.#states.set(share, keeps(share) ? 'open' : 'closing');
-    const opened = usable.filter((share) => keeps(share) && before.get(share) !== 'open');
+    const usable = this.isLeaseValid() ? owned.filter((shard) => before.get(shard) !== 'lost') : [];
+    for (const shard of usable) this.#states.set(shard, keeps(shard) ? 'open' : 'closing');
+    const opened = usable.filter((shard) => keeps(shard) && before.get(shard) !== 'open');
     if (opened.length > 0) for (const listener of this.#listeners) listener.opened?.(inShards(opened), notes);
   }
 
-  #lose(shares: readonly number[]): void {
-    for (const share of shares) this.#states.set(share, 'lost');
-    const left = shares.filter((share) => this.isIdle(share));
-    for (const share of left) this.#states.delete(share);
+  #lose(shards: readonly number[]): void {
+    for (const shard of shards) this.#states.set(shard, 'lost');
+    const left = shards.filter((shard) => this.isIdle(shard));
+    for (const shard of left) this.#states.delete(shard);
     if (left.length > 0) for (const listener of this.#listeners) listener.left?.(inShards(left));
   }
 }
 
 /** A predicate for whether a namespace belongs to one of these shards. */
-function inShards(shares: readonly number[]): NamespacePredicate {
-  const set = new Set(shares);
+function inShards(shards: readonly number[]): NamespacePredicate {
+  const set = new Set(shards);
   return (namespace) => set.has(shardOf(namespace));
 }

@@ -15,13 +15,13 @@ export class ReplicaTracker {
   #lastHeartbeats = new Map<string, LastHeartbeat>();
 
   /** Records the heartbeats, and returns all known replicas. `now`: after the answer with these heartbeats has arrived. */
-  update(signs: readonly ReplicaHeartbeat[], { owners }: ShardTable, now: number): readonly Replica[] {
-    const identities = new Set([...signs.map(({ identity }) => identity), ...owners]);
+  update(heartbeats: readonly ReplicaHeartbeat[], { owners }: ShardTable, now: number): readonly Replica[] {
+    const identities = new Set([...heartbeats.map(({ identity }) => identity), ...owners]);
     identities.delete(noOwner);
     this.#lastHeartbeats = new Map(
       [...identities].map((identity) => {
         const before = this.#lastHeartbeats.get(identity);
-        const sign = signs.find((each) => each.identity === identity);
+        const sign = heartbeats.find((each) => each.identity === identity);
         const isSame = before !== undefined && before.sign?.count === sign?.count;
         return [identity, isSame ? before : { sign, changedAt: now, knownAt: before?.knownAt ?? now }];
       }),

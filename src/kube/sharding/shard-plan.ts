@@ -34,7 +34,7 @@ export interface ShardPlanInput {
   /** All that have a heartbeat or a shard. */
   readonly replicas: readonly Replica[];
   /** The number of clusters in a shard. */
-  readonly clustersIn: (share: number) => number;
+  readonly clustersIn: (shard: number) => number;
   /** Others are still busy with the clusters that this replica has given them. */
   readonly hasJustGiven: boolean;
 }
@@ -52,7 +52,7 @@ export function planShards({ me, table, replicas, clustersIn, hasJustGiven }: Sh
   const takers = eligibleOwners(present);
   const owners = [...table.owners];
   // Empty shards are spread, too: namespaces that come later fall into them.
-  const isEmpty = (share: number): number => Number(clustersIn(share) === 0);
+  const isEmpty = (shard: number): number => Number(clustersIn(shard) === 0);
   const kinds = [
     new ShardBalancer(owners, clustersIn, handoverBatchClusters),
     new ShardBalancer(owners, isEmpty, Infinity),
@@ -87,23 +87,23 @@ function chooseLeader(present: readonly Replica[], leader: string, me: string): 
 /** Tracks each replica's load of the shards that have a weight, and moves shards in `owners`. */
 class ShardBalancer {
   readonly #owners: string[];
-  readonly #weight: (share: number) => number;
+  readonly #weight: (shard: number) => number;
   readonly #step: number;
   /** The heaviest first. */
-  readonly #shares: readonly number[];
+  readonly #shards: readonly number[];
   readonly #loads = new Map<string, number>();
 
   /** `step`: the weight after which a replica gets no more from `rebalance`. */
-  constructor(owners: string[], weight: (share: number) => number, step: number) {
+  constructor(owners: string[], weight: (shard: number) => number, step: number) {
     this.#step = step;
     this.#owners = owners;
     this.#weight = weight;
-    this.#shares = allShards.filter((share) => weight(share) > 0).toSorted((a, b) => weight(b) - weight(a));
-    owners.forEach((owner, share) => this.#add(owner, weight(share)));
+    this.#shards = allShards.filter((shard) => weight(shard) > 0).toSorted((a, b) => weight(b) - weight(a));
+    owners.forEach((owner, shard) => this.#add(owner, weight(shard)));
   }
 
   spread(isFree: (owner: string) => boolean, among: readonly Replica[]): void {
-    for (const share of this.#shares) if (isFree(this.#owners[share] ?? noOwner)) this.#moveToLightest(share, among);
+    for (const shard of this.#shards) if (isFree(this.#owners[shard] ?? noOwner)) this.#moveToLightest(shard, among);
   }
 
   /** Whether this replica's load exceeds the lightest by more than ten, and by more than a fifth of the average. */
@@ -117,18 +117,18 @@ class ShardBalancer {
     const before = new Map(this.#loads);
     const hasRoom = ({ identity }: Replica): boolean =>
       this.#loadOf(identity) - (before.get(identity) ?? 0) < this.#step;
-    for (const share of this.#shares.filter((each) => this.#owners[each] === me)) {
+    for (const shard of this.#shards.filter((each) => this.#owners[each] === me)) {
       const open = this.#loadOf(me) > maxClustersPerReplica ? among : among.filter(hasRoom);
-      if (this.#loadOf(me) > average && this.#weight(share) <= 0.75 * this.#excessLoad(me, open))
-        this.#moveToLightest(share, open);
+      if (this.#loadOf(me) > average && this.#weight(shard) <= 0.75 * this.#excessLoad(me, open))
+        this.#moveToLightest(shard, open);
     }
   }
 
-  #moveToLightest(share: number, among: readonly Replica[]): void {
+  #moveToLightest(shard: number, among: readonly Replica[]): void {
     const to = this.#lightest(among);
-    this.#add(this.#owners[share] ?? noOwner, -this.#weight(share));
-    this.#add(to, this.#weight(share));
-    this.#owners[share] = to;
+    this.#add(this.#owners[shard] ?? noOwner, -this.#weight(shard));
+    this.#add(to, this.#weight(shard));
+    this.#owners[shard] = to;
   }
 
   #lightest(among: readonly Replica[]): string {

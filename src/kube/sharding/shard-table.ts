@@ -9,7 +9,7 @@ import type { Lease } from '../objects.ts';
 export const shardCount = 240;
 
 /** The numbers of all shards of namespaces. */
-export const allShards: readonly number[] = Array.from({ length: shardCount }, (_, share) => share);
+export const allShards: readonly number[] = Array.from({ length: shardCount }, (_, shard) => shard);
 
 /** The shard of a namespace, by FNV-1a with 32 bits. The hash is taken modulo a prime first, so that all bits count. */
 export function shardOf(namespace: string): number {
@@ -58,20 +58,20 @@ export function parseHandoverNotes(text: string | undefined): HandoverNotes {
 }
 
 /** The handover notes about objects in the matching shards. */
-export const notesForShards = (notes: HandoverNotes, has: (share: number) => boolean): HandoverNotes =>
+export const notesForShards = (notes: HandoverNotes, has: (shard: number) => boolean): HandoverNotes =>
   Object.fromEntries(Object.entries(notes).filter(([key]) => has(shardOf(namespaceOfKey(key)))));
 
 /** The table in the Lease. Undefined if the Lease has no holder, or one that does not shard. */
 export function parseShardTable({ metadata, spec }: Lease): ShardTable | undefined {
-  const { leader, shares, notes } = parseHandoverNotes(metadata?.annotations?.[tableAnnotation]);
-  if (typeof leader !== 'string' || leader !== spec?.holderIdentity || !isRecord(shares)) return undefined;
-  const listed = Object.entries(shares).flatMap(([identity, its]) =>
-    Array.isArray(its) ? its.map((share): [unknown, string] => [share, identity]) : [],
+  const { leader, shares: shards, notes } = parseHandoverNotes(metadata?.annotations?.[tableAnnotation]);
+  if (typeof leader !== 'string' || leader !== spec?.holderIdentity || !isRecord(shards)) return undefined;
+  const listed = Object.entries(shards).flatMap(([identity, its]) =>
+    Array.isArray(its) ? its.map((shard): [unknown, string] => [shard, identity]) : [],
   );
   const owners = new Map(listed);
   return {
     leader,
-    owners: allShards.map((share) => owners.get(share) ?? noOwner),
+    owners: allShards.map((shard) => owners.get(shard) ?? noOwner),
     notes: isRecord(notes) ? notes : {},
   };
 }
@@ -81,24 +81,24 @@ export const replicaOwning = (lease: Lease, namespace: string): string =>
   parseShardTable(lease)?.owners[shardOf(namespace)] ?? lease.spec?.holderIdentity ?? noOwner;
 
 export const shardsOwnedBy = (owners: ShardTable['owners'], identity: string): readonly number[] =>
-  allShards.filter((share) => owners[share] === identity);
+  allShards.filter((shard) => owners[shard] === identity);
 
 /** The annotations of a patch that writes the table. Without a table: removes it. */
 export function shardTableAnnotations(table: ShardTable | undefined): Readonly<Record<string, string | null>> {
   if (table === undefined) return { [tableAnnotation]: null };
   const { leader, owners, notes } = table;
   const identities = [...new Set(owners)].filter((identity) => identity !== noOwner);
-  const shares = Object.fromEntries(identities.map((identity) => [identity, shardsOwnedBy(owners, identity)]));
-  const whole = JSON.stringify({ leader, shares, notes });
-  return { [tableAnnotation]: whole.length > maxTableLength ? JSON.stringify({ leader, shares }) : whole };
+  const shards = Object.fromEntries(identities.map((identity) => [identity, shardsOwnedBy(owners, identity)]));
+  const whole = JSON.stringify({ leader, shares: shards, notes });
+  return { [tableAnnotation]: whole.length > maxTableLength ? JSON.stringify({ leader, shares: shards }) : whole };
 }
 
 /** The annotation for a replica's heartbeat. Hashed, because the name of a Pod can be too long for the name of an annotation. */
 const heartbeatAnnotationName = (identity: string): string => `${heartbeatAnnotationPrefix}${hash(identity)}`;
 
 /** The annotations of a Lease patch that writes a replica's heartbeat. */
-export const heartbeatAnnotations = (sign: ReplicaHeartbeat): Readonly<Record<string, string>> => ({
-  [heartbeatAnnotationName(sign.identity)]: JSON.stringify(sign),
+export const heartbeatAnnotations = (heartbeat: ReplicaHeartbeat): Readonly<Record<string, string>> => ({
+  [heartbeatAnnotationName(heartbeat.identity)]: JSON.stringify(heartbeat),
 });
 
 /** The annotations of a patch that removes the heartbeats of these replicas. */

@@ -41,17 +41,17 @@ export async function showKeyHistory(call: Invocation, cluster: EtcdCluster, key
 export async function runKeyRestore(call: Invocation): Promise<number> {
   const clock = { now: Date.now(), zone: localZone };
   const keys = parseKeySelection(call);
-  const moment = requirePastTarget(call, clock);
+  const target = requirePastTarget(call, clock);
   const cluster = await namedOrOnlyCluster(call);
   call.say(
-    `Recovery target: ${formatRecoveryTarget(moment, clock)}, in the history of ${clusterDisplayKey(cluster)}.\n`,
+    `Recovery target: ${formatRecoveryTarget(target, clock)}, in the history of ${clusterDisplayKey(cluster)}.\n`,
   );
-  const why = whyNotCovered(cluster, moment, clock);
+  const why = whyNotCovered(cluster, target, clock);
   if (why !== undefined) throw new CliError(why);
   const asked: RestoreKeys = {
     ...keys,
-    ...restoreTargetFields(moment),
-    target: moment.target,
+    ...restoreTargetFields(target),
+    target: target.target,
     ...requireDecryption(call, cluster),
   };
   const task = { type: 'RestoreKeys', ignoreWindow: false, clusterID: cluster.status?.clusterID ?? '' } as const;
@@ -97,8 +97,8 @@ function requirePastTarget(
   { options: { at = 'newest' } }: Invocation,
   clock: LocalClock,
 ): Exclude<ParsedRecoveryTarget, { target: 'Newest' }> {
-  const moment = parseRecoveryTarget(String(at), clock);
-  if (moment.target !== 'Newest') return moment;
+  const target = parseRecoveryTarget(String(at), clock);
+  if (target.target !== 'Newest') return target;
   throw new CliError(
     "Add --at with a time before the mistake, such as '10 minutes ago'. To find it, run `kubectl etcdc history --key KEY`.",
   );

@@ -28,20 +28,20 @@ export const logsCommand: Command = {
 
 type LogSink = (entry: LogEntry) => void;
 
-async function readMemberLogs({ kubectl, options }: Invocation, cluster: EtcdCluster, take: LogSink): Promise<void> {
+async function readMemberLogs({ kubectl, options }: Invocation, cluster: EtcdCluster, sink: LogSink): Promise<void> {
   for await (const line of kubectl.lines(memberLogsArgs(cluster, options)))
-    take(parseLogEntry(line, cluster.status?.leader));
+    sink(parseLogEntry(line, cluster.status?.leader));
 }
 
 /** Reads the recorder's log, without lines that repeat the one before. A recorder that does not start hides no log of a member: kubectl has said why. */
-async function readRecorderLog({ kubectl, options }: Invocation, cluster: EtcdCluster, take: LogSink): Promise<void> {
+async function readRecorderLog({ kubectl, options }: Invocation, cluster: EtcdCluster, sink: LogSink): Promise<void> {
   if (cluster.spec.backup?.history === undefined) return;
   let before = '';
   try {
     for await (const line of kubectl.lines(recorderLogsArgs(cluster, options))) {
       const entry = parseLogEntry(line, undefined);
       const words = entry.text.replace(/^\S+/, '');
-      if (words !== before) take(entry);
+      if (words !== before) sink(entry);
       before = words;
     }
   } catch (error) {

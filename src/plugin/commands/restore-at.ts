@@ -28,17 +28,17 @@ export interface CliRestoreSource {
 export async function resolvePointInTimeSource(call: Invocation, at: string): Promise<CliRestoreSource> {
   const clock = { now: Date.now(), zone: localZone };
   rejectUnquotedTime(at, call.words, clock);
-  const moment = parseRecoveryTarget(at, clock);
+  const target = parseRecoveryTarget(at, clock);
   const { cluster, snapshotName } = await findSavedCluster(call);
   call.say(
-    `Recovery target: ${formatRecoveryTarget(moment, clock)}, in the history of ${clusterDisplayKey(cluster)}.\n`,
+    `Recovery target: ${formatRecoveryTarget(target, clock)}, in the history of ${clusterDisplayKey(cluster)}.\n`,
   );
   // The history beside a snapshot can be in another store than the one that the status describes.
-  const why = snapshotName === undefined ? whyNotCovered(cluster, moment, clock) : undefined;
+  const why = snapshotName === undefined ? whyNotCovered(cluster, target, clock) : undefined;
   if (why !== undefined) throw new CliError(why);
   const source =
     snapshotName === undefined ? restoreFromLocation(cluster) : ({ source: 'Snapshot', snapshotName } as const);
-  const restore = { ...source, ...restoreTargetFields(moment), ...requireDecryption(call, cluster) };
+  const restore = { ...source, ...restoreTargetFields(target), ...requireDecryption(call, cluster) };
   return { cluster, restore, data: 'that point in time' };
 }
 
@@ -84,8 +84,8 @@ function restoreFromLocation(cluster: EtcdCluster): Restore {
 }
 
 /** Converts a parsed `--at` to the fields `target`, `time` and `revision` of a restore. */
-export const restoreTargetFields = (moment: ParsedRecoveryTarget): Pick<Restore, 'target' | 'time' | 'revision'> =>
-  moment.target === 'Time' ? { target: 'Time', time: formatExactUTC(moment.time) } : moment;
+export const restoreTargetFields = (target: ParsedRecoveryTarget): Pick<Restore, 'target' | 'time' | 'revision'> =>
+  target.target === 'Time' ? { target: 'Time', time: formatExactUTC(target.time) } : target;
 
 /** The field `decryptionSecret` of a restore, from --decryption-secret. */
 export function decryptionOf({ options }: Invocation): Pick<Restore, 'decryptionSecret'> {

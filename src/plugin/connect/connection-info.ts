@@ -38,9 +38,9 @@ export function userConnectionInfo(user: EtcdUser): ConnectionInfo {
   const { namespace = '', name = '' } = user.metadata ?? {};
   const { binding, login, certificateExpiryTime } = { ...user.status };
   const trouble = userNotReadyMessage(user);
-  const troubles = trouble === undefined ? [] : [trouble];
+  const problems = trouble === undefined ? [] : [trouble];
   if (binding === undefined)
-    throw new CliError([`EtcdUser ${namespace}/${name} has no Secret yet.`, ...troubles].join(' '));
+    throw new CliError([`EtcdUser ${namespace}/${name} has no Secret yet.`, ...problems].join(' '));
   const cluster = clusterOfUser(user);
   const secret = nameArgument(binding.name);
   const at = (key: string): SecretKeyLocation => ({ secret, key });

@@ -33,14 +33,14 @@ const fileVariablesOf = ({ tls }: ConnectionInfo): EnvEntries<SecretKeyLocation>
 const linesIf = (isNeeded: boolean, ...lines: readonly string[]): readonly string[] => (isNeeded ? lines : []);
 
 /** A shell function that runs etcdctl in a subshell: no password stays in a variable, and no key in a file. `place`: options of kubectl. */
-export function shellSnippet(way: ConnectionInfo, place: readonly string[]): readonly string[] {
-  const values = valueVariablesOf(way);
-  const files = fileVariablesOf(way);
-  const kubectl = ['kubectl', ...place, `--namespace=${way.namespace}`].map(shellQuote).join(' ');
+export function shellSnippet(info: ConnectionInfo, place: readonly string[]): readonly string[] {
+  const values = valueVariablesOf(info);
+  const files = fileVariablesOf(info);
+  const kubectl = ['kubectl', ...place, `--namespace=${info.namespace}`].map(shellQuote).join(' ');
   const body = [
     'set -ae',
     ...linesIf(
-      files.length > 0 || way.login !== undefined,
+      files.length > 0 || info.login !== undefined,
       `secret() { ${kubectl} get secret "$1" -o "go-template={{index .data \\"$2\\" | base64decode}}"; }`,
     ),
     ...linesIf(files.length > 0, `files=$(mktemp -d); trap 'rm -r "$files"' EXIT`),
@@ -67,14 +67,14 @@ function shellAssignment(name: string, value: LiteralOrSecret): string {
 const mountPath = '/etc/etcd';
 
 /** The variables and volumes for the spec of a Pod. */
-export function podEnvSnippet(way: ConnectionInfo): readonly string[] {
-  const files = fileVariablesOf(way).map(([name, { key }]) => [name, `${mountPath}/${key}`] as const);
-  const secretName = yamlString(way.tls?.secret ?? '');
+export function podEnvSnippet(info: ConnectionInfo): readonly string[] {
+  const files = fileVariablesOf(info).map(([name, { key }]) => [name, `${mountPath}/${key}`] as const);
+  const secretName = yamlString(info.tls?.secret ?? '');
   return [
     'containers:',
     '  - name: app',
     '    env:',
-    ...[...valueVariablesOf(way), ...files].map(([name, value]) => `      - { name: ${name}, ${envSourceOf(value)} }`),
+    ...[...valueVariablesOf(info), ...files].map(([name, value]) => `      - { name: ${name}, ${envSourceOf(value)} }`),
     ...linesIf(
       files.length > 0,
       '    volumeMounts:',

@@ -42,28 +42,32 @@ const keyRefsOf = ({ kind, name, data }: DataObject): readonly DataKeyRef[] =>
 
 /** Whether a CA in the first file has signed a certificate in the second. */
 function hasIssued(
-  found: SourceInstallation,
+  installation: SourceInstallation,
   authority: DataKeyRef | undefined,
   issued: DataKeyRef | undefined,
 ): boolean {
-  const chain = parseCertificates(textAt(found, issued));
-  const authorities = parseCertificates(textAt(found, authority));
+  const chain = parseCertificates(textAt(installation, issued));
+  const authorities = parseCertificates(textAt(installation, authority));
   return chain.some((each) => authorities.some(({ publicKey }) => each.verify(publicKey)));
 }
 
 /** The client-side TLS of the source members. With a trusted CA, etcd asks for a certificate also without --client-cert-auth. */
-export function sourceTLSOf(found: SourceInstallation, settings: SourceEtcdSettings): SourceTLS {
+export function sourceTLSOf(installation: SourceInstallation, settings: SourceEtcdSettings): SourceTLS {
   const { container, flags } = settings;
   const [certificate, key, trusted] = ['cert-file', 'key-file', 'trusted-ca-file'].map((flag) =>
-    keyRefOfFile(found, container, flags.get(flag) ?? ''),
+    keyRefOfFile(installation, container, flags.get(flag) ?? ''),
   );
   const beside = certificate && { ...certificate, key: 'ca.crt' };
-  const others = found.held.flatMap(keyRefsOf).filter((place) => textAt(found, place) !== textAt(found, certificate));
-  const authority = [beside, trusted, ...others, certificate].find((place) => hasIssued(found, place, certificate));
+  const others = installation.held
+    .flatMap(keyRefsOf)
+    .filter((place) => textAt(installation, place) !== textAt(installation, certificate));
+  const authority = [beside, trusted, ...others, certificate].find((place) =>
+    hasIssued(installation, place, certificate),
+  );
   return {
-    certificate: parseCertificates(textAt(found, certificate))[0],
+    certificate: parseCertificates(textAt(installation, certificate))[0],
     server: certificate && key && { certificate, key },
-    authority: authority ?? (textAt(found, certificate) === undefined ? trusted : undefined),
+    authority: authority ?? (textAt(installation, certificate) === undefined ? trusted : undefined),
     trusted,
     asksForCertificate: flags.has('trusted-ca-file') || isFlagOn(settings, 'client-cert-auth'),
   };
@@ -78,15 +82,18 @@ const clientCertificateRank = ({ subject, subjectAltName }: X509Certificate): nu
   /^CN=root$/m.test(subject) ? 0 : subjectAltName === undefined ? 1 : 2;
 
 /** Finds a client certificate that the source members accept. */
-function findClientCertificate(found: SourceInstallation, { server, trusted }: SourceTLS): KeyPairLocation | undefined {
-  const standard = found.held.map(({ kind, name }) => ({
+function findClientCertificate(
+  installation: SourceInstallation,
+  { server, trusted }: SourceTLS,
+): KeyPairLocation | undefined {
+  const standard = installation.held.map(({ kind, name }) => ({
     certificate: { kind, name, key: 'tls.crt' },
     key: { kind, name, key: 'tls.key' },
   }));
   const accepted = [...standard, ...(server === undefined ? [] : [server])].flatMap((pair) => {
-    const [leaf] = parseCertificates(textAt(found, pair.certificate));
-    const fits = leaf !== undefined && isForClients(leaf) && hasIssued(found, trusted, pair.certificate);
-    return fits && textAt(found, pair.key) !== undefined ? [{ pair, rank: clientCertificateRank(leaf) }] : [];
+    const [leaf] = parseCertificates(textAt(installation, pair.certificate));
+    const fits = leaf !== undefined && isForClients(leaf) && hasIssued(installation, trusted, pair.certificate);
+    return fits && textAt(installation, pair.key) !== undefined ? [{ pair, rank: clientCertificateRank(leaf) }] : [];
   });
   return accepted.sort((a, b) => a.rank - b.rank)[0]?.pair;
 }
@@ -95,21 +102,21 @@ function findClientCertificate(found: SourceInstallation, { server, trusted }: S
 type Files = Readonly<Record<string, DataKeyRef | undefined>>;
 
 /** Whether name and key are valid: a StatefulSet can mount ones that no object can have. Valid ones are plain text for a shell, kubectl and a Go template. */
-const canExist = (place: DataKeyRef | undefined): place is DataKeyRef =>
-  place !== undefined && isObjectName(place.name) && isSecretKey(place.key);
+const canExist = (ref: DataKeyRef | undefined): ref is DataKeyRef =>
+  ref !== undefined && isObjectName(ref.name) && isSecretKey(ref.key);
 
 /** A Secret that has these files under these keys. If there is none, the user gets the command that makes it. */
-function findOrProposeSecret(found: SourceInstallation, files: Files, name: string): SpecWithNotes<string> {
+function findOrProposeSecret(installation: SourceInstallation, files: Files, name: string): SpecWithNotes<string> {
   const wanted = Object.entries(files);
   const isIn =
     ({ kind, name, data }: DataObject) =>
     ([key, place]: [string, DataKeyRef | undefined]) =>
       kind === 'Secret' &&
       place !== undefined &&
-      (data[key] === undefined ? place.name === name && place.key === key : data[key] === textAt(found, place));
-  const there = found.held.find((held) => wanted.every(isIn(held)));
+      (data[key] === undefined ? place.name === name && place.key === key : data[key] === textAt(installation, place));
+  const there = installation.held.find((held) => wanted.every(isIn(held)));
   if (there !== undefined) return { spec: there.name, notes: [] };
-  const kubectl = `kubectl -n ${namespaceOf(found.set)}`;
+  const kubectl = `kubectl -n ${namespaceOf(installation.set)}`;
   const read = ({ kind, name, key }: DataKeyRef) =>
     `<(${kubectl} get ${kind.toLowerCase()} ${name} -o go-template='{{index .data "${key}"${kind === 'Secret' ? ' | base64decode' : ''}}}')`;
   const options = wanted.map(([key, place]) => `--from-file=${key}=${canExist(place) ? read(place) : 'FILE'}`);
@@ -119,14 +126,14 @@ function findOrProposeSecret(found: SourceInstallation, files: Files, name: stri
 
 /** The Secret for spec.standby.endpoints.tlsSecret. */
 export function feederSecret(
-  found: SourceInstallation,
+  installation: SourceInstallation,
   settings: SourceEtcdSettings,
   old: SourceTLS,
   cluster: string,
 ): SpecWithNotes<string> {
-  const client = findClientCertificate(found, old);
+  const client = findClientCertificate(installation, old);
   const login = old.asksForCertificate ? { 'tls.crt': client?.certificate, 'tls.key': client?.key } : {};
-  const { spec, notes } = findOrProposeSecret(found, { 'ca.crt': old.authority, ...login }, `${cluster}-source`);
+  const { spec, notes } = findOrProposeSecret(installation, { 'ca.crt': old.authority, ...login }, `${cluster}-source`);
   return {
     spec,
     notes: [
@@ -148,16 +155,16 @@ export function feederSecret(
 
 /** The spec.tls.client with which clients keep the CA that they trust, the names that they ask for, and their own certificates. */
 export function clientTLSSpecOf(
-  found: SourceInstallation,
+  installation: SourceInstallation,
   settings: SourceEtcdSettings,
   old: SourceTLS,
   cluster: string,
   oldNames: readonly string[],
 ): SpecWithNotes<object> {
-  const { spec: extraNames, notes } = extraNamesOf(found, old, oldNames);
-  const issuer = issuerSpecOf(found, settings, old, cluster, extraNames);
-  const revoked = revocationListOf(found, settings);
-  const trusted = old.asksForCertificate ? trustedCASpecOf(found, old.trusted, cluster) : undefined;
+  const { spec: extraNames, notes } = extraNamesOf(installation, old, oldNames);
+  const issuer = issuerSpecOf(installation, settings, old, cluster, extraNames);
+  const revoked = revocationListOf(installation, settings);
+  const trusted = old.asksForCertificate ? trustedCASpecOf(installation, old.trusted, cluster) : undefined;
   return {
     spec: {
       mode: clientSchemesOf(settings).includes('http') ? 'Allow' : 'Require',
@@ -186,7 +193,7 @@ const maxExtraNames = 32;
 
 /** All names and addresses of the old certificate but those of Pods. `serviceNames` come first, also where only a wildcard covers them. */
 function extraNamesOf(
-  found: SourceInstallation,
+  installation: SourceInstallation,
   { certificate }: SourceTLS,
   serviceNames: readonly string[],
 ): SpecWithNotes<readonly string[]> {
@@ -195,7 +202,7 @@ function extraNamesOf(
       'The plugin cannot read the old certificate. Add its other names and addresses to spec.tls.client.extraNames and the new certificate, or their clients are cut off.';
     return { spec: serviceNames, notes: [{ kind: 'Access', text }] };
   }
-  const memberHost = memberHostPattern(found);
+  const memberHost = memberHostPattern(installation);
   const names = (certificate.subjectAltName?.split(', ') ?? [])
     .map((entry) => entry.replace(/^(?:DNS|IP Address):(.*)/, (_, name: string) => name.toLowerCase()))
     .filter((name) => name !== 'localhost' && !memberHost.test(name));
@@ -215,12 +222,12 @@ function extraNamesOf(
 
 /** The source's list of revoked client certificates, if it has the form that the spec takes. */
 function revocationListOf(
-  found: SourceInstallation,
+  installation: SourceInstallation,
   { container, flags }: SourceEtcdSettings,
 ): SpecWithNotes<object | undefined> {
   const path = flags.get('client-crl-file') ?? '';
-  const place = keyRefOfFile(found, container, path);
-  if (place?.kind === 'Secret' && textAt(found, place)?.includes('BEGIN X509 CRL') === true)
+  const place = keyRefOfFile(installation, container, path);
+  if (place?.kind === 'Secret' && textAt(installation, place)?.includes('BEGIN X509 CRL') === true)
     return { spec: { name: place.name, key: place.key }, notes: [] };
   const text =
     'Left out: --client-crl-file. Revoked certificates are let in, unless spec.tls.client.revocationListSecret has the list as PEM.';
@@ -248,30 +255,30 @@ export function tlsSpecOf(
 
 /** The reference to a Secret with the source's client CA, so that the new cluster accepts existing client certificates. */
 function trustedCASpecOf(
-  found: SourceInstallation,
+  installation: SourceInstallation,
   trusted: DataKeyRef | undefined,
   cluster: string,
 ): SpecWithNotes<object> {
   if (trusted?.kind === 'Secret') return { spec: { name: trusted.name, key: trusted.key }, notes: [] };
-  const { spec: name, notes } = findOrProposeSecret(found, { 'ca.crt': trusted }, `${cluster}-old-ca`);
+  const { spec: name, notes } = findOrProposeSecret(installation, { 'ca.crt': trusted }, `${cluster}-old-ca`);
   return { spec: { name }, notes };
 }
 
 /** Chooses who issues the new cluster's server certificate, from how the source has got its own. */
 function issuerSpecOf(
-  found: SourceInstallation,
+  installation: SourceInstallation,
   settings: SourceEtcdSettings,
   old: SourceTLS,
   cluster: string,
   extraNames: readonly string[],
 ): SpecWithNotes<object> {
-  const issuerRef = old.server && issuerRefOf(findDataObject(found, old.server.certificate));
+  const issuerRef = old.server && issuerRefOf(findDataObject(installation, old.server.certificate));
   if (issuerRef !== undefined) return { spec: { type: 'CertManager', issuerRef }, notes: [] };
-  const [service = '', fullName = ''] = hostsOf(found, settings, `${cluster}-client`);
+  const [service = '', fullName = ''] = hostsOf(installation, settings, `${cluster}-client`);
   const name = `${cluster}-server`;
   if (old.certificate?.checkHost(service) !== undefined) {
     const files = { 'ca.crt': old.authority, 'tls.crt': old.server?.certificate, 'tls.key': old.server?.key };
-    const { spec: secretName, notes } = findOrProposeSecret(found, files, name);
+    const { spec: secretName, notes } = findOrProposeSecret(installation, files, name);
     return { spec: { type: 'Secret', secretName }, notes };
   }
   const names = formatList([service, fullName, 'localhost', ...extraNames]);

@@ -42,11 +42,11 @@ function isRedundant({ kind, metadata, status }: PossibleClient, { unlisted }: S
 }
 
 /** The objects of applications. Not those of a standby or of the source, except for ConfigMaps that the source shares with an application. */
-function applicationObjects(found: SourceInstallation): readonly PossibleClient[] {
+function applicationObjects(installation: SourceInstallation): readonly PossibleClient[] {
   const isSource = ({ kind, name }: { kind: string; name: string }) =>
-    kind === 'StatefulSet' && name === metadataNameOf(found.set);
-  const others = found.possibleClients
-    .filter((object) => !isRedundant(object, found) && object.metadata.labels?.[labels.cluster] === undefined)
+    kind === 'StatefulSet' && name === metadataNameOf(installation.set);
+  const others = installation.possibleClients
+    .filter((object) => !isRedundant(object, installation) && object.metadata.labels?.[labels.cluster] === undefined)
     .filter(
       ({ kind, metadata: { name, ownerReferences = [] } }) => ![{ kind, name }, ...ownerReferences].some(isSource),
     );
@@ -55,21 +55,21 @@ function applicationObjects(found: SourceInstallation): readonly PossibleClient[
   );
   return others.filter(
     ({ kind, metadata: { name } }) =>
-      kind !== 'ConfigMap' || used.has(name) || findDataObject(found, { kind, name }) === undefined,
+      kind !== 'ConfigMap' || used.has(name) || findDataObject(installation, { kind, name }) === undefined,
   );
 }
 
-export function clientNotes(found: SourceInstallation): readonly MigrationNote[] {
-  const memberHost = memberHostPattern(found);
+export function clientNotes(installation: SourceInstallation): readonly MigrationNote[] {
+  const memberHost = memberHostPattern(installation);
   const usesMembers = (object: object) =>
     stringsBelow(object, ['data', 'command', 'args', 'value', 'externalName'])
       .flatMap(hostsIn)
       .some((host) => memberHost.test(host));
   const users = [
-    ...applicationObjects(found)
+    ...applicationObjects(installation)
       .filter(usesMembers)
       .map(({ kind, metadata }) => `${kind}/${metadata.name}`),
-    ...found.services.filter(usesMembers).map((service) => `Service/${metadataNameOf(service)}`),
+    ...installation.services.filter(usesMembers).map((service) => `Service/${metadataNameOf(service)}`),
   ];
   return [
     ...listNote(
@@ -79,7 +79,7 @@ export function clientNotes(found: SourceInstallation): readonly MigrationNote[]
         `Change ${list}: the names of the old Pods and of their headless Service stop working at the switch. Use a Service of spec.standby.services, and restart these clients first.`,
     ),
     ...listNote(
-      found.unlisted,
+      installation.unlisted,
       'Unknown',
       (list) => `What depends on the old Pods among the kinds that you cannot list: ${list}.`,
     ),

@@ -106,13 +106,13 @@ function unknownVariables(
     .filter((name) => !isKnownFlag(flagOfVariable(name) ?? ''));
 }
 
-export function flagNotes(found: SourceInstallation, settings: SourceEtcdSettings): readonly MigrationNote[] {
+export function flagNotes(installation: SourceInstallation, settings: SourceEtcdSettings): readonly MigrationNote[] {
   const given = [...settings.flags].filter(([, value]) => value !== '');
   const format = ([name]: readonly [string, string]) => quoteIfUnusual(`--${name}`);
   const ofVariables = new Set([...settings.variables.keys()].map(flagOfVariable));
   const unknown = [
     ...given.filter(([name]) => !isKnownFlag(name) && !ofVariables.has(name)).map(format),
-    ...unknownVariables(found, settings).map(quoteIfUnusual),
+    ...unknownVariables(installation, settings).map(quoteIfUnusual),
   ];
   return [
     ...droppedFlags.flatMap(({ names, same, kind, text }) => {

@@ -91,8 +91,8 @@ export const findDataObject = ({ held }: SourceInstallation, { kind, name }: Dat
   held.find((each) => each.kind === kind && each.name === name);
 
 /** The value of one key of a Secret or ConfigMap of the migration source. */
-export const textAt = (found: SourceInstallation, place: DataKeyRef | undefined): string | undefined =>
-  place && findDataObject(found, place)?.data[place.key];
+export const textAt = (installation: SourceInstallation, ref: DataKeyRef | undefined): string | undefined =>
+  ref && findDataObject(installation, ref)?.data[ref.key];
 
 /** A Secret or ConfigMap that a volume mounts, with its mapping from keys to paths. */
 interface Projection extends DataObjectRef {
@@ -138,7 +138,7 @@ export function keyRefOfVariable({ valueFrom = {} }: NonNullable<Container['env'
 
 /** The key of a Secret or ConfigMap that is mounted as this file. Undefined for a file of the image or of another kind of volume. */
 export function keyRefOfFile(
-  found: SourceInstallation,
+  installation: SourceInstallation,
   { volumeMounts = [] }: Container,
   path: string,
 ): DataKeyRef | undefined {
@@ -146,7 +146,7 @@ export function keyRefOfFile(
     .map((each) => ({ ...each, folder: each.mountPath.replace(/\/*$/, '/') }))
     .filter(({ folder }) => `${path}/`.startsWith(folder))
     .sort((a, b) => b.folder.length - a.folder.length);
-  const volume = podTemplateSpecOf(found.set).volumes?.find(({ name }) => name === mount?.name);
+  const volume = podTemplateSpecOf(installation.set).volumes?.find(({ name }) => name === mount?.name);
   if (mount === undefined || volume === undefined) return undefined;
   const inside = [mount.subPath ?? '', ...path.slice(mount.folder.length).split('/')]
     .filter((each) => each !== '')
@@ -155,5 +155,5 @@ export function keyRefOfFile(
     const key = items === undefined ? inside : items.find((item) => item.path === inside)?.key;
     return key === undefined ? [] : [{ kind, name, key }];
   });
-  return places.find((place) => textAt(found, place) !== undefined) ?? places[0];
+  return places.find((place) => textAt(installation, place) !== undefined) ?? places[0];
 }

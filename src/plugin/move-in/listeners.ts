@@ -8,26 +8,28 @@ import { hostsOf, memberHostPattern } from './services.ts';
 import { clientListener, clientSchemesOf, listenersOf, remoteURLsOf, type SourceEtcdSettings } from './settings.ts';
 
 /** The advertised URLs that all old members share, and that outlive them. */
-function stableURLsOf(found: SourceInstallation, settings: SourceEtcdSettings): readonly string[] {
-  const pods = statefulSetPodNames(found.set);
+function stableURLsOf(installation: SourceInstallation, settings: SourceEtcdSettings): readonly string[] {
+  const pods = statefulSetPodNames(installation.set);
   return remoteURLsOf(settings, 'advertise-client-urls').filter((url) => {
     if (!new RegExp(patterns.advertiseURL).test(url) || !URL.canParse(url)) return false;
     const host = hostOfURL(url);
     const isOfMember =
-      pods.some((pod) => host.includes(pod)) || memberHostPattern(found).test(host) || ['0.0.0.0', '::'].includes(host);
+      pods.some((pod) => host.includes(pod)) ||
+      memberHostPattern(installation).test(host) ||
+      ['0.0.0.0', '::'].includes(host);
     return !isOfMember;
   });
 }
 
 /** Whether a client that discovers the old members learns no address of a single one. */
-function advertisesNoMember(found: SourceInstallation, settings: SourceEtcdSettings): boolean {
-  const stable = stableURLsOf(found, settings);
+function advertisesNoMember(installation: SourceInstallation, settings: SourceEtcdSettings): boolean {
+  const stable = stableURLsOf(installation, settings);
   return stable.length > 0 && stable.length === remoteURLsOf(settings, 'advertise-client-urls').length;
 }
 
 /** Whether the feeder finds each member in the member list: by its client URL, or by its peer URL if both ports are the usual ones. */
-export const areMembersDiscoverable = (found: SourceInstallation, settings: SourceEtcdSettings): boolean =>
-  !advertisesNoMember(found, settings) ||
+export const areMembersDiscoverable = (installation: SourceInstallation, settings: SourceEtcdSettings): boolean =>
+  !advertisesNoMember(installation, settings) ||
   (clientListener(settings).port === clientPort &&
     listenersOf(settings, 'initial-advertise-peer-urls').some(({ port }) => port === peerPort));
 
@@ -36,23 +38,23 @@ export const areMembersDiscoverable = (found: SourceInstallation, settings: Sour
  * certificate has this name.
  */
 export function advertisedSpecOf(
-  found: SourceInstallation,
+  installation: SourceInstallation,
   settings: SourceEtcdSettings,
   cluster: string,
   isCertified: (host: string) => boolean,
 ): SpecWithNotes<object> {
   const notes = noteIf(
-    !advertisesNoMember(found, settings),
+    !advertisesNoMember(installation, settings),
     'Access',
     'Clients that discover members lose the old ones at the switch. First restart Vault with `sync = "false"`, Patroni with `use_proxies: true`, and Go clients without AutoSyncInterval. The new members advertise only what spec.service says.',
   );
-  const stable = stableURLsOf(found, settings);
-  const internal = found.services.flatMap((service) => hostsOf(found, settings, metadataNameOf(service)));
+  const stable = stableURLsOf(installation, settings);
+  const internal = installation.services.flatMap((service) => hostsOf(installation, settings, metadataNameOf(service)));
   if (stable.some((url) => !internal.includes(hostOfURL(url)))) {
     const excess = listNote(stable.slice(maxAdvertiseURLs), 'Access', (list) => `No longer advertised: ${list}.`);
     return { spec: { advertiseURLs: stable.slice(0, maxAdvertiseURLs) }, notes: [...notes, ...excess] };
   }
-  const [host = '', fullHost = ''] = hostsOf(found, settings, `${cluster}-client`);
+  const [host = '', fullHost = ''] = hostsOf(installation, settings, `${cluster}-client`);
   const schemes = clientSchemesOf(settings);
   const advertisesHTTPS = remoteURLsOf(settings, 'advertise-client-urls').some((url) => url.startsWith('https:'));
   // `Service` gives http if the members serve it, and always the full name, which a reused certificate can lack.

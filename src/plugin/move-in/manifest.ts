@@ -31,36 +31,36 @@ export interface MigrationManifest {
 }
 
 export function buildMigrationManifest(
-  found: SourceInstallation,
+  installation: SourceInstallation,
   settings: SourceEtcdSettings,
   name: string,
 ): MigrationManifest {
-  const { set } = found;
+  const { set } = installation;
   const members = statefulSetPodNames(set).length;
   if (members === 0)
     throw new CliError(`The StatefulSet ${metadataNameOf(set)} has no replicas. A move needs members that run.`);
   const size = allowedClusterSizes.find((each) => each >= members) ?? Math.max(...allowedClusterSizes);
-  const version = targetVersionFor(found, settings);
-  const space = storageAndQuotaFor(found, settings);
+  const version = targetVersionFor(installation, settings);
+  const space = storageAndQuotaFor(installation, settings);
   const compaction = compactionOf(settings);
   const limits = etcdLimitsOf(settings);
-  const access = connectivitySpecOf(found, settings, name);
+  const access = connectivitySpecOf(installation, settings, name);
   const spec = {
     size,
     ...version.spec,
     storage: space.storage,
-    ...placementOf(found, settings),
+    ...placementOf(installation, settings),
     etcd: { backendQuota: space.backendQuota, autoCompaction: compaction.spec, ...limits.spec },
     ...access.spec,
   };
   return {
     object: { apiVersion, kind: etcdClusters.kind, metadata: { name, namespace: namespaceOf(set) }, spec },
     notes: [
-      ...clientNotes(found),
-      ...flagNotes(found, settings),
+      ...clientNotes(installation),
+      ...flagNotes(installation, settings),
       ...[settings, access, version, space, compaction, limits].flatMap(({ notes }) => notes),
       ...listenerNotes(settings),
-      ...podNotes(found, settings),
+      ...podNotes(installation, settings),
       ...noteIf(size !== members, 'Differs', `The size is ${String(size)} instead of ${String(members)}.`),
       ...(set.metadata?.ownerReferences ?? []).map(({ kind, name }): MigrationNote => ({
         kind: 'Do',
@@ -72,23 +72,23 @@ export function buildMigrationManifest(
 
 /** The `service`, `tls`, `auth` and `standby` of the spec. With a password, the operator needs https for itself. Mode Allow leaves http to the applications. */
 function connectivitySpecOf(
-  found: SourceInstallation,
+  installation: SourceInstallation,
   settings: SourceEtcdSettings,
   name: string,
 ): SpecWithNotes<object> {
-  const services = movableServicesOf(found, settings);
-  const password = findRootPassword(found, settings, name);
-  const old = clientListener(settings).scheme === 'https' ? sourceTLSOf(found, settings) : undefined;
+  const services = movableServicesOf(installation, settings);
+  const password = findRootPassword(installation, settings, name);
+  const old = clientListener(settings).scheme === 'https' ? sourceTLSOf(installation, settings) : undefined;
   const isCertified = (host: string) => old?.certificate === undefined || old.certificate.checkHost(host) !== undefined;
-  const routes = areMembersDiscoverable(found, settings)
-    ? routesToAnyMember(found, settings, services.spec)
-    : routesToEachMember(found, settings, name);
-  const urls = sourceURLsOf(found, settings, routes, isCertified);
-  const advertised = advertisedSpecOf(found, settings, name, isCertified);
-  const oldNames = services.spec.flatMap((service) => hostsOf(found, settings, metadataNameOf(service)));
-  const feeder = old && feederSecret(found, settings, old, name);
+  const routes = areMembersDiscoverable(installation, settings)
+    ? routesToAnyMember(installation, settings, services.spec)
+    : routesToEachMember(installation, settings, name);
+  const urls = sourceURLsOf(installation, settings, routes, isCertified);
+  const advertised = advertisedSpecOf(installation, settings, name, isCertified);
+  const oldNames = services.spec.flatMap((service) => hostsOf(installation, settings, metadataNameOf(service)));
+  const feeder = old && feederSecret(installation, settings, old, name);
   const plain = { spec: password.spec && { mode: 'Allow' }, notes: [] };
-  const client = old === undefined ? plain : clientTLSSpecOf(found, settings, old, name, oldNames);
+  const client = old === undefined ? plain : clientTLSSpecOf(installation, settings, old, name, oldNames);
   const tls = tlsSpecOf(settings, client.spec);
   const endpoints = { urls: urls.spec, passwordSecret: password.spec, tlsSecret: feeder?.spec };
   return {

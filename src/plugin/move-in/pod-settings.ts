@@ -112,16 +112,16 @@ function claimSettings({ set }: SourceInstallation): readonly string[] {
   ];
 }
 
-export const podNotes = (found: SourceInstallation, settings: SourceEtcdSettings): readonly MigrationNote[] => [
+export const podNotes = (installation: SourceInstallation, settings: SourceEtcdSettings): readonly MigrationNote[] => [
   ...listNote(
-    networkSettings(found, settings),
+    networkSettings(installation, settings),
     'Access',
     (list) => `Left out of the Pods: ${list}. Check whether this lets clients in, or keeps them out.`,
   ),
   ...listNote(
-    otherPodSettings(found, settings),
+    otherPodSettings(installation, settings),
     'Differs',
     (list) => `Left out of the Pods: ${list}. See spec.pod and spec.image.`,
   ),
-  ...listNote(claimSettings(found), 'Differs', (list) => `Left out of the PVCs: ${list}. See spec.storage.`),
+  ...listNote(claimSettings(installation), 'Differs', (list) => `Left out of the PVCs: ${list}. See spec.storage.`),
 ];

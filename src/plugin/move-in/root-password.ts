@@ -18,11 +18,11 @@ export interface PasswordSecretRef {
 const rootPasswordVariables = ['ETCD_ROOT_PASSWORD', 'ROOT_PASSWORD'];
 
 export function findRootPassword(
-  found: SourceInstallation,
+  installation: SourceInstallation,
   settings: SourceEtcdSettings,
   cluster: string,
 ): SpecWithNotes<PasswordSecretRef | undefined> {
-  const given = rootPasswordVariables.flatMap((name) => passwordLocationsOf(found, settings, name));
+  const given = rootPasswordVariables.flatMap((name) => passwordLocationsOf(installation, settings, name));
   const place = given.find((each) => each?.kind === 'Secret');
   if (place !== undefined) {
     const text = `Keep the Secret ${quoteIfUnusual(place.name)} when you uninstall the old members, or give spec.auth.rootPasswordSecret another one first.`;
@@ -30,7 +30,7 @@ export function findRootPassword(
   }
   if (given.length > 0) {
     const name = `${cluster}-root`;
-    const command = `kubectl -n ${namespaceOf(found.set)} create secret generic ${name} --from-file=password=FILE`;
+    const command = `kubectl -n ${namespaceOf(installation.set)} create secret generic ${name} --from-file=password=FILE`;
     const text = `The password of root is in no Secret. Write it into a file without a line break, and run \`${command}\`.`;
     return { spec: { name, key: 'password' }, notes: [{ kind: 'Do', text }] };
   }
@@ -41,11 +41,14 @@ export function findRootPassword(
 
 /** One entry for each form of the variable that is set. Undefined: the value stands in the Pod itself. */
 function passwordLocationsOf(
-  found: SourceInstallation,
+  installation: SourceInstallation,
   { container, variables, places }: SourceEtcdSettings,
   name: string,
 ): readonly (DataKeyRef | undefined)[] {
   const value = variables.get(name) ?? '';
   const file = variables.get(`${name}_FILE`) ?? '';
-  return [...(file === '' ? [] : [keyRefOfFile(found, container, file)]), ...(value === '' ? [] : [places.get(name)])];
+  return [
+    ...(file === '' ? [] : [keyRefOfFile(installation, container, file)]),
+    ...(value === '' ? [] : [places.get(name)]),
+  ];
 }

@@ -17,33 +17,33 @@ const selectsSourcePods = (selector: Readonly<Record<string, string>>, { set }: 
   Object.entries(selector).every(([key, value]) => set.spec?.template.metadata?.labels?.[key] === value);
 
 /** The Services that select all source Pods. */
-const sourceServicesOf = (found: SourceInstallation): readonly Service[] =>
-  found.services.filter(
-    ({ spec: { selector = {} } = {} }) => Object.keys(selector).length > 0 && selectsSourcePods(selector, found),
+const sourceServicesOf = (installation: SourceInstallation): readonly Service[] =>
+  installation.services.filter(
+    ({ spec: { selector = {} } = {} }) => Object.keys(selector).length > 0 && selectsSourcePods(selector, installation),
   );
 
 /** The Services that select one source Pod, by a label that the StatefulSet adds. */
-const podServicesOf = (found: SourceInstallation): readonly Service[] =>
-  found.services.filter(({ spec }) => {
+const podServicesOf = (installation: SourceInstallation): readonly Service[] =>
+  installation.services.filter(({ spec }) => {
     const {
       'statefulset.kubernetes.io/pod-name': pod,
       'apps.kubernetes.io/pod-index': index,
       ...others
     } = spec?.selector ?? {};
-    const isOfPod = pod === undefined ? index !== undefined : statefulSetPodNames(found.set).includes(pod);
-    return isOfPod && selectsSourcePods(others, found);
+    const isOfPod = pod === undefined ? index !== undefined : statefulSetPodNames(installation.set).includes(pod);
+    return isOfPod && selectsSourcePods(others, installation);
   });
 
 const isHeadless = ({ spec }: Service): boolean => spec?.clusterIP === 'None';
 
 /** Matches the host names that go away with the source: those of its Pods, and of their headless and single-Pod Services. */
-export function memberHostPattern(found: SourceInstallation): RegExp {
-  const services = [...sourceServicesOf(found).filter(isHeadless), ...podServicesOf(found)];
+export function memberHostPattern(installation: SourceInstallation): RegExp {
+  const services = [...sourceServicesOf(installation).filter(isHeadless), ...podServicesOf(installation)];
   const names = [
-    `${metadataNameOf(found.set)}-\\d+`,
+    `${metadataNameOf(installation.set)}-\\d+`,
     ...services.map((service) => `([^.]+[.])?${metadataNameOf(service)}`),
   ];
-  return new RegExp(`^(${names.join('|')})([.]${namespaceOf(found.set)}([.]svc([.].*)?)?)?$`);
+  return new RegExp(`^(${names.join('|')})([.]${namespaceOf(installation.set)}([.]svc([.].*)?)?)?$`);
 }
 
 /** The port of a Service that leads to the client port of the source members. */
@@ -61,12 +61,12 @@ const isGoverning = (service: Service, { set }: SourceInstallation): boolean =>
 
 /** The Services that move to the new members at the switch. Headless Services give the source members their names, so they stay. */
 export function movableServicesOf(
-  found: SourceInstallation,
+  installation: SourceInstallation,
   settings: SourceEtcdSettings,
 ): SpecWithNotes<readonly Service[]> {
-  const all = sourceServicesOf(found).filter((service) => !isHeadless(service));
+  const all = sourceServicesOf(installation).filter((service) => !isHeadless(service));
   const moved = all.filter((service) => clientPortOf(service, settings) !== undefined);
-  const left = [...all.filter((service) => !moved.includes(service)), ...podServicesOf(found)];
+  const left = [...all.filter((service) => !moved.includes(service)), ...podServicesOf(installation)];
   const none = `No Service can move: none with a cluster IP leads to the old members. Create one, give its name to your applications, and add it to spec.standby.services. Or give them the new address at the switch.`;
   return {
     spec: moved,
@@ -78,7 +78,7 @@ export function movableServicesOf(
         'Access',
         (list) => `These Services do not move, and lose their endpoints at the switch: ${list}.`,
       ),
-      ...policyNotes(found),
+      ...policyNotes(installation),
     ],
   };
 }
@@ -102,19 +102,21 @@ function portNotes(service: Service, settings: SourceEtcdSettings): readonly Mig
 }
 
 /** Notes on the NetworkPolicies that possibly select the source Pods, or let clients out to them. `matchExpressions` and namespaces are ignored. */
-function policyNotes(found: SourceInstallation): readonly MigrationNote[] {
-  return found.policies.flatMap((policy) => {
+function policyNotes(installation: SourceInstallation): readonly MigrationNote[] {
+  return installation.policies.flatMap((policy) => {
     const { podSelector, egress = [] } = policy.spec ?? {};
     const targets = egress.flatMap(({ to = [] }) => to).flatMap((peer) => peer.podSelector ?? []);
     const name = `The NetworkPolicy ${metadataNameOf(policy)}`;
     return [
       ...noteIf(
-        selectsSourcePods(podSelector?.matchLabels ?? {}, found),
+        selectsSourcePods(podSelector?.matchLabels ?? {}, installation),
         'Access',
         `${name} must let the feeder reach the old Pods. The new Pods have other labels, so its rules can miss them: see spec.networkPolicy.`,
       ),
       ...noteIf(
-        targets.some((target) => Object.keys(target).length > 0 && selectsSourcePods(target.matchLabels ?? {}, found)),
+        targets.some(
+          (target) => Object.keys(target).length > 0 && selectsSourcePods(target.matchLabels ?? {}, installation),
+        ),
         'Access',
         `${name} allows egress to the old Pods by their labels. Add the new Pods.`,
       ),
@@ -137,11 +139,13 @@ interface Route {
 }
 
 /** The route through a headless Service: by the names of the Pods if it gives them names, or else by its own, which resolves to all Pods. */
-function headlessRoute(found: SourceInstallation, settings: SourceEtcdSettings, service: Service): Route {
+function headlessRoute(installation: SourceInstallation, settings: SourceEtcdSettings, service: Service): Route {
   const name = metadataNameOf(service);
   return {
     port: clientListener(settings).port,
-    names: isGoverning(service, found) ? statefulSetPodNames(found.set).map((pod) => `${pod}.${name}`) : [name],
+    names: isGoverning(service, installation)
+      ? statefulSetPodNames(installation.set).map((pod) => `${pod}.${name}`)
+      : [name],
     notes: noteIf(
       settings.container.readinessProbe !== undefined && service.spec?.publishNotReadyAddresses !== true,
       'Do',
@@ -152,13 +156,13 @@ function headlessRoute(found: SourceInstallation, settings: SourceEtcdSettings, 
 
 /** The routes to members that advertise their own addresses. Names of Pods come first, because they stay with the source. */
 export function routesToAnyMember(
-  found: SourceInstallation,
+  installation: SourceInstallation,
   settings: SourceEtcdSettings,
   moved: readonly Service[],
 ): readonly Route[] {
-  const byPod = found.services
-    .filter((service) => isGoverning(service, found))
-    .map((service) => headlessRoute(found, settings, service));
+  const byPod = installation.services
+    .filter((service) => isGoverning(service, installation))
+    .map((service) => headlessRoute(installation, settings, service));
   const byService = moved.map((service) => ({
     port: clientPortOf(service, settings)?.port ?? clientPort,
     names: [metadataNameOf(service)],
@@ -170,33 +174,33 @@ export function routesToAnyMember(
 
 /** The routes to members that advertise only a shared address. A cutover needs the address of each, so this takes a headless Service, if necessary a new one. */
 export function routesToEachMember(
-  found: SourceInstallation,
+  installation: SourceInstallation,
   settings: SourceEtcdSettings,
   cluster: string,
 ): readonly Route[] {
-  const services = sourceServicesOf(found);
-  const routes = services.filter(isHeadless).map((service) => headlessRoute(found, settings, service));
+  const services = sourceServicesOf(installation);
+  const routes = services.filter(isHeadless).map((service) => headlessRoute(installation, settings, service));
   if (routes.length > 0 || services[0] === undefined) return routes;
   const { port } = clientListener(settings);
   const name = `${cluster}-source`;
   // Without --labels, it would get those by which Argo CD prunes objects of the old installation.
-  const command = `kubectl -n ${namespaceOf(found.set)} expose service ${metadataNameOf(services[0])} --name=${name} --labels=app=${name} --port=${String(port)} --cluster-ip=None --overrides='{"spec":{"publishNotReadyAddresses":true}}'`;
+  const command = `kubectl -n ${namespaceOf(installation.set)} expose service ${metadataNameOf(services[0])} --name=${name} --labels=app=${name} --port=${String(port)} --cluster-ip=None --overrides='{"spec":{"publishNotReadyAddresses":true}}'`;
   const text = `The old members advertise no addresses of their own. Create a headless Service, through which the feeder finds each: \`${command}\``;
   return [{ port, names: [name], notes: [{ kind: 'Do', text }] }];
 }
 
 /** The URLs for the feeder, from the first route that it can verify. `isCertified`: the certificate of the source has this name. */
 export function sourceURLsOf(
-  found: SourceInstallation,
+  installation: SourceInstallation,
   settings: SourceEtcdSettings,
   routes: readonly Route[],
   isCertified: (host: string) => boolean,
 ): SpecWithNotes<readonly string[]> {
   const { scheme, port } = clientListener(settings);
   const ways = routes.flatMap(({ names, ...route }) =>
-    hostsOf(found, settings, '').map((_, form) => ({
+    hostsOf(installation, settings, '').map((_, form) => ({
       ...route,
-      hosts: names.map((name) => hostsOf(found, settings, name)[form] ?? ''),
+      hosts: names.map((name) => hostsOf(installation, settings, name)[form] ?? ''),
     })),
   );
   const certified = ways.find(({ hosts }) => hosts.every(isCertified));
@@ -205,7 +209,7 @@ export function sourceURLsOf(
     port: chosen,
     notes,
   } = certified ??
-    ways[0] ?? { hosts: [`${metadataNameOf(found.set)}.${namespaceOf(found.set)}.svc`], port, notes: [] };
+    ways[0] ?? { hosts: [`${metadataNameOf(installation.set)}.${namespaceOf(installation.set)}.svc`], port, notes: [] };
   const text =
     ways.length === 0
       ? 'An address of the old members. Create a Service for them, and correct spec.standby.endpoints.urls.'

@@ -42,15 +42,15 @@ export function findEtcdContainer(set: StatefulSet): Container | undefined {
 }
 
 /** Works out the source etcd's flags from its command, start scripts, environment and config file. */
-export function sourceSettingsOf(found: SourceInstallation, container: Container): SourceEtcdSettings {
-  const { values, places } = environmentOf(found, container);
+export function sourceSettingsOf(installation: SourceInstallation, container: Container): SourceEtcdSettings {
+  const { values, places } = environmentOf(installation, container);
   const words = [...(container.command ?? []), ...(container.args ?? [])].map((word) =>
     expandKubeVariables(word, values),
   );
-  const { variables, commands } = expandStartScripts(found, container, { variables: values, commands: [words] });
+  const { variables, commands } = expandStartScripts(installation, container, { variables: values, commands: [words] });
   const given = new Map([...flagsOfVariables(variables), ...commands.flatMap(flagsOfCommand)]);
-  const { flags, notes } = applyConfigFile(found, container, given);
-  const unread = envFromObjectsOf(container).filter((source) => findDataObject(found, source) === undefined);
+  const { flags, notes } = applyConfigFile(installation, container, given);
+  const unread = envFromObjectsOf(container).filter((source) => findDataObject(installation, source) === undefined);
   const unknown = unread.map(({ kind, name }): MigrationNote => {
     return {
       kind: 'Unknown',
@@ -79,20 +79,20 @@ const expandKubeVariables = (text: string, variables: ShellVariables): string =>
   );
 
 /** The variables of the container in the first Pod, and where they come from. */
-function environmentOf(found: SourceInstallation, container: Container) {
-  const [pod = ''] = statefulSetPodNames(found.set);
+function environmentOf(installation: SourceInstallation, container: Container) {
+  const [pod = ''] = statefulSetPodNames(installation.set);
   const fields = new Map([
     ['metadata.name', pod],
-    ['metadata.namespace', namespaceOf(found.set)],
+    ['metadata.namespace', namespaceOf(installation.set)],
   ]);
   const places = new Map<string, DataKeyRef>(
     envFromObjectsOf(container).flatMap(({ prefix, ...holder }) =>
-      Object.keys(findDataObject(found, holder)?.data ?? {}).map(
+      Object.keys(findDataObject(installation, holder)?.data ?? {}).map(
         (key) => [`${prefix}${key}`, { ...holder, key }] as const,
       ),
     ),
   );
-  const values = new Map([...places].map(([name, place]) => [name, textAt(found, place) ?? '']));
+  const values = new Map([...places].map(([name, place]) => [name, textAt(installation, place) ?? '']));
   for (const variable of container.env ?? []) {
     const { name, value = '', valueFrom } = variable;
     const place = keyRefOfVariable(variable);
@@ -101,7 +101,7 @@ function environmentOf(found: SourceInstallation, container: Container) {
     const known =
       valueFrom === undefined
         ? expandKubeVariables(value, values)
-        : (textAt(found, place) ?? fieldOf(variable, fields));
+        : (textAt(installation, place) ?? fieldOf(variable, fields));
     values.set(name, known);
   }
   return { values, places };
@@ -112,12 +112,17 @@ const fieldOf = ({ name, valueFrom }: NonNullable<Container['env']>[number], fie
   fields.get(valueFrom?.fieldRef?.fieldPath ?? '') ?? `$(${name})`;
 
 /** Follows `sh -c TEXT` and scripts in mounted files, a few levels deep. */
-function expandStartScripts(found: SourceInstallation, container: Container, script: Script, levels = 3): Script {
+function expandStartScripts(
+  installation: SourceInstallation,
+  container: Container,
+  script: Script,
+  levels = 3,
+): Script {
   let { variables } = script;
   const commands = script.commands.flatMap((words) => {
-    const text = levels === 0 ? undefined : scriptOf(found, container, words);
+    const text = levels === 0 ? undefined : scriptOf(installation, container, words);
     if (text === undefined) return [words];
-    const inner = expandStartScripts(found, container, readScript(text, variables), levels - 1);
+    const inner = expandStartScripts(installation, container, readScript(text, variables), levels - 1);
     ({ variables } = inner);
     return inner.commands;
   });
@@ -125,12 +130,18 @@ function expandStartScripts(found: SourceInstallation, container: Container, scr
 }
 
 /** The text of the script that a command line runs: after `sh -c`, or in a mounted file. */
-function scriptOf(found: SourceInstallation, container: Container, words: readonly string[]): string | undefined {
+function scriptOf(
+  installation: SourceInstallation,
+  container: Container,
+  words: readonly string[],
+): string | undefined {
   const shell = words.findIndex((word) => /^(.*\/)?(ba|a|da|z)?sh$|^(source|\.)$/.test(word));
   const rest = words.slice(shell + 1);
   const option = shell < 0 ? -1 : rest.findIndex((word) => /^-[a-z]*c[a-z]*$/.test(word));
   const first = rest.slice(option + 1).find((word) => !word.startsWith('-'));
-  return option >= 0 || first === undefined ? first : textAt(found, keyRefOfFile(found, container, first));
+  return option >= 0 || first === undefined
+    ? first
+    : textAt(installation, keyRefOfFile(installation, container, first));
 }
 
 /** The flag for which etcd reads this variable. Undefined without the prefix `ETCD_`. */
@@ -165,20 +176,20 @@ function flagsOfCommand(words: readonly string[]): (readonly [string, string])[]
  * The flags with the config file applied. With --config-file, etcd ignores all other flags and variables. Bitnami's image and etcd-druid find their file
  * without this flag.
  */
-function applyConfigFile(found: SourceInstallation, container: Container, given: SourceEtcdSettings['flags']) {
+function applyConfigFile(installation: SourceInstallation, container: Container, given: SourceEtcdSettings['flags']) {
   const path = given.get('config-file');
   if (path === undefined)
-    return { flags: new Map([...given, ...(flagsOfFile(defaultConfigFile(found)) ?? [])]), notes: [] };
-  const flags = flagsOfFile(textAt(found, keyRefOfFile(found, container, path)));
+    return { flags: new Map([...given, ...(flagsOfFile(defaultConfigFile(installation)) ?? [])]), notes: [] };
+  const flags = flagsOfFile(textAt(installation, keyRefOfFile(installation, container, path)));
   const text =
     'The settings in the file of --config-file: no ConfigMap or Secret that you can read has it as YAML. Compare spec.etcd and spec.tls with this file.';
   return { flags: flags ?? given, notes: noteIf(flags === undefined, 'Unknown', text) };
 }
 
 /** The text of a mounted etcd config file with a usual name, such as `etcd.conf.yaml`. */
-const defaultConfigFile = (found: SourceInstallation): string | undefined =>
-  mountedObjectsOf(found.set)
-    .flatMap((holder) => Object.entries(findDataObject(found, holder)?.data ?? {}))
+const defaultConfigFile = (installation: SourceInstallation): string | undefined =>
+  mountedObjectsOf(installation.set)
+    .flatMap((holder) => Object.entries(findDataObject(installation, holder)?.data ?? {}))
     .find(([key]) => /^etcd(\.conf)?\.ya?ml$/.test(key))?.[1];
 
 /** Parses an etcd YAML config file to flags. Undefined if it is invalid. */

@@ -52,11 +52,11 @@ function parseNumberFlag(
 }
 
 /** The volume size and the quota of the new cluster. A standby with a smaller quota would run out of space where the source does not. */
-export function storageAndQuotaFor(found: SourceInstallation, settings: SourceEtcdSettings) {
+export function storageAndQuotaFor(installation: SourceInstallation, settings: SourceEtcdSettings) {
   const flag = parseNumberFlag(settings, 'quota-backend-bytes', [0, 1024 ** 4], 'etcd.backendQuota');
-  const answered = metricValue(found.metrics, 'etcd_server_quota_backend_bytes') ?? Number.NaN;
+  const answered = metricValue(installation.metrics, 'etcd_server_quota_backend_bytes') ?? Number.NaN;
   const quota = Math.max(16 * MiB, [answered, flag.value ?? 0].find((each) => each > 0) ?? 2048 * MiB);
-  const { resources, storageClassName } = dataClaimTemplateOf(found, settings);
+  const { resources, storageClassName } = dataClaimTemplateOf(installation, settings);
   const old = wholeQuantity(resources?.requests?.['storage'] ?? 0) ?? 0;
   const size = formatExactBytes(Math.max(old, volumeForQuota(quota)));
   return {

@@ -202,7 +202,7 @@ export function faultsContract(minor: Minor): void {
       await recording.until(() => recording.state?.trouble?.reason === 'SourceRefused');
       while ((await recording.put('of the restored cluster')) <= last) continue;
       await recording.stop();
-      expect((await recording.recoveryWindows()).map((stretch) => stretch.last)).toEqual([last]);
+      expect((await recording.recoveryWindows()).map((range) => range.last)).toEqual([last]);
     });
 
     test('follows no other cluster', async () => {

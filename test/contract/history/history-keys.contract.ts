@@ -53,7 +53,7 @@ async function disturbed(recording: Recording, task: RestoreKeysTask, meanwhile:
     if (method === 'KV/Txn' && message[0] === bytesTag(1)) await meanwhile();
     return send(method, message, limits);
   };
-  return await new KeyRestorer({ task, tools, range, old, line }).run();
+  return await new KeyRestorer({ task, tools, range, old, connection: line }).run();
 }
 
 export function keysContract(minor: Minor): void {

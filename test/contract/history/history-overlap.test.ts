@@ -20,10 +20,12 @@ afterEach(() => void jest.restoreAllMocks());
 /** The revision that a restore reaches, or the reason of its refusal. */
 async function restored({ catalog }: Recording, target: ReplayTarget): Promise<bigint | string> {
   try {
-    const { snapshot, way } = chooseRestore(await catalog.listAll(), { ...target, copy: '' });
+    const { snapshot, restorePlan } = chooseRestore(await catalog.listAll(), { ...target, copy: '' });
     const after = BigInt(snapshot.manifest.revision);
     const entries =
-      way === undefined ? [] : await flattenBatches(readHistoryEntries(catalog, { ...way, after, identities: '' }));
+      restorePlan === undefined
+        ? []
+        : await flattenBatches(readHistoryEntries(catalog, { ...restorePlan, after, identities: '' }));
     return entries.at(-1)?.revision ?? after;
   } catch (error) {
     return JSON.stringify(failureAnswer(error));

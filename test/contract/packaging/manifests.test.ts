@@ -74,7 +74,7 @@ test('a namespace that is being deleted needs no Lease', async () => {
   await api.create('/api/v1/namespaces', { apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } });
   await api.delete(`/api/v1/namespaces/${namespace}`);
   const kube = await createKube({ userAgent: 'test', kubeConfig: server.kubeconfig });
-  const installation = { namespaces: [], shares: unsharded, installation: 'a/b', onOther: () => undefined };
+  const installation = { namespaces: [], shards: unsharded, installation: 'a/b', onOther: () => undefined };
   const leases = new NamespaceLeases({ kube, clock: monotonicClock, ...installation });
   expect([await leases.holds(namespace), await leases.holds('no-such-namespace')]).toEqual([true, true]);
   kube.close();

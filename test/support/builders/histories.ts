@@ -64,7 +64,7 @@ export class HistoryBuilder {
   async restoredRevisions(moment: RecoveryTarget) {
     const way = planRestore(await this.recoveryWindows(), moment);
     if (way.kind !== 'Way') return way;
-    const reading = { stretch: way.stretch, after: way.base.revision, moment, identities: '' };
+    const reading = { range: way.range, after: way.base.revision, moment, identities: '' };
     const entries = await flattenBatches(readHistoryEntries(this.catalog, reading));
     return [way.base, ...entries].map(({ revision }) => Number(revision));
   }

@@ -184,11 +184,11 @@ export class Recording implements AsyncDisposable {
   async entries(moment: RecoveryTarget = { target: 'Newest' }, identities = '') {
     const way = planRestore(await this.recoveryWindows(), moment);
     if (way.kind !== 'Way') throw new Error(`no way to this moment: ${way.kind}`);
-    const { base, stretch } = way;
+    const { base, range } = way;
     return {
       base,
       entries: await flattenBatches(
-        readHistoryEntries(this.catalog, { stretch, after: base.revision, moment, identities }),
+        readHistoryEntries(this.catalog, { range, after: base.revision, moment, identities }),
       ),
     };
   }

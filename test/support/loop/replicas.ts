@@ -86,7 +86,7 @@ export class ReplicaSimulation {
   /** Called whenever somebody begins to work somewhere. */
   checkOverlap(): void {
     const older = this.older.filter((each) => each.writes());
-    const current = this.replicas.filter(({ shares }) => shares.isLeaseValid());
+    const current = this.replicas.filter(({ shards }) => shards.isLeaseValid());
     for (const namespace of older.length + current.length > 1 ? namespaces : []) {
       const all = [...older, ...current.filter((replica) => replica.writesIn(namespace))];
       if (all.length > 1) this.#overlap ??= `${all.map(({ identity }) => identity).join(' and ')} work in ${namespace}`;
@@ -96,7 +96,7 @@ export class ReplicaSimulation {
 
 export class Replica {
   readonly identity: string;
-  readonly shares: OwnedShards;
+  readonly shards: OwnedShards;
   readonly kube: FakeKube;
   readonly errors: unknown[] = [];
   readonly inherited: HandoverNotes[] = [];
@@ -117,15 +117,15 @@ export class Replica {
     this.#clock = clock;
     this.kube = server.again();
     const own: Clock = { now: () => clock.now(), after: (ms, call) => this.#after(ms, call) };
-    this.shares = new OwnedShards(own);
-    this.shares.listen({ opened: (_, notes) => Object.keys(notes).length > 0 && this.inherited.push(notes) });
-    this.shares.listen({ opened: () => installation.checkOverlap() });
+    this.shards = new OwnedShards(own);
+    this.shards.listen({ opened: (_, notes) => Object.keys(notes).length > 0 && this.inherited.push(notes) });
+    this.shards.listen({ opened: () => installation.checkOverlap() });
     this.#membership = joinSharding({
       ...leaseAt,
       kube: this.#withLatency(),
       clock: own,
       identity,
-      shares: this.shares,
+      shards: this.shards,
       isAble: () => this.isAble,
       clustersIn: (share) => clusters.get(share) ?? 0,
       note: () => JSON.stringify(this.note),
@@ -137,18 +137,18 @@ export class Replica {
   }
 
   openNamespaces(): readonly string[] {
-    return namespaces.filter((namespace) => this.shares.isOpen(namespace));
+    return namespaces.filter((namespace) => this.shards.isOpen(namespace));
   }
 
   /** A reconcile can begin there, or one that runs can write. */
   writesIn(namespace: string): boolean {
-    const isAtWork = this.shares.isOpen(namespace) || !this.shares.isIdle(shardOf(namespace));
-    return isAtWork && this.shares.mayWriteUntil(namespace) > this.#clock.now();
+    const isAtWork = this.shards.isOpen(namespace) || !this.shards.isIdle(shardOf(namespace));
+    return isAtWork && this.shards.mayWriteUntil(namespace) > this.#clock.now();
   }
 
   /** Simulates a reconcile of `ms` in this namespace. */
   pass(namespace: string, ms: number): void {
-    void this.shares.during(namespace, () => new Promise((resolve) => void this.#after(ms, resolve)));
+    void this.shards.during(namespace, () => new Promise((resolve) => void this.#after(ms, resolve)));
   }
 
   stop(): void {

@@ -259,11 +259,11 @@ async function beside(): Promise<{ readonly clusters: Iterable<string>; readonly
     startUserController(options),
     startCertificateController({ ...options, domain: 'cluster.local' }),
   ];
-  const shares = new OwnedShards(clock);
+  const shards = new OwnedShards(clock);
   const nothing = () => undefined;
-  const leased = new NamespaceLeases({ kube, clock, namespaces: [], shares, installation: 'a/b', onOther: nothing });
+  const leased = new NamespaceLeases({ kube, clock, namespaces: [], shards, installation: 'a/b', onOther: nothing });
   const asked = { isAble: () => true, clustersIn: () => 0, note: nothing, onLeading: nothing, onError: nothing };
-  const leader = joinSharding({ kube: home, clock, namespace: 'a', name: 'b', identity: 'c', shares, ...asked });
+  const leader = joinSharding({ kube: home, clock, namespace: 'a', name: 'b', identity: 'c', shards, ...asked });
   const crds = new InstalledCRDs({ kube, clock, say: () => undefined, onObservation: () => undefined });
   const checking = crds.waitUntilCompatible(stopping.signal);
   for (let n = 0; n < 2; n += 1) {

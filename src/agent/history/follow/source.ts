@@ -48,9 +48,9 @@ export class SourceCluster {
     const next = this.#voters.findLastIndex(({ id }) => id === this.#lastMemberID) + 1;
     const voters = [...this.#voters.slice(next), ...this.#voters.slice(0, next)];
     const urls = (isLeft: boolean) => voters.filter(({ id }) => (id === this.#lastMemberID) === isLeft).map(urlOf);
-    const line = await this.#connectToFirst([...urls(false), ...this.#settings.endpoints, ...urls(true)]);
-    this.#lastMemberID = line.memberID;
-    return line;
+    const connection = await this.#connectToFirst([...urls(false), ...this.#settings.endpoints, ...urls(true)]);
+    this.#lastMemberID = connection.memberID;
+    return connection;
   }
 
   /** Connects to a raft follower, if possible another member than `beside`. Undefined if the cluster has none. */
@@ -97,9 +97,9 @@ export class SourceCluster {
     }
   }
 
-  async #refreshVoters(line: MemberConnection): Promise<void> {
+  async #refreshVoters(connection: MemberConnection): Promise<void> {
     const { endpoints, shunned } = this.#settings;
-    const { members } = await line.call().sendUnary(Cluster.method.memberList, {});
+    const { members } = await connection.call().sendUnary(Cluster.method.memberList, {});
     // While TLS is turned on or off, members name the other protocol. They answer both.
     const protocol = endpoints[0]?.startsWith('https:') === true ? 'https:' : 'http:';
     this.#voters = members

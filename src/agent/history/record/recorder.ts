@@ -136,11 +136,16 @@ export class Recorder {
     this.#completeTime = this.#completeTime > Date.now() ? time : Math.max(this.#completeTime, time);
   }
 
-  #resumeGeneration(part: Generation, end: Segment): StreamPosition {
+  #resumeGeneration(generation: Generation, end: Segment): StreamPosition {
     const position = { revision: end.last, digest: () => end.digest, time: end.time };
     this.#completeTime = end.time;
     const latest = Math.max(end.time, end.late?.until ?? 0);
-    this.#startBatcher(new SegmentChain(this.#catalog, this.#task.recipients, part, end), position, end.member, latest);
+    this.#startBatcher(
+      new SegmentChain(this.#catalog, this.#task.recipients, generation, end),
+      position,
+      end.member,
+      latest,
+    );
     return position;
   }
 

@@ -153,8 +153,8 @@ export class RetentionManager {
 
   #updateExpired(): void {
     const { listing, abilities } = this;
-    const stretches = listing === undefined ? [] : continuousRangesOf(listing);
-    const hours = expiredHours(this.#hours, stretches, this.#task.keepMs, (base) =>
+    const ranges = listing === undefined ? [] : continuousRangesOf(listing);
+    const hours = expiredHours(this.#hours, ranges, this.#task.keepMs, (base) =>
       isUsableBase(base.manifest, abilities),
     );
     this.#expired = new Map(hours.map(hourFolder).map((folder) => [folder, this.#expired.get(folder) ?? this.#now()]));
@@ -196,10 +196,12 @@ export class RetentionManager {
   }
 
   /** Writes an invalidation marker for each new divergent member. Its time is after all segments so far, also if an earlier recorder's clock was ahead. */
-  async #markDivergent(voids: readonly Invalidation[], hours: readonly HourPartition[]): Promise<void> {
+  async #markDivergent(invalidations: readonly Invalidation[], hours: readonly HourPartition[]): Promise<void> {
     const { cluster, divergent } = this.#task;
     const isMarked = ({ id, equalRevision }: RecordTask['divergent'][number]): boolean =>
-      voids.some((each) => each.clusterID === cluster.id && each.id === id && each.equalRevision === equalRevision);
+      invalidations.some(
+        (each) => each.clusterID === cluster.id && each.id === id && each.equalRevision === equalRevision,
+      );
     const now = this.#catalog.now();
     for (const member of divergent.filter((each) => !isMarked(each))) {
       const recent = await this.#catalog.listRuns(

@@ -12,19 +12,19 @@ import { filterBases, type BaseSnapshot, type ContinuousRange } from '../continu
  */
 export function expiredHours(
   hours: readonly HourPartition[],
-  stretches: readonly ContinuousRange[],
+  ranges: readonly ContinuousRange[],
   keepMs: number,
   isUsable: (base: BaseSnapshot) => boolean = () => true,
 ): readonly HourPartition[] {
-  const horizon = confirmedTime(stretches) - keepMs;
-  if (stretches.every(({ bases }) => bases.length === 0) || horizon <= 0) return [];
-  const views = [stretches, filterBases(stretches, isUsable)];
+  const horizon = confirmedTime(ranges) - keepMs;
+  if (ranges.every(({ bases }) => bases.length === 0) || horizon <= 0) return [];
+  const views = [ranges, filterBases(ranges, isUsable)];
   const needed = new Set(views.flatMap((view) => neededRuns(view, horizon)).map(hourFolder));
-  const runs = stretches.flatMap((stretch) => stretch.runs);
+  const runs = ranges.flatMap((range) => range.runs);
   const lastNumber = new Map(runs.toSorted((a, b) => a.number - b.number).map((run) => [hourFolder(run), run.number]));
   const numberOf = (hour: HourPartition): number => lastNumber.get(hourFolder(hour)) ?? -1;
   return hours
-    .filter((hour) => !needed.has(hourFolder(hour)) && isBeforeHorizon(hour, stretches, horizon))
+    .filter((hour) => !needed.has(hourFolder(hour)) && isBeforeHorizon(hour, ranges, horizon))
     .sort((a, b) => a.part.begin - b.part.begin || numberOf(a) - numberOf(b));
 }
 
@@ -35,11 +35,11 @@ const maxPauseMs = 30 * 60_000;
  * The time from which ages count: that of the newest segment. But a clock that jumps ahead looks like a hibernation, so a long pause counts only once a
  * snapshot has begun after it: that has its time from the operator.
  */
-function confirmedTime(stretches: readonly ContinuousRange[]): number {
-  const until = stretches.at(-1)?.until ?? 0;
-  const starts = stretches.flatMap(({ bases }) => bases.map(({ manifest }) => parseTimeMs(manifest.startTime)));
+function confirmedTime(ranges: readonly ContinuousRange[]): number {
+  const until = ranges.at(-1)?.until ?? 0;
+  const starts = ranges.flatMap(({ bases }) => bases.map(({ manifest }) => parseTimeMs(manifest.startTime)));
   const from = Math.min(Math.max(0, ...starts), until);
-  const recorded = stretches.flatMap(({ part, since, runs }) => [
+  const recorded = ranges.flatMap(({ part, since, runs }) => [
     // Hours that are deleted were no pause.
     { from: part.begin, until: since },
     ...runs.map((run) => ({ from: run.since, until: run.end.time })),
@@ -49,10 +49,10 @@ function confirmedTime(stretches: readonly ContinuousRange[]): number {
 }
 
 /** Whether an hour is older than the retention horizon. One that a wrong clock has named too late is as soon as a later segment is, by the last clock. */
-function isBeforeHorizon(hour: HourPartition, stretches: readonly ContinuousRange[], horizon: number): boolean {
+function isBeforeHorizon(hour: HourPartition, ranges: readonly ContinuousRange[], horizon: number): boolean {
   if (hour.hour < hourAt(horizon)) return true;
   const isOfHour = (run: SegmentRun): boolean => run.hour === hour.hour;
-  const owners = stretches.filter(
+  const owners = ranges.filter(
     ({ part, runs }) => generationName(part) === generationName(hour.part) && runs.some(isOfHour),
   );
   const goesOnBeforeHorizon = ({ periods }: ContinuousRange): boolean => {
@@ -63,17 +63,17 @@ function isBeforeHorizon(hour: HourPartition, stretches: readonly ContinuousRang
 }
 
 /** The runs of segments that retention must keep, so that each time after the horizon stays restorable. */
-function neededRuns(stretches: readonly ContinuousRange[], horizon: number): readonly SegmentRun[] {
-  const restorable = stretches.filter(({ bases }) => bases.length > 0);
-  const kept = restorable.filter((stretch) => stretch.times.until >= horizon || stretch === restorable.at(-1));
+function neededRuns(ranges: readonly ContinuousRange[], horizon: number): readonly SegmentRun[] {
+  const restorable = ranges.filter(({ bases }) => bases.length > 0);
+  const kept = restorable.filter((range) => range.times.until >= horizon || range === restorable.at(-1));
   // Without its first generation, a timeline would count as a continuation of the one before.
-  const firstParts = stretches.filter(
+  const firstParts = ranges.filter(
     ({ part, timeline }) =>
       part.begin === timeline.begin &&
       kept.some((each) => each.timeline.clusterID === timeline.clusterID && each.timeline.begin < timeline.begin),
   );
   return [
-    ...kept.flatMap((stretch) => runsFromOldestBase(stretch, horizon)),
+    ...kept.flatMap((range) => runsFromOldestBase(range, horizon)),
     ...firstParts.flatMap(({ runs }) => runs.slice(-1)),
   ];
 }

@@ -44,9 +44,9 @@ export function storedHistoryStateOf(
     filterBases(all, ({ manifest }) => isUsableBase(manifest, { ...abilities, version }));
   const offeredWith = (version?: string) =>
     windowsInBoth(kept === stored ? undefined : usable(kept, version), usable(stored, version));
-  const stretches = usable(kept);
-  const { span, interruptions, late } = recoveryOverviewOf(stretches, offeredWith());
-  const newest = stretches.findLast(({ part }) => part.clusterID === clusterID);
+  const ranges = usable(kept);
+  const { span, interruptions, late } = recoveryOverviewOf(ranges, offeredWith());
+  const newest = ranges.findLast(({ part }) => part.clusterID === clusterID);
   const [oldest] = stored.flatMap(({ bases }) => bases).sort((a, b) => baseStartTime(a) - baseStartTime(b));
   return withoutUndefined<StoredHistoryState>({
     from: span && formatTimeWithMs(span.from),
@@ -89,12 +89,12 @@ function windowsInBoth(
 
 /** After a downgrade: the times that only a newer minor version can restore. */
 function newerVersionsOf(
-  stretches: readonly ContinuousRange[],
+  ranges: readonly ContinuousRange[],
   own: string | undefined,
   offeredWith: (version: string) => readonly TimeSpan[],
 ): StoredHistoryState['newerVersions'] {
   if (own === undefined) return undefined;
-  const tooNew = stretches.flatMap(({ bases }) => bases).filter(({ manifest }) => !isReadableBy(manifest, own));
+  const tooNew = ranges.flatMap(({ bases }) => bases).filter(({ manifest }) => !isReadableBy(manifest, own));
   const minors = [...new Set(tooNew.flatMap(({ manifest }) => minorOf(snapshotDataVersion(manifest)) ?? []))].sort();
   const found = minors.flatMap((version, at) => {
     const older = at === 0 ? own : `${minors[at - 1]}.0`;

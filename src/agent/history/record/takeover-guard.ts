@@ -54,7 +54,7 @@ export class TakeoverGuard {
   async #fence(source: SourceCluster): Promise<void> {
     if (this.successor !== undefined) await this.poll();
     if (this.successor === undefined) return;
-    using line = await source.connect();
-    await keepFence(line, this.successor.clusterID);
+    using connection = await source.connect();
+    await keepFence(connection, this.successor.clusterID);
   }
 }

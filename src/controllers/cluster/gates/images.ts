@@ -53,11 +53,11 @@ interface ImageProblem {
 }
 
 /** Stalls the rollout with the first problem, and names all nodes that have the same one. */
-function stallOnImageProblems(troubles: readonly ImageProblem[]): RuleVerdict | undefined {
-  const [first] = troubles;
+function stallOnImageProblems(problems: readonly ImageProblem[]): RuleVerdict | undefined {
+  const [first] = problems;
   if (first === undefined) return undefined;
   const { version, words } = first;
-  const nodes = formatShortList([...new Set(troubles.filter((each) => each.words === words).map(({ node }) => node))]);
+  const nodes = formatShortList([...new Set(problems.filter((each) => each.words === words).map(({ node }) => node))]);
   return stalled('RolloutStalled', `No member restarts: ${nodes} cannot run etcd ${version} (${words}).`, {
     action: 'Fix the image, or change `spec.version` or `spec.image`. The rollout then continues.',
   });

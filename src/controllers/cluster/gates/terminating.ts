@@ -36,13 +36,13 @@ const isNodeUnresponsive = ({ nodes }: Observed, node: string): boolean =>
 // The wait for an earlier cluster with the same name that is still being deleted.
 
 /** Waits until the objects of an earlier cluster with this name are deleted. `objects`: as kubectl takes them, for example `pod/shop-abcde`. */
-export const waitForOldCluster = (o: Observed, objects: readonly string[], lacks: UnmetNeeds): Held =>
+export const waitForOldCluster = (o: Observed, objects: readonly string[], unmet: UnmetNeeds): Held =>
   wait(
     'WaitingForOldCluster',
     `The old cluster "${clusterName(o).name}" is still being deleted. These objects are left: ${formatShortList(objects)}.`,
     {
       next: 'The new cluster continues when these objects are deleted.',
       action: `If this takes minutes, run ${kubectl(o, `delete ${objects.join(' ')}`)}.`,
-      lacks,
+      lacks: unmet,
     },
   );

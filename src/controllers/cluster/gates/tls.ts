@@ -11,33 +11,33 @@ import { describeClientImpact } from './slow-members.ts';
 /** The status text on how often the operator reads a wrong TLS Secret again. */
 const secretRecheckMessage = 'The operator reads the Secret again every 10 s.';
 
-/** A wait or stall if certificates cannot be issued, or a TLS Secret is wrong. `lacks`: absent if all certificates exist. */
-export const reportCertificateProblem = (o: Observed, lacks?: UnmetNeeds): Held | undefined =>
-  stallOnIssuanceRefusal(o, lacks) ?? reportWrongSecret(o, lacks);
+/** A wait or stall if certificates cannot be issued, or a TLS Secret is wrong. `unmet`: absent if all certificates exist. */
+export const reportCertificateProblem = (o: Observed, unmet?: UnmetNeeds): Held | undefined =>
+  stallOnIssuanceRefusal(o, unmet) ?? reportWrongSecret(o, unmet);
 
 /** Stalls on an invalid TLS Secret, or waits if cert-manager is yet to write it. */
-function reportWrongSecret({ cluster: { spec }, certificates }: Observed, lacks?: UnmetNeeds): Held | undefined {
+function reportWrongSecret({ cluster: { spec }, certificates }: Observed, unmet?: UnmetNeeds): Held | undefined {
   const { problems, needsPerson } = { ...certificates };
   if (problems === undefined) return undefined;
   const problem = problems.join(' ');
   const isAwaited = spec.tls?.client.issuer.type === 'CertManager' && needsPerson !== true;
-  if (lacks !== undefined && isAwaited)
+  if (unmet !== undefined && isAwaited)
     return wait('WaitingForCertificates', problem, {
       next: 'cert-manager writes this Secret. If this takes longer than a minute, look at its Certificate.',
-      lacks,
+      lacks: unmet,
     });
   return stalled('WrongSecret', problem, {
     next:
-      lacks === undefined
+      unmet === undefined
         ? `Members keep the certificates that they have. ${secretRecheckMessage}`
         : secretRecheckMessage,
     action: 'Correct what the message names. Delete a Secret only if the message says so.',
-    lacks: lacks ?? [],
+    lacks: unmet ?? [],
   });
 }
 
 /** Stalls if Kubernetes refuses a request that issuing or renewing certificates needs. */
-function stallOnIssuanceRefusal(o: Observed, lacks: UnmetNeeds = []): Held | undefined {
+function stallOnIssuanceRefusal(o: Observed, unmet: UnmetNeeds = []): Held | undefined {
   const { certificates } = o;
   if (certificates?.refusal === undefined) return undefined;
   return stalled('MissingPermission', `The operator cannot issue or renew certificates: ${certificates.refusal}.`, {
@@ -45,7 +45,7 @@ function stallOnIssuanceRefusal(o: Observed, lacks: UnmetNeeds = []): Held | und
     action: certificates.refusal.includes('exceeded quota')
       ? `Raise the quota that the message names: ${kubectl(o, 'describe resourcequotas')}. The canary for a new certificate needs one more Secret.`
       : 'Allow what the message names. The roles for that are in the Helm chart and in `manifests/rbac`.',
-    lacks,
+    lacks: unmet,
   });
 }
 
@@ -55,20 +55,20 @@ function stallOnIssuanceRefusal(o: Observed, lacks: UnmetNeeds = []): Held | und
 export function stallOnTLSFailure(
   o: Observed,
   members: readonly ObservedMember[],
-  lacks: UnmetNeeds,
+  unmet: UnmetNeeds,
 ): Held | undefined {
-  return stallOnMissingClientCertificate(members, lacks) ?? stallOnRejectedHandshake(o, members, lacks);
+  return stallOnMissingClientCertificate(members, unmet) ?? stallOnRejectedHandshake(o, members, unmet);
 }
 
 /** Stalls if the operator has no client certificate for a member. */
-function stallOnMissingClientCertificate(members: readonly ObservedMember[], lacks: UnmetNeeds): Held | undefined {
+function stallOnMissingClientCertificate(members: readonly ObservedMember[], unmet: UnmetNeeds): Held | undefined {
   const found = members.find(({ answer }) => !answer.reachable && answer.withoutCertificate === true)?.answer;
   if (found === undefined || found.reachable) return undefined;
   return stalled('Unreachable', `The operator reaches no member: ${found.why}. ${describeClientImpact(members)}`, {
     next: 'The operator issues another certificate. If its CA was lost too, members must first restart with another CA.',
     action:
       'If this lasts for ten minutes, delete the Pods of the members, one after another. Wait until each new Pod runs.',
-    lacks,
+    lacks: unmet,
   });
 }
 
@@ -76,13 +76,13 @@ function stallOnMissingClientCertificate(members: readonly ObservedMember[], lac
 function stallOnRejectedHandshake(
   o: Observed,
   members: readonly ObservedMember[],
-  lacks: UnmetNeeds,
+  unmet: UnmetNeeds,
 ): Held | undefined {
   const found = members.find((m) => !m.answer.reachable && m.answer.ended === true && currentTLS(m).client !== 'Off');
   if (found === undefined || found.answer.reachable) return undefined;
   return stalled('TLSFailed', `Clients probably cannot connect. TLS fails with ${found.name}: ${found.answer.why}.`, {
     next: 'The operator tries again at every reconcile.',
     action: `Look for "rejected connection" in the log: ${kubectl(o, `logs ${found.name}`)}. Then correct the Secrets that \`spec.tls\` names.`,
-    lacks,
+    lacks: unmet,
   });
 }

@@ -4,7 +4,7 @@ import { namespaceOfKey } from '../../../values/object-key.ts';
 
 /** The keys of all clusters, grouped by shard. */
 export class ShardCensus {
-  readonly #shares = new Map<number, Set<string>>();
+  readonly #shards = new Map<number, Set<string>>();
 
   /** Records whether a cluster exists. `key` is `namespace/name`. */
   note(key: string, exists: boolean): void {
@@ -17,14 +17,14 @@ export class ShardCensus {
   }
 
   /** The number of clusters in this shard. */
-  clustersIn(share: number): number {
-    return this.#shares.get(share)?.size ?? 0;
+  clustersIn(shard: number): number {
+    return this.#shards.get(shard)?.size ?? 0;
   }
 
   #keysInShardOf(key: string): Set<string> {
-    const share = shardOf(namespaceOfKey(key));
-    const keys = this.#shares.get(share) ?? new Set();
-    this.#shares.set(share, keys);
+    const shard = shardOf(namespaceOfKey(key));
+    const keys = this.#shards.get(shard) ?? new Set();
+    this.#shards.set(shard, keys);
     return keys;
   }
 }

@@ -26,11 +26,11 @@ export function idleUntil(observation: Observation): number | undefined {
 
 /** The operator has nothing to do, and waits for nothing but what the spec asks for. */
 function hasNothingToDo(o: Observed): boolean {
-  const { decided, aside } = decide(o);
+  const { decided, backgroundAct } = decide(o);
   const isOnPurpose = [decided, ...decided.held].every(
     ({ kind, reason }) => kind === 'settled' || (kind === 'wait' && natureOf(reason) === 'purpose'),
   );
-  return isOnPurpose && aside === undefined && o.earlier?.refusedAside === undefined;
+  return isOnPurpose && backgroundAct === undefined && o.earlier?.refusedAside === undefined;
 }
 
 /**

@@ -32,8 +32,8 @@ export const snapshotAgentName = ({ metadata }: EtcdSnapshot, kind: AgentTask['k
 export function snapshotAgentPods(input: SnapshotAgentInput, work = snapshotAgentPodSpec(input)): PodVariants {
   const { spec, program, serviceAccountName: earlier } = input;
   const { serviceAccountName = 'default' } = spec.backup?.agent ?? {};
-  const podThat = (stands: AgentPlacement): Pod =>
-    buildAgentPod({ spec, metadata: podMetadata(input), work, pullSecrets: program.pullSecrets, stands });
+  const podThat = (placement: AgentPlacement): Pod =>
+    buildAgentPod({ spec, metadata: podMetadata(input), work, pullSecrets: program.pullSecrets, stands: placement });
   return { ...podVariantsOf(spec, podThat), ...(earlier === undefined ? {} : { accountOfToday: serviceAccountName }) };
 }
 

@@ -56,10 +56,10 @@ test('a restore never crosses a missing segment', async () => {
 
 test.each([2, 4, 6])('a segment that goes after the list ends the reading with an error: number %i', async (number) => {
   const { history } = await usual();
-  const stretches = await history.recoveryWindows();
+  const ranges = await history.recoveryWindows();
   history.store.objects.delete(history.segments()[number] ?? '');
-  const read = stretches.map((stretch) =>
-    flattenBatches(readHistoryEntries(history.catalog, { stretch, after: 11n, moment: newest, identities: '' })),
+  const read = ranges.map((range) =>
+    flattenBatches(readHistoryEntries(history.catalog, { range, after: 11n, moment: newest, identities: '' })),
   );
   await expect(Promise.all(read)).rejects.toMatchObject({ reason: 'SnapshotNotFound' });
 });

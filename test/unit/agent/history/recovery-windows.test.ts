@@ -156,15 +156,15 @@ class Restorer {
     const writesOf = ({ manifestName }: ListedSnapshot) => this.#world.snapshots.get(manifestName)?.writes ?? [];
     try {
       const choice = chooseRestore(await (this.#listing ??= this.#catalog.listAll()), { ...target, copy: '' });
-      if (choice.way === undefined) return { writes: writesOf(choice.snapshot), warning: choice.warning };
-      const way = await fetchFirstUsableBase(choice.way, open);
+      if (choice.restorePlan === undefined) return { writes: writesOf(choice.snapshot), warning: choice.warning };
+      const restorePlan = await fetchFirstUsableBase(choice.restorePlan, open);
       const entries = await flattenBatches(
-        readHistoryEntries(this.#catalog, { ...way, after: way.base.revision, identities: '' }),
+        readHistoryEntries(this.#catalog, { ...restorePlan, after: restorePlan.base.revision, identities: '' }),
       );
       const replayed = entries.flatMap((entry) =>
         entry.kind === 'Transaction' ? Buffer.from(entry.request).toString() : [],
       );
-      return { writes: [...writesOf(way.base), ...replayed], warning: choice.warning };
+      return { writes: [...writesOf(restorePlan.base), ...replayed], warning: choice.warning };
     } catch (error) {
       if (error instanceof AgentError) return { refusal: `${error.reason}: ${error.message}` };
       throw error;

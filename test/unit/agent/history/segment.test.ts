@@ -84,9 +84,9 @@ describe.each([
         after = last;
         if (rest.length === 0) break;
       }
-      const read = (await history.recoveryWindows()).map((stretch) =>
+      const read = (await history.recoveryWindows()).map((range) =>
         flattenBatches(
-          readHistoryEntries(history.catalog, { stretch, after: 7n, moment: { target: 'Newest' }, identities }),
+          readHistoryEntries(history.catalog, { range, after: 7n, moment: { target: 'Newest' }, identities }),
         ),
       );
       expect(await Promise.all(read)).toEqual([all]);

@@ -33,7 +33,7 @@ test.each<[string, Partial<KeyFacts>, string, string]>([
   const verdicts = [false, true].map((overwrite) =>
     decideKey({ isTouched: false, hasLeaseEnded: false, ...facts }, overwrite),
   );
-  expect(verdicts.map(({ fate, writes }) => (writes ? `${fate}, written` : fate))).toEqual(expected);
+  expect(verdicts.map(({ outcome, writes }) => (writes ? `${outcome}, written` : outcome))).toEqual(expected);
 });
 
 describe('for any bytes', () => {
@@ -76,7 +76,7 @@ describe('for any bytes', () => {
         fc.array(bytesOf(maxLength), { minLength: 1, maxLength: 100, size: 'max' }),
         (keys) => {
           const tally = new OutcomeTally();
-          for (const fate of fates) for (const key of keys) tally.add(key, fate);
+          for (const outcome of fates) for (const key of keys) tally.add(key, outcome);
           expect(tally.counts.missing.count).toBe(keys.length);
           expect(tally.counts.missing.names.join('')).toMatch(/^\P{C}+$/u);
           expect(Buffer.byteLength(JSON.stringify(tally.counts))).toBeLessThan(3_500);

@@ -20,8 +20,8 @@ async function chosen(history: HistoryBuilder, target: ReplayTarget, named?: str
   const listing = await history.catalog.listAll();
   const given = (await history.catalog.listSnapshots()).find(({ manifestName }) => manifestName === named);
   try {
-    const { snapshot, way, warning } = chooseRestore(listing, { ...target, copy: '', ...more }, given);
-    return { base: Number(snapshot.manifest.revision), last: way && Number(way.stretch.last), warning };
+    const { snapshot, restorePlan, warning } = chooseRestore(listing, { ...target, copy: '', ...more }, given);
+    return { base: Number(snapshot.manifest.revision), last: restorePlan && Number(restorePlan.range.last), warning };
   } catch (error) {
     return failureAnswer(error);
   }

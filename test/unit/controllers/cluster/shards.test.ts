@@ -27,16 +27,16 @@ const turns = async (): Promise<void> => {
 /** `answered`: each pass waits for it. */
 async function replica(kube: FakeKube, answered = Promise.resolve(true)) {
   const clock = new FakeClock();
-  const shares = new OwnedShards(clock);
+  const shards = new OwnedShards(clock);
   const metrics = createMetrics();
   const passes: string[] = [];
-  shares.keepUntil(clock.now() + 12_000);
+  shards.keepUntil(clock.now() + 12_000);
   const options = {
     kube,
     writer: kube,
     agents: agentSource,
     namespaces: [],
-    shares,
+    shards,
     budgets: createNamespaceBudgets(),
     worksIn(namespace: string) {
       passes.push(namespace);
@@ -54,7 +54,7 @@ async function replica(kube: FakeKube, answered = Promise.resolve(true)) {
     clusters,
     passes,
     async has(owned: readonly number[], notes: HandoverNotes = {}): Promise<void> {
-      shares.applyTable(owned, () => true, notes);
+      shards.applyTable(owned, () => true, notes);
       await turns();
     },
     series: async () => (await metrics.registry.metrics()).split('\n').filter((line) => line.includes('namespace="')),
@@ -130,13 +130,13 @@ test('a replica shows a cluster of another one without a write, and keeps nothin
 
 test('a key that is due after its share has gone gets no pass, and a pass holds its share', async () => {
   const clock = new FakeClock();
-  const shares = new OwnedShards(clock);
-  const parked = new ParkedKeys({ shares, clock, enqueue: () => undefined, isUrgent: () => false, onLeft: undefined });
+  const shards = new OwnedShards(clock);
+  const parked = new ParkedKeys({ shards, clock, enqueue: () => undefined, isUrgent: () => false, onLeft: undefined });
   const quiet: boolean[] = [];
-  const pass = () => Promise.resolve(void quiet.push(shares.isIdle(shardOf('a'))));
-  shares.keepUntil(clock.now() + 1);
+  const pass = () => Promise.resolve(void quiet.push(shards.isIdle(shardOf('a'))));
+  shards.keepUntil(clock.now() + 1);
   for (const keeps of [true, false]) {
-    shares.applyTable(allShards, () => keeps, {});
+    shards.applyTable(allShards, () => keeps, {});
     await parked.run('a/etcd', pass);
   }
   expect(quiet).toEqual([false]);
@@ -144,10 +144,10 @@ test('a key that is due after its share has gone gets no pass, and a pass holds 
 
 test('the keys of objects that were deleted long ago, or never existed, are not parked for ever', () => {
   const clock = new FakeClock();
-  const shares = new OwnedShards(clock);
+  const shards = new OwnedShards(clock);
   const enqueued: string[] = [];
   const parked = new ParkedKeys({
-    shares,
+    shards,
     clock,
     enqueue: (key) => enqueued.push(key),
     isUrgent: () => false,
@@ -159,8 +159,8 @@ test('the keys of objects that were deleted long ago, or never existed, are not 
   parked.note('a/again', 'ADDED');
   clock.jump(300_000);
   parked.note('a/recent', 'DELETED');
-  shares.keepUntil(clock.now() + 1);
-  shares.applyTable(allShards, () => true, {});
+  shards.keepUntil(clock.now() + 1);
+  shards.applyTable(allShards, () => true, {});
   expect(enqueued).toEqual(['a/again', 'a/recent']);
 });
 

@@ -159,7 +159,7 @@ describe('a replica that falls silent', () => {
     const [a, b] = await ours.startTwo();
     a.line = disconnected;
     await ours.advance(15_000);
-    expect([shardCounts(a, b), a.shares.size(), a.leads]).toEqual([[0, 240], 0, false]);
+    expect([shardCounts(a, b), a.shards.size(), a.leads]).toEqual([[0, 240], 0, false]);
     a.line = noLatency;
     await ours.advance(25_000);
     expect(shardCounts(a, b)).toEqual([120, 120]);

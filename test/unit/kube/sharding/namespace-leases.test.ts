@@ -24,14 +24,14 @@ beforeEach(() => {
 afterEach(() => stopping.abort());
 
 /** An installation that runs: `signal` stops it. */
-async function installed(name: string, namespaces: readonly string[], signal = stopping.signal, shares = unsharded) {
+async function installed(name: string, namespaces: readonly string[], signal = stopping.signal, shards = unsharded) {
   const others: string[] = [];
   const kube = server.again();
   const leased = new NamespaceLeases({
     kube,
     clock,
     namespaces,
-    shares,
+    shards,
     installation: `${name}/etcd-operator`,
     onOther: (why) => others.push(why),
     now: () => new Date(clock.now()),
@@ -202,10 +202,10 @@ test('replicas that begin together all work', async () => {
 });
 
 test('a replica holds only the namespaces of its shares, from the moment when it gets them', async () => {
-  const shares = new OwnedShards(clock);
-  const leased = await installed('one', ['a', 'b'], stopping.signal, shares);
-  shares.keepUntil(clock.now() + 10_000);
-  shares.applyTable([shardOf('b')], () => true, {});
+  const shards = new OwnedShards(clock);
+  const leased = await installed('one', ['a', 'b'], stopping.signal, shards);
+  shards.keepUntil(clock.now() + 10_000);
+  shards.applyTable([shardOf('b')], () => true, {});
   await flushTasks();
   expect(leased.kube.writes.map(({ name }) => name)).toEqual([`b/${namespaceLeaseName}`]);
 });

@@ -28,7 +28,7 @@ const planned = (me: string, owners: readonly string[], replicas: readonly Repli
     me,
     table: { leader: 'a', owners },
     replicas,
-    clustersIn: (share) => clusters[share] ?? 0,
+    clustersIn: (shard) => clusters[shard] ?? 0,
     hasJustGiven: false,
   });
 
@@ -45,7 +45,7 @@ function settled(before: readonly string[], identities: readonly string[], clust
 }
 
 const clustersOf = (owners: readonly string[], identity: string, clusters: number[]): number =>
-  shardsOwnedBy(owners, identity).reduce((sum, share) => sum + (clusters[share] ?? 0), 0);
+  shardsOwnedBy(owners, identity).reduce((sum, shard) => sum + (clusters[shard] ?? 0), 0);
 
 describe('a decides, and a, b and c have a third each', () => {
   const cases: readonly (readonly [string, Partial<Replica>, Partial<Replica>, Partial<Replica>, number[]])[] = [
@@ -101,8 +101,8 @@ test('ten new clusters move nothing', () => {
 test.each([2, 3, 7, 10, 20])('10,000 namespaces on %d replicas are even, and one more moves only its part', (n) => {
   const clusters: number[] = [];
   for (let i = 0; i < 10_000; i += 1) {
-    const share = shardOf(`tenant-${String(i)}`);
-    clusters[share] = (clusters[share] ?? 0) + 1;
+    const shard = shardOf(`tenant-${String(i)}`);
+    clusters[shard] = (clusters[shard] ?? 0) + 1;
   }
   const identities = Array.from({ length: n }, (_, i) => `r${String(i)}`);
   const before = settled(among('r0'), identities, clusters);
@@ -110,7 +110,7 @@ test.each([2, 3, 7, 10, 20])('10,000 namespaces on %d replicas are even, and one
   expect(most).toBeLessThan((1.2 * 10_000) / n);
   const after = settled(before, [...identities, 'new'], clusters);
   expect(clustersOf(after, 'new', clusters)).toBeGreaterThan((0.7 * 10_000) / (n + 1));
-  expect(allShards.filter((share) => before[share] !== after[share]).length).toBeLessThan((1.2 * 240) / (n + 1));
+  expect(allShards.filter((shard) => before[shard] !== after[shard]).length).toBeLessThan((1.2 * 240) / (n + 1));
 });
 
 test('with any clusters and any table, shares come to rest, and each has a replica', () => {

@@ -17,7 +17,7 @@ export type RotationState = Omit<GrantedState, 'generation'>;
 export interface CredentialPlan {
   readonly changes: readonly AccountChange[];
   /** After the changes. Undefined: the account has no credentials that are known to work. */
-  readonly turns?: RotationState;
+  readonly rotation?: RotationState;
 }
 
 /** What decides which credentials an account can get now. */
@@ -45,7 +45,7 @@ function planCertificateUser(account: KnownAccount, { isOpen, last }: Credential
   const added: AuthChange = { entry: { kind: 'User', user, hasNoPassword: true }, isWanted: true };
   return {
     changes: [...addUserIfMissing(account, user, added), ...grantRoleIfMissing(account, user)],
-    turns: { replacements },
+    rotation: { replacements },
   };
 }
 
@@ -61,29 +61,33 @@ const grantRoleIfMissing = (account: KnownAccount, user: string): readonly AuthC
  * Plans the users of an account with a password. The role comes after the password. So a user with the role never has the random password that it starts
  * with.
  */
-function planPasswordUsers(account: KnownAccount, circumstances: CredentialContext): CredentialPlan {
-  const { isOpen, seed, given } = circumstances;
-  const isSet = (turn: PasswordGeneration) =>
-    hasAccountRole(account, turn.username) && [given?.password, given?.former].some((each) => deepEqual(each, turn));
-  const works = (turn: PasswordGeneration | undefined): turn is PasswordGeneration =>
-    turn !== undefined &&
-    !conflictingUsersOf(account).includes(turn.username) &&
-    (isSet(turn) || (turn.seed === seed && (isOpen || hasAccountRole(account, turn.username))));
-  const wanted = wantedRotationState(account, circumstances);
+function planPasswordUsers(account: KnownAccount, context: CredentialContext): CredentialPlan {
+  const { isOpen, seed, given } = context;
+  const isSet = (generation: PasswordGeneration) =>
+    hasAccountRole(account, generation.username) &&
+    [given?.password, given?.former].some((each) => deepEqual(each, generation));
+  const works = (generation: PasswordGeneration | undefined): generation is PasswordGeneration =>
+    generation !== undefined &&
+    !conflictingUsersOf(account).includes(generation.username) &&
+    (isSet(generation) || (generation.seed === seed && (isOpen || hasAccountRole(account, generation.username))));
+  const wanted = wantedRotationState(account, context);
   if (wanted === undefined || !works(wanted.password)) return { changes: [] };
   const { replacements, password, former } = wanted;
   const kept = [password, former].filter(works);
   const setting = kept
-    .filter((turn) => !isSet(turn))
-    .flatMap((turn) => [
-      ...addUserIfMissing(account, turn.username, { entry: { kind: 'User', user: turn.username }, isWanted: true }),
-      { password: turn },
-      ...grantRoleIfMissing(account, turn.username),
+    .filter((generation) => !isSet(generation))
+    .flatMap((generation) => [
+      ...addUserIfMissing(account, generation.username, {
+        entry: { kind: 'User', user: generation.username },
+        isWanted: true,
+      }),
+      { password: generation },
+      ...grantRoleIfMissing(account, generation.username),
     ]);
   const over = ownUsers(account).filter((user) => !kept.some(({ username }) => username === user));
   return {
     changes: [...setting, ...over.map((user): AuthChange => ({ entry: { kind: 'User', user }, isWanted: false }))],
-    turns: works(former) ? wanted : { replacements, password },
+    rotation: works(former) ? wanted : { replacements, password },
   };
 }
 
@@ -92,24 +96,24 @@ function wantedRotationState(
   account: KnownAccount,
   { now, isOpen, seed, last }: CredentialContext,
 ): RotationState | undefined {
-  const asker = etcdUserOf(account);
-  const running = last && applyOverlap(last, asker, now);
+  const etcdUser = etcdUserOf(account);
+  const running = last && applyOverlap(last, etcdUser, now);
   const canTurn = isOpen && conflictingUsersOf(account).length === 0;
-  return canTurn && asker !== undefined && seed !== undefined
-    ? rotateIfRequested(account, asker, seed, running)
+  return canTurn && etcdUser !== undefined && seed !== undefined
+    ? rotateIfRequested(account, etcdUser, seed, running)
     : running;
 }
 
 /** Whether the Secret of the application already has the current user. */
-const isPasswordInSecret = ({ password }: RotationState, asker: EtcdUserFacts | undefined): boolean =>
-  asker?.username !== undefined && asker.username === password?.username;
+const isPasswordInSecret = ({ password }: RotationState, etcdUser: EtcdUserFacts | undefined): boolean =>
+  etcdUser?.username !== undefined && etcdUser.username === password?.username;
 
 /** Drops the former password after the overlap. That hour begins when the Secret has the new user. */
-function applyOverlap(last: GrantedState, asker: EtcdUserFacts | undefined, now: number): RotationState {
-  const { generation: _, ...turns } = last;
-  if (turns.former === undefined || !isPasswordInSecret(turns, asker)) return turns;
-  const { former: __, shownAt = now, ...alone } = turns;
-  return now - shownAt >= passwordOverlapMs ? alone : { ...turns, shownAt };
+function applyOverlap(last: GrantedState, etcdUser: EtcdUserFacts | undefined, now: number): RotationState {
+  const { generation: _, ...rotation } = last;
+  if (rotation.former === undefined || !isPasswordInSecret(rotation, etcdUser)) return rotation;
+  const { former: __, shownAt = now, ...alone } = rotation;
+  return now - shownAt >= passwordOverlapMs ? alone : { ...rotation, shownAt };
 }
 
 /**
@@ -118,25 +122,25 @@ function applyOverlap(last: GrantedState, asker: EtcdUserFacts | undefined, now:
  */
 function rotateIfRequested(
   account: KnownAccount,
-  asker: EtcdUserFacts,
+  etcdUser: EtcdUserFacts,
   seed: string,
-  turns: RotationState | undefined,
+  rotation: RotationState | undefined,
 ): RotationState {
-  const { replacements } = asker;
+  const { replacements } = etcdUser;
   const names = usernamesOf(account);
   const on = (side: number): PasswordGeneration => ({
     username: names[side] ?? '',
     turn: 2 * replacements + side,
     seed,
   });
-  if (turns?.password === undefined) return { replacements, password: on(asker.username === names[1] ? 1 : 0) };
-  const { password, former } = turns;
+  if (rotation?.password === undefined) return { replacements, password: on(etcdUser.username === names[1] ? 1 : 0) };
+  const { password, former } = rotation;
   const isSameSeed = password.seed === seed;
-  if (isSameSeed && replacements <= turns.replacements) return turns;
-  if (former === undefined || isPasswordInSecret(turns, asker))
+  if (isSameSeed && replacements <= rotation.replacements) return rotation;
+  if (former === undefined || isPasswordInSecret(rotation, etcdUser))
     return { replacements, password: on(1 - (password.turn % 2)), former: password };
   // The Secret still has the former user. Without its seed, the newer password can never get there.
   return isSameSeed
-    ? turns
+    ? rotation
     : withoutUndefined<RotationState>({ replacements, password: on(password.turn % 2), former });
 }

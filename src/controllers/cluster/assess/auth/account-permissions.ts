@@ -14,14 +14,14 @@ export const permissionsFound = ({ found = [] }: KnownAccount): readonly Permiss
 /** The permissions that an account is entitled to. Without its EtcdUser, the spec of the cluster still says what an account can have at most. */
 export function permissionsAllowed(
   { cluster }: AccountInputs,
-  { asker, namespace, role }: KnownAccount,
+  { etcdUser, namespace, role }: KnownAccount,
 ): readonly PermissionEntry[] {
-  if (asker === 'gone') return [];
+  if (etcdUser === 'gone') return [];
   const prefixes = namespace === cluster.metadata?.namespace ? [''] : delegatedPrefixes(cluster, namespace);
   const asked =
-    typeof asker === 'string'
+    typeof etcdUser === 'string'
       ? prefixes.map((prefix): UserPermission => ({ access: 'ReadWrite', prefix }))
-      : asker.access.permissions;
+      : etcdUser.access.permissions;
   return mergePermissions(
     asked.map((each) => ({ kind: 'Permission', role, access: each.access, ...permissionRangeOf(each) })),
   );

@@ -25,7 +25,7 @@ export interface KnownAccount extends UserAccount {
    * `gone`: also if the EtcdUser now asks for another account. `unknown`: the operator cannot list its namespace. `migrated`: it still names the source of a
    * live migration.
    */
-  readonly asker: EtcdUserFacts | 'gone' | 'unknown' | 'migrated';
+  readonly etcdUser: EtcdUserFacts | 'gone' | 'unknown' | 'migrated';
   /** Undefined: etcd has not answered. */
   readonly found: readonly AuthEntry[] | undefined;
 }
@@ -65,7 +65,7 @@ export const accountsOf: (o: AccountInputs) => readonly KnownAccount[] = memoize
       role,
       isInEtcd: inEtcd.has(role),
       note: noted.get(role),
-      asker: askers.get(role) ?? migrated.get(uid) ?? (isListed(namespace) ? 'gone' : 'unknown'),
+      etcdUser: askers.get(role) ?? migrated.get(uid) ?? (isListed(namespace) ? 'gone' : 'unknown'),
       found: found[role]?.entries,
     }),
   );
@@ -85,8 +85,8 @@ function admittedAccounts(users: readonly EtcdUserFacts[], before: readonly User
 }
 
 /** The EtcdUser that requests this account. Undefined if it is gone, unknown or migrated. */
-export const etcdUserOf = ({ asker }: KnownAccount): EtcdUserFacts | undefined =>
-  typeof asker === 'string' ? undefined : asker;
+export const etcdUserOf = ({ etcdUser }: KnownAccount): EtcdUserFacts | undefined =>
+  typeof etcdUser === 'string' ? undefined : etcdUser;
 
 /** The user names that accounts hold, and that `spec.auth.users` therefore cannot have. */
 export function namesOfAccounts(o: Pick<Observed, 'auth' | 'grants'>): ReadonlySet<string> {

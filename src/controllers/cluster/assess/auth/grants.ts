@@ -55,15 +55,16 @@ export const isStepBackingOff = ({ earlier, now }: AccountInputs, target: string
 export const planAccountWork: (o: AccountInputs) => readonly AccountWork[] = memoizeByObject((o) => {
   const accounts = accountsOf(o);
   const holders = new Map<string, KnownAccount>();
-  const chances = grantContextOf(o);
+  const context = grantContextOf(o);
   return accounts.map((account): AccountWork => {
     const names = usernamesOf(account);
-    const [rival] = names.flatMap((name) => {
+    const [conflict] = names.flatMap((name) => {
       const holder = holders.get(name);
       return holder === undefined ? [] : [{ name, isLeaving: isAccountObsolete(o, holder) }];
     });
-    const work = planAccount(o, account, rival, chances);
-    if (rival === undefined && work.before?.taken === undefined) for (const name of names) holders.set(name, account);
+    const work = planAccount(o, account, conflict, context);
+    if (conflict === undefined && work.before?.taken === undefined)
+      for (const name of names) holders.set(name, account);
     return work;
   });
 });
@@ -78,30 +79,31 @@ interface NameConflict {
 function planAccount(
   o: AccountInputs,
   account: KnownAccount,
-  rival: NameConflict | undefined,
-  chances: GrantContext,
+  conflict: NameConflict | undefined,
+  context: GrantContext,
 ): AccountWork {
-  const before = carriedOverNote(account, chances);
+  const before = carriedOverNote(account, context);
   if (isAccountObsolete(o, account)) return { account, changes: removalChanges(account), before, after: undefined };
-  if (account.found === undefined || rival?.isLeaving === true) return { account, changes: [], before, after: before };
-  const taken = rival?.name ?? takenName(o, account);
-  if (taken === undefined) return planAccountUpkeep(o, account, chances);
+  if (account.found === undefined || conflict?.isLeaving === true)
+    return { account, changes: [], before, after: before };
+  const taken = conflict?.name ?? takenName(o, account);
+  if (taken === undefined) return planAccountUpkeep(o, account, context);
   const refused = buildGrantNote(account, { taken });
   return { account, changes: removalChanges(account), before: refused, after: refused };
 }
 
 /** Whether the account is to be removed: its EtcdUser is gone, or nothing is left of its permissions. */
 function isAccountObsolete(o: AccountInputs, account: KnownAccount): boolean {
-  const { asker, found } = account;
+  const { etcdUser, found } = account;
   if (found === undefined || !isWithoutValidRequest(account)) return false;
   // An EtcdUser that the operator cannot read has possibly only begun.
-  const isEmpty = asker === 'unknown' && permissionsFound(account).length === 0;
+  const isEmpty = etcdUser === 'unknown' && permissionsFound(account).length === 0;
   return (isEmpty ? permissionsAllowed(o, account) : permissionsKept(o, account)).length === 0;
 }
 
 /** The EtcdUser is gone, unknown or refused, so the account gets nothing new. */
-const isWithoutValidRequest = ({ asker }: KnownAccount): boolean =>
-  typeof asker === 'string' || asker.access.refusal !== undefined;
+const isWithoutValidRequest = ({ etcdUser }: KnownAccount): boolean =>
+  typeof etcdUser === 'string' || etcdUser.access.refusal !== undefined;
 
 /** A user name of the account that the spec or somebody else has taken. An account that works keeps its names. */
 function takenName({ cluster }: AccountInputs, account: KnownAccount): string | undefined {
@@ -155,19 +157,19 @@ const canReceiveGrants = (o: AccountInputs, account: KnownAccount): boolean =>
   isNoted(account) && !isWithoutValidRequest(account) && !isUserTerminating(o, account);
 
 /** The work for an account that stays: its role, permissions and users. */
-function planAccountUpkeep(o: AccountInputs, account: KnownAccount, chances: GrantContext): AccountWork {
-  const { given, last } = notedCredentialsOf(account, chances);
-  const isGranting = chances.isOn && canReceiveGrants(o, account);
-  const isOpen = isGranting && chances.canAddUsers;
-  const { changes, turns } = planCredentials(account, { now: o.now, isOpen, seed: chances.seed, given, last });
-  const isWhole = isGranting && turns !== undefined;
+function planAccountUpkeep(o: AccountInputs, account: KnownAccount, context: GrantContext): AccountWork {
+  const { given, last } = notedCredentialsOf(account, context);
+  const isGranting = context.isOn && canReceiveGrants(o, account);
+  const isOpen = isGranting && context.canAddUsers;
+  const { changes, rotation } = planCredentials(account, { now: o.now, isOpen, seed: context.seed, given, last });
+  const isWhole = isGranting && rotation !== undefined;
   const generation = (isWhole ? etcdUserOf(account) : last)?.generation;
-  const next = turns === undefined || generation === undefined ? undefined : { ...turns, generation };
+  const next = rotation === undefined || generation === undefined ? undefined : { ...rotation, generation };
   return {
     account,
     changes: [...revokeOtherRoles(account), ...roleChanges(o, account, isWhole), ...changes],
-    before: buildGrantNote(account, grantStateFields(chances, last, given)),
-    after: buildGrantNote(account, grantStateFields(chances, last, next)),
+    before: buildGrantNote(account, grantStateFields(context, last, given)),
+    after: buildGrantNote(account, grantStateFields(context, last, next)),
   };
 }
 
@@ -204,10 +206,10 @@ const notedCredentialsOf = ({ note }: KnownAccount, { areNotesTrue }: GrantConte
 });
 
 /** The note as it is, for this etcd cluster. An account gets its first note when etcd has said that its names are free. */
-function carriedOverNote(account: KnownAccount, chances: GrantContext): Grant | undefined {
+function carriedOverNote(account: KnownAccount, context: GrantContext): Grant | undefined {
   if (account.note === undefined || account.note.taken !== undefined) return account.note;
-  const { given, last } = notedCredentialsOf(account, chances);
-  return buildGrantNote(account, grantStateFields(chances, last, given));
+  const { given, last } = notedCredentialsOf(account, context);
+  return buildGrantNote(account, grantStateFields(context, last, given));
 }
 
 /** The note of an account with this state. Undefined if only etcd knows the account. */

@@ -52,10 +52,10 @@ const etcdUserKey = (account: KnownAccount): string =>
 const formatEtcdUsers = (accounts: readonly KnownAccount[]): string => formatShortList(accounts.map(etcdUserKey), 2);
 
 /** Whether the EtcdUser should lose its access: it is deleted, or no delegation covers it. */
-function isRevoked({ cluster }: Observed, { asker, namespace }: KnownAccount): boolean {
-  if (asker === 'gone') return true;
-  if (typeof asker === 'object')
-    return ['NotDelegated', 'OutsideDelegation'].includes(asker.access.refusal?.reason ?? '');
+function isRevoked({ cluster }: Observed, { etcdUser, namespace }: KnownAccount): boolean {
+  if (etcdUser === 'gone') return true;
+  if (typeof etcdUser === 'object')
+    return ['NotDelegated', 'OutsideDelegation'].includes(etcdUser.access.refusal?.reason ?? '');
   return namespace !== cluster.metadata?.namespace && delegatedPrefixes(cluster, namespace).length === 0;
 }
 
@@ -115,7 +115,7 @@ function unusableSeedWarning(o: Observed): GrantWarning | undefined {
 
 /** Warns of EtcdUsers that the operator cannot list: their deletion would go unnoticed. */
 function unlistableUsersWarning(o: Observed): GrantWarning | undefined {
-  const unknown = accountsOf(o).filter((account) => account.asker === 'unknown' && hasAccess(account));
+  const unknown = accountsOf(o).filter((account) => account.etcdUser === 'unknown' && hasAccess(account));
   if (unknown.length === 0) return undefined;
   const remedy = unknown.some(({ namespace }) => o.grants?.skipped?.includes(namespace) === true)
     ? `The EtcdUsers of one namespace must take at most ${formatMiB(maxUserBytes)}: delete some, or their large annotations. Or end their delegation.`

@@ -56,13 +56,13 @@ export interface RestorePodJob {
 }
 
 /** Restores the data to the member's PVC with a restore Pod. Undefined when the PVC has the data, and the Pod that restored it is deleted. */
-export const restoreData = (o: Observed, purpose: RestoreContext, m: ObservedMember): RuleVerdict | undefined =>
-  runRestorePodJob(o, purpose, m, {
-    doing: withJumpWarning(`The PVC ${m.name} gets ${describeRestoredData(purpose.record)}.`, purpose.record),
-    done: `The PVC ${m.name} has ${describeRestoredData(purpose.record)}.`,
+export const restoreData = (o: Observed, context: RestoreContext, m: ObservedMember): RuleVerdict | undefined =>
+  runRestorePodJob(o, context, m, {
+    doing: withJumpWarning(`The PVC ${m.name} gets ${describeRestoredData(context.record)}.`, context.record),
+    done: `The PVC ${m.name} has ${describeRestoredData(context.record)}.`,
     isDone: ({ latch }) => latch.restored !== undefined && latch.restored !== 'No',
     podFor(member) {
-      const input = restorePodInput(o, purpose.record, member);
+      const input = restorePodInput(o, context.record, member);
       return input && desiredRestorePod(input);
     },
     notes: ({ manifest = 'Yes', lastEntry, reached, createdAt }) => ({
@@ -71,7 +71,7 @@ export const restoreData = (o: Observed, purpose: RestoreContext, m: ObservedMem
         ? {}
         : {
             reached: JSON.stringify({
-              ...withRevisionJumpWarning(reached, purpose.record.restore),
+              ...withRevisionJumpWarning(reached, context.record.restore),
               readTime: rfc3339(createdAt),
             }),
           }),
@@ -92,18 +92,18 @@ export const snapshotRecreatedMessage = 'The EtcdSnapshot was deleted and create
 /** Creates, monitors and finally deletes the Pod of a job. Undefined when the job is done, and its Pod is deleted. */
 export function runRestorePodJob(
   o: Observed,
-  purpose: RestoreContext,
+  context: RestoreContext,
   m: ObservedMember,
   work: RestorePodJob,
 ): RuleVerdict | undefined {
   const { restorePod: pod } = m;
-  if (work.isDone(m)) return pod === undefined ? undefined : deleteFinishedRestorePod(purpose, m);
+  if (work.isDone(m)) return pod === undefined ? undefined : deleteFinishedRestorePod(context, m);
   const wanted = work.podFor(m);
   if (pod !== undefined)
-    return withLastError(m, wanted, monitorRestorePod(o, purpose, { ...m, restorePod: pod }, { ...work, wanted }));
+    return withLastError(m, wanted, monitorRestorePod(o, context, { ...m, restorePod: pod }, { ...work, wanted }));
   return wanted === undefined
-    ? waitForRestorePrerequisites(o, purpose)
-    : withLastError(m, wanted, createRestorePod(purpose, m, wanted, work));
+    ? waitForRestorePrerequisites(o, context)
+    : withLastError(m, wanted, createRestorePod(context, m, wanted, work));
 }
 
 /** Adds the last failure to the verdict while the same job is retried: its cause is probably still there. */
@@ -125,24 +125,24 @@ const podHashAnnotationOf = (pod: Pod | undefined): string | undefined =>
 /** The verdict for an existing restore Pod: record its result, replace it, retry, or wait. */
 function monitorRestorePod(
   o: Observed,
-  purpose: RestoreContext,
+  context: RestoreContext,
   m: ObservedMember & { readonly restorePod: RestorePodFacts },
   work: RestorePodJob & { readonly wanted: Pod | undefined },
 ): RuleVerdict | undefined {
   const { restorePod: pod, name } = m;
   if (pod.deleting) {
     const message = `An earlier Pod that restored to the PVC ${name} is terminating.`;
-    return { ...waitForData(purpose, message), ...explainStuckPods(o, [{ pod }]) };
+    return { ...waitForData(context, message), ...explainStuckPods(o, [{ pod }]) };
   }
-  if (pod.state === 'done') return actIfAny(progressReasonOf(purpose), work.done, latchStep(m, work.notes(pod)));
+  if (pod.state === 'done') return actIfAny(progressReasonOf(context), work.done, latchStep(m, work.notes(pod)));
   if (isRestorePodOutdated(o, pod, work.wanted)) {
     // Not always after an edit of the spec: a recovery can go back to an earlier patch by itself.
     const message = 'The restore begins again, because its Pod needs another image or other settings.';
-    return actIfAny(progressReasonOf(purpose), message, deleteRestorePod(m));
+    return actIfAny(progressReasonOf(context), message, deleteRestorePod(m));
   }
   return pod.state === 'failed'
-    ? retryFailedRestore(o, purpose, m, pod)
-    : waitForRestorePod(o, purpose, m, { ...pod, doing: work.doing });
+    ? retryFailedRestore(o, context, m, pod)
+    : waitForRestorePod(o, context, m, { ...pod, doing: work.doing });
 }
 
 /** Whether the restore Pod must be replaced by the wanted one. If that is unknown, the existing one goes on. */
@@ -155,15 +155,15 @@ function isRestorePodOutdated({ now }: Observed, pod: RestorePodFacts, wanted: P
 /** Whether the data comes from a member that survived a quorum loss, and not from a backup. */
 const isRecoveryFromSurvivors = ({ record }: RestoreContext): boolean => record.survivors !== undefined;
 /** The status reason while the restore or recovery is in progress. */
-const progressReasonOf = (purpose: RestoreContext): Reason =>
-  isRecoveryFromSurvivors(purpose) ? 'RecoveringQuorum' : 'RestoringSnapshot';
+const progressReasonOf = (context: RestoreContext): Reason =>
+  isRecoveryFromSurvivors(context) ? 'RecoveringQuorum' : 'RestoringSnapshot';
 /** Says which data a restore brings, for messages: the requested backup, or that of the survivors. */
 export const describeRestoredData = ({ survivors, restore }: Bootstrap): string =>
   survivors === undefined ? describeRequestedData(restore) : 'the data that was left';
 
-function deleteFinishedRestorePod(purpose: RestoreContext, m: ObservedMember): RuleVerdict {
+function deleteFinishedRestorePod(context: RestoreContext, m: ObservedMember): RuleVerdict {
   const message = 'The operator deletes the Pod that has read or restored the data.';
-  return actIfAny(progressReasonOf(purpose), message, deleteRestorePod(m)) ?? waitForData(purpose, message);
+  return actIfAny(progressReasonOf(context), message, deleteRestorePod(m)) ?? waitForData(context, message);
 }
 
 /** All that the restore Pod of the member is built from. Undefined while the operator does not know where the data is, or its own image. */
@@ -196,8 +196,8 @@ function restoreTermsOf({ cluster, restoreAsked }: Observed): { readonly orLess?
 }
 
 /** A wait while the restore is in progress. */
-export const waitForData = (purpose: RestoreContext, message: string): Held =>
-  wait(progressReasonOf(purpose), message, { next: purpose.next, lacks: purpose.lacks });
+export const waitForData = (context: RestoreContext, message: string): Held =>
+  wait(progressReasonOf(context), message, { next: context.next, lacks: context.lacks });
 
 /** The status texts of a blocked restore: what happens next, and what the user must do. */
 type RestoreAdvice = Pick<Held, 'next' | 'action'>;
@@ -209,30 +209,30 @@ function cannotRestore({ impact, lacks }: RestoreContext, reason: Reason, why: s
 }
 
 /** Why the restore cannot begin: the snapshot or the operator's own image is unknown. */
-export function waitForRestorePrerequisites(o: Observed, purpose: RestoreContext): Held | undefined {
+export function waitForRestorePrerequisites(o: Observed, context: RestoreContext): Held | undefined {
   const { restore: source = {} } = o;
-  if (source.location === undefined && !isRecoveryFromSurvivors(purpose))
-    return waitForSnapshotLocation(o, purpose, source);
-  return source.program === undefined ? stallOnUnknownAgentImage(purpose.impact, purpose.lacks) : undefined;
+  if (source.location === undefined && !isRecoveryFromSurvivors(context))
+    return waitForSnapshotLocation(o, context, source);
+  return source.program === undefined ? stallOnUnknownAgentImage(context.impact, context.lacks) : undefined;
 }
 
 /** Why the operator does not know where the snapshot is: it is restricted, ambiguous, missing or incomplete. */
 function waitForSnapshotLocation(
   o: Observed,
-  purpose: RestoreContext,
+  context: RestoreContext,
   { unclear, awaited, restricted }: RestoreSource,
 ): Held {
   if (restricted !== undefined)
-    return cannotRestore(purpose, 'DestinationRestricted', restricted, { action: liftRestrictionAdvice });
+    return cannotRestore(context, 'DestinationRestricted', restricted, { action: liftRestrictionAdvice });
   if (unclear !== undefined)
-    return cannotRestore(purpose, 'SnapshotUnclear', unclear, {
-      action: `${purpose.correct} There, set \`source\` to Snapshot, and \`snapshotName\` to the one that you want.`,
+    return cannotRestore(context, 'SnapshotUnclear', unclear, {
+      action: `${context.correct} There, set \`source\` to Snapshot, and \`snapshotName\` to the one that you want.`,
     });
   // Nobody wants to go back to what the cluster has at the next run, possibly in the night.
-  const isOfLater = purpose.record.restore?.source === 'Schedule' && awaited?.clusterName === clusterName(o).name;
+  const isOfLater = context.record.restore?.source === 'Schedule' && awaited?.clusterName === clusterName(o).name;
   return awaited === undefined || isOfLater
-    ? waitForMissingSnapshot(o, purpose)
-    : waitForIncompleteSnapshot(o, purpose, awaited);
+    ? waitForMissingSnapshot(o, context)
+    : waitForIncompleteSnapshot(o, context, awaited);
 }
 
 /** The advice if `spec.backup.restrictDestination` blocks a restore. */
@@ -244,8 +244,8 @@ const restoreByLocationAdvice = ({ correct }: RestoreContext): string =>
   `${correct} To restore a snapshot without its EtcdSnapshot, set \`source\` to Location.`;
 
 /** Waits briefly for a missing snapshot, then reports it as not found: only time tells a wrong name from an object that is still to be created. */
-function waitForMissingSnapshot(o: Observed, purpose: RestoreContext): Held {
-  const { snapshotName, scheduleName = '' } = purpose.record.restore ?? {};
+function waitForMissingSnapshot(o: Observed, context: RestoreContext): Held {
+  const { snapshotName, scheduleName = '' } = context.record.restore ?? {};
   const missing =
     snapshotName === undefined
       ? `EtcdSnapshotSchedule ${scheduleName} (scheduleName) has no good snapshot`
@@ -254,36 +254,36 @@ function waitForMissingSnapshot(o: Observed, purpose: RestoreContext): Held {
     (o.restoreAsked?.createdAt ?? parseTimeMs(o.cluster.metadata?.creationTimestamp ?? '')) + creationGraceMs;
   const next = 'The restore begins by itself when the snapshot exists and is complete.';
   return o.now < until
-    ? wait('SnapshotNotFound', `${purpose.impact}: ${missing} yet.`, { next, until, lacks: purpose.lacks })
-    : cannotRestore(purpose, 'SnapshotNotFound', missing, { next, action: restoreByLocationAdvice(purpose) });
+    ? wait('SnapshotNotFound', `${context.impact}: ${missing} yet.`, { next, until, lacks: context.lacks })
+    : cannotRestore(context, 'SnapshotNotFound', missing, { next, action: restoreByLocationAdvice(context) });
 }
 
 /** Holds a restore until its snapshot is complete. Stalls if that needs a person, or the snapshot waits for this very cluster. */
 function waitForIncompleteSnapshot(
   o: Observed,
-  purpose: RestoreContext,
+  context: RestoreContext,
   { object, clusterName: saved, trouble }: AwaitedSnapshot,
 ): Held {
   if (saved === clusterName(o).name && latchedClusterID(o) === undefined)
-    return cannotRestore(purpose, 'RestoreFailed', `${object} waits for this very cluster`, {
-      action: restoreByLocationAdvice(purpose),
+    return cannotRestore(context, 'RestoreFailed', `${object} waits for this very cluster`, {
+      action: restoreByLocationAdvice(context),
     });
   const next = 'The restore begins by itself when the snapshot is complete.';
   const why = `${object} is not complete`;
-  if (trouble === undefined) return cannotRestore(purpose, 'WaitingForSource', `${why} yet`, { next });
-  const message = `${purpose.impact}: ${why}. ${withFullStop(trouble.words)}`;
-  const details = { next, lacks: purpose.lacks };
+  if (trouble === undefined) return cannotRestore(context, 'WaitingForSource', `${why} yet`, { next });
+  const message = `${context.impact}: ${why}. ${withFullStop(trouble.words)}`;
+  const details = { next, lacks: context.lacks };
   return trouble.needsPerson
-    ? stalled('RestoreFailed', message, { ...details, action: `Fix the cause: see ${object}. ${purpose.correct}` })
+    ? stalled('RestoreFailed', message, { ...details, action: `Fix the cause: see ${object}. ${context.correct}` })
     : wait('WaitingForSource', message, details);
 }
 
 /** Stalls because the operator does not know its own image, in which the agents run. */
-export const stallOnUnknownAgentImage = (impact: string, lacks: UnmetNeeds): Held =>
+export const stallOnUnknownAgentImage = (impact: string, unmet: UnmetNeeds): Held =>
   stalled('UnknownImage', `${impact}: the operator does not know its own image, and cannot restore data.`, {
     action:
       'Run the operator with the variables POD_NAME and POD_NAMESPACE, and allow it to read its Pod. Outside of a Pod, set --agent-image.',
-    lacks,
+    lacks: unmet,
   });
 
 /**
@@ -299,11 +299,11 @@ export const waitForCertificates = (o: Observed, tls: MemberTLS, impact: string)
       });
 
 const createRestorePod = (
-  purpose: RestoreContext,
+  context: RestoreContext,
   { name }: ObservedMember,
   pod: Pod,
   { doing }: RestorePodJob,
-): RuleVerdict => act(progressReasonOf(purpose), doing, [{ kind: 'CreateRestorePod', member: name, pod }]);
+): RuleVerdict => act(progressReasonOf(context), doing, [{ kind: 'CreateRestorePod', member: name, pod }]);
 
 /** How long a failed restore Pod stays, so that users can read its logs. */
 const restoreRetryDelayMs = 60_000;
@@ -311,25 +311,25 @@ const restoreRetryDelayMs = 60_000;
 /** Reports the failure, and deletes the failed Pod after `restoreRetryDelayMs`. Much later if it is the second in a row that ran out of memory. */
 function retryFailedRestore(
   o: Observed,
-  purpose: RestoreContext,
+  context: RestoreContext,
   m: ObservedMember,
   pod: RestorePodFacts,
 ): RuleVerdict | undefined {
   const lacksMemory = [pod, m.failedRestore].every((each) => each?.reason === 'OutOfMemory');
   const until = (pod.endedAt ?? pod.createdAt) + (lacksMemory ? outOfMemoryBackOffMs : restoreRetryDelayMs);
-  if (o.now < until) return waitUntil(until, reportRestoreFailure(o, purpose, m, pod));
+  if (o.now < until) return waitUntil(until, reportRestoreFailure(o, context, m, pod));
   return actIfAny(
-    progressReasonOf(purpose),
+    progressReasonOf(context),
     `The restore begins again. The last one failed: ${restoreFailureMessage(pod)}.`,
     deleteRestorePod(m),
   );
 }
 
 /** The verdict for a failing restore Pod, with its error and advice. */
-const reportRestoreFailure = (o: Observed, purpose: RestoreContext, m: ObservedMember, pod: RestorePodFacts): Held =>
-  cannotRestore(purpose, pod.reason ?? 'RestoreFailed', restoreFailureMessage(pod), {
+const reportRestoreFailure = (o: Observed, context: RestoreContext, m: ObservedMember, pod: RestorePodFacts): Held =>
+  cannotRestore(context, pod.reason ?? 'RestoreFailed', restoreFailureMessage(pod), {
     next: `The operator tries again ${pod.reason === 'OutOfMemory' ? 'after this edit, or when the wait ends' : 'every minute'}.`,
-    action: `${[restoreFailureAdvice(o, pod.reason, purpose.record), purpose.correct].join(' ').trim()} For details run ${kubectl(o, `describe pod ${m.name}-restore`)}.`,
+    action: `${[restoreFailureAdvice(o, pod.reason, context.record), context.correct].join(' ').trim()} For details run ${kubectl(o, `describe pod ${m.name}-restore`)}.`,
   });
 
 /** The Pod's message, without the last full stop. */
@@ -354,20 +354,20 @@ const destinationEditAdvice = ({ restore: { restricted } = {} }: Observed): stri
 /** The wait for an unfinished restore Pod, with the reason if it does not start or its node is down. */
 function waitForRestorePod(
   o: Observed,
-  purpose: RestoreContext,
+  context: RestoreContext,
   m: ObservedMember,
   pod: RestorePodFacts & Pick<RestorePodJob, 'doing'>,
 ): Held {
   const { node = '' } = pod;
   if (o.nodes[node]?.ready === false) {
     const message = `The restore to the PVC ${m.name} waits for node ${node}, which does not answer.`;
-    return { ...waitForData(purpose, message), ...explainStuckPods(o, [{ pod }]) };
+    return { ...waitForData(context, message), ...explainStuckPods(o, [{ pod }]) };
   }
   const message = pod.message === '' && pod.wait !== undefined ? describeWaitProblem(pod.wait, o.now) : pod.message;
-  if (message === '') return withRestoreProgress(o, pod, waitForData(purpose, pod.doing));
+  if (message === '') return withRestoreProgress(o, pod, waitForData(context, pod.doing));
   if (isStartOverdue(pod.wait ?? { since: pod.createdAt }, o.now)) {
     const next = 'Kubernetes goes on trying. After a change of its settings, the operator replaces the Pod.';
-    return { ...reportRestoreFailure(o, purpose, m, { ...pod, message }), next };
+    return { ...reportRestoreFailure(o, context, m, { ...pod, message }), next };
   }
-  return waitForData(purpose, `The Pod that restores the data does not run yet: ${message}.`);
+  return waitForData(context, `The Pod that restores the data does not run yet: ${message}.`);
 }

@@ -58,10 +58,10 @@ async function editedLocationOf(
 }
 
 /** The first location whose Secrets exist, else the first one. */
-async function firstWithSecrets(kube: Kube, { metadata }: EtcdCluster, ways: readonly SnapshotLocation[]) {
-  if (ways.length === 1) return ways[0];
-  const lacks = await Promise.all(ways.map((way) => lacksSecret(kube, metadata?.namespace ?? '', way)));
-  return ways[Math.max(0, lacks.indexOf(false))];
+async function firstWithSecrets(kube: Kube, { metadata }: EtcdCluster, locations: readonly SnapshotLocation[]) {
+  if (locations.length === 1) return locations[0];
+  const lacks = await Promise.all(locations.map((way) => lacksSecret(kube, metadata?.namespace ?? '', way)));
+  return locations[Math.max(0, lacks.indexOf(false))];
 }
 
 /** Whether a Secret of the destination is missing. False also if the operator is not allowed to read Secrets. */

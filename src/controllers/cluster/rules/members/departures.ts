@@ -219,8 +219,8 @@ const removalOrderOf = (o: Observed, m: ObservedMember): number => Number(isHeal
 function waitIfRemovalUnsafe(o: Observed, m: ObservedMember): RuleVerdict | undefined {
   const count = { voters: voterCount(o), healthy: healthyVoters(o).length };
   if (!mayRemoveVoter(count, isHealthy(m))) {
-    const sick = o.members.filter((each) => each !== m && isVoter(each) && !isHealthy(each));
-    const message = `Quorum still needs ${m.name}, because ${formatMembersNotInState('healthy', o, sick)}.`;
+    const unhealthy = o.members.filter((each) => each !== m && isVoter(each) && !isHealthy(each));
+    const message = `Quorum still needs ${m.name}, because ${formatMembersNotInState('healthy', o, unhealthy)}.`;
     return wait('WaitingForVoters', message, { next: describePendingRemoval(o, m, 'more voters are healthy') });
   }
   const apart = isHealthy(m) ? disconnectedWithout(o, m) : [];

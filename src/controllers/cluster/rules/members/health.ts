@@ -37,14 +37,14 @@ export const healthRule: Rule = {
   avoids: 'The status looks fine while a member is down.',
   decide(o) {
     // Other rules report members that leave, restart or defragment.
-    const sick = o.members.filter((m) => isVoter(m) && !isHealthy(m) && !isReportedElsewhere(o, m));
-    if (sick.length === 0) return undefined;
+    const unhealthy = o.members.filter((m) => isVoter(m) && !isHealthy(m) && !isReportedElsewhere(o, m));
+    if (unhealthy.length === 0) return undefined;
     const held = wait(
       'MemberDown',
-      `${describeFaultTolerance(o)} ${formatMembersNotInState('healthy', o, sick)}.`,
-      outlookOf(o, sick),
+      `${describeFaultTolerance(o)} ${formatMembersNotInState('healthy', o, unhealthy)}.`,
+      outlookOf(o, unhealthy),
     );
-    const dead = sick.flatMap((m) => replacementDueAt(o, m) ?? []);
+    const dead = unhealthy.flatMap((m) => replacementDueAt(o, m) ?? []);
     return dead.length === 0 ? held : waitUntil(Math.min(...dead), held);
   },
 };
@@ -61,12 +61,12 @@ function describeFaultTolerance(o: Observed): string {
 }
 
 /** What happens next to the unhealthy members, and what the user can do. The time of a replacement is in `untilTime`, so the text stays the same. */
-function outlookOf(o: Observed, sick: readonly ObservedMember[]): Pick<Held, 'next' | 'action'> {
+function outlookOf(o: Observed, unhealthy: readonly ObservedMember[]): Pick<Held, 'next' | 'action'> {
   const all = outlooks.flatMap((outlook) => {
-    const members = sick.filter((m) => outlooks.find(({ is }) => is(o, m)) === outlook);
+    const members = unhealthy.filter((m) => outlooks.find(({ is }) => is(o, m)) === outlook);
     return members.length === 0 ? [] : [outlook.words(o, members)];
   });
-  const full = sick.filter(isDiskFull);
+  const full = unhealthy.filter(isDiskFull);
   const grow = full.length === 0 ? [] : [`Raise storage.size: the volume of ${formatMemberNames(full)} is full.`];
   const action = [...grow, ...all.flatMap((words) => words.action ?? [])].join(' ');
   return { next: all.map(({ next }) => next).join(' '), ...(action === '' ? {} : { action }) };

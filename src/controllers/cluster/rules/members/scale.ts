@@ -131,8 +131,8 @@ function addLearner(o: Observed): RuleVerdict | undefined {
   if (ready === undefined) return waitForNewMembers(o, coming);
   const via = leaderOf(o)?.name;
   if (via === undefined || !mayAddLearnerNow(o)) {
-    const sick = o.members.filter((m) => isVoter(m) && !isHealthy(m));
-    const why = sick.length === 0 ? noLeaderMessage(o) : formatMembersNotInState('healthy', o, sick);
+    const unhealthy = o.members.filter((m) => isVoter(m) && !isHealthy(m));
+    const why = unhealthy.length === 0 ? noLeaderMessage(o) : formatMembersNotInState('healthy', o, unhealthy);
     return wait('WaitingForVoters', `${ready.name} cannot join yet, because ${why}.`, {
       next: 'etcd accepts a new member when enough voters are healthy.',
     });

@@ -120,7 +120,7 @@ function restoreBaseToMember(
   { base }: ReplicationNote,
   m: ObservedMember,
 ): RuleVerdict | undefined {
-  const purpose: RestoreContext = {
+  const context: RestoreContext = {
     record,
     impact: 'The standby does not start',
     next: hashPauseNotice(o).next ?? 'The members then start together.',
@@ -135,7 +135,7 @@ function restoreBaseToMember(
   const { version, token } = record;
   const ofAll = { cluster, settings: o.settings, version, token, base, voters };
   const ofMember = { member: m.name, peerURL: m.peerURL, spec: specForMember(o, m) };
-  return runRestorePodJob(o, purpose, m, {
+  return runRestorePodJob(o, context, m, {
     doing: `The snapshot of the source goes to the PVCs of ${formatMemberNames(members.filter((each) => !hasBase(each)))}.`,
     done: `The PVC ${m.name} has the snapshot of the source.`,
     isDone: hasBase,

@@ -120,15 +120,15 @@ const bootstrapRestoreContext = (o: Observed, record: Bootstrap): RestoreContext
 /** Creates the PVC to restore to, for the first member. Stalls if that member has started before, and so has lost its volume. */
 function createFirstMemberClaim(
   o: Observed,
-  purpose: RestoreContext,
+  context: RestoreContext,
   { name, ticket }: Pick<ObservedMember, 'name'> & { readonly ticket: ObservedMember['ticket'] | undefined },
 ): RuleVerdict | undefined {
-  const { version, startTime, survivors, storage } = purpose.record;
+  const { version, startTime, survivors, storage } = context.record;
   // After a loss of quorum, the start is noted when the old members end. The new one starts with its ticket.
   const hasStarted = survivors === undefined ? startTime !== undefined : ticket !== undefined;
   if (hasStarted) return stallOnLostVolume(o, name);
   return (
-    waitForRestorePrerequisites(o, purpose) ??
+    waitForRestorePrerequisites(o, context) ??
     actIfAny(
       'CreatingMembers',
       `The operator creates the PVC of the first member, ${name}.`,
@@ -137,7 +137,7 @@ function createFirstMemberClaim(
         version,
         ...(survivors === undefined ? {} : { size: storage.size }),
       }),
-      { next: `The PVC then gets ${describeRestoredData(purpose.record)}.` },
+      { next: `The PVC then gets ${describeRestoredData(context.record)}.` },
     )
   );
 }

@@ -37,7 +37,7 @@ const whole: readonly AuthEntry[] = [
   { kind: 'User', user: 'web' },
   { kind: 'UserRole', user: 'web', role },
 ];
-const asker = {
+const etcdUser = {
   ...note,
   generation: 1,
   replacements: 0,
@@ -59,7 +59,7 @@ function seen(
   const notes = noted === undefined ? {} : { notes: { uid: 'n', owners, clusterID: 'c1', grants: [noted] } };
   const all = [{ kind: 'Enabled' } as const, ...rootEntries, ...entries.filter(({ kind }) => kind === 'Role')];
   const facts: GrantFacts = {
-    users: [asker],
+    users: [etcdUser],
     listed: 'all',
     ending: [],
     found: { [role]: { at: now, entries } },
@@ -93,7 +93,7 @@ testRuleTable(grantsRule, {
     says: changes,
   },
   'an EtcdUser that is being deleted gets nothing': {
-    given: seen(note, [], { users: [{ ...asker, isDeleting: true }] }),
+    given: seen(note, [], { users: [{ ...etcdUser, isDeleting: true }] }),
   },
 });
 

@@ -85,12 +85,12 @@ const madeAt = (ago: number): MemberModifier => pod({ createdAt: moment - ago })
 const fateIn = (o: Observed) => o.members.flatMap((m) => departureOf(o, m)?.kind ?? [])[0];
 
 test.each([
-  { title: 'that was down before its new Pod', since: 300_000, made: 285_000, fate: 'Dead' },
-  { title: 'that worked until its new Pod', since: 300_000, made: 285_001, fate: undefined },
-  { title: 'that has not been down for long enough', since: 299_999, made: 100_000, fate: undefined },
-])('with a spec that no other member has, a member $title is $fate', ({ since, made, fate }) => {
+  { title: 'that was down before its new Pod', since: 300_000, made: 285_000, outcome: 'Dead' },
+  { title: 'that worked until its new Pod', since: 300_000, made: 285_001, outcome: undefined },
+  { title: 'that has not been down for long enough', since: 299_999, made: 100_000, outcome: undefined },
+])('with a spec that no other member has, a member $title is $fate', ({ since, made, outcome }) => {
   const o = observed(withC(today, madeAt(made)), downFor('c', since));
-  expect(fateIn(o)).toBe(fate);
+  expect(fateIn(o)).toBe(outcome);
 });
 
 test('a member without a Pod still counts as down', () => {
