@@ -329,7 +329,7 @@ describe('an account that has come with the data of another cluster', () => {
     await tenant();
     await editUser(ground, 'team-a/web', { cluster: { name: 'old', namespace: at.namespace } });
     ground.others.remove(configMapKind, grantsRef);
-    await ground.others.patch(etcdClusters, at, { metadata: {}, status }, 'status');
+    await ground.others.patch(etcdClusters, at, Object({ status }), 'status');
     operator = new TestOperator(ground);
   }
   const time = '2026-01-01T00:00:00Z';
