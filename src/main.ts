@@ -173,7 +173,7 @@ function createOwnedShards({ log, metrics, kube }: ProcessContext): OwnedShards 
   const shards = new OwnedShards(monotonicClock);
   let told = 0;
   const tell = (): void => {
-    if (told !== shards.size()) log.info({ shards: shards.size(), of: shardCount }, 'shares of the namespaces');
+    if (told !== shards.size()) log.info({ shares: shards.size(), of: shardCount }, 'shares of the namespaces');
     told = shards.size();
     metrics.shards(told);
   };
