@@ -28,3 +28,11 @@ export function collectGarbage(): void {
   // The second collection waits for the first one to release its buffers.
   runInNewContext('gc(); gc()');
 }
+
+/** A value of this size leaves copies behind that fill the headroom. */
+const largeValueBytes = 5 * 2 ** 20;
+
+/** Frees the copies of the last value, if it had so many bytes that those of the next one would not fit beside them. */
+export function collectGarbageAfter(bytes: number): void {
+  if (bytes >= largeValueBytes) collectGarbage();
+}

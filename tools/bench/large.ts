@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { bundleOperator } from '../build/bundle.ts';
 import {
   measureCompactions,
+  measureLargeKeyRestore,
   measureLeases,
   measureMassDelete,
   measurePuts,
@@ -19,6 +20,7 @@ export async function measureLarge(report: (line: string) => void): Promise<read
   await bundleOperator(app);
   const cases = [
     measureMassDelete,
+    measureLargeKeyRestore,
     measureStandbyDelete,
     measurePuts,
     measureCompactions,

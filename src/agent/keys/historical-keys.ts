@@ -1,6 +1,7 @@
 // The keys at the recovery target, and which of them were modified since the preview. In a SQLite file, because a prefix can be larger than the memory.
 import { DatabaseSync, type SQLOutputValue, type StatementSync } from 'node:sqlite';
 import type { KeyMutation, LeasedValue } from '../../etcd/txn-bytes.ts';
+import { collectGarbageAfter } from '../heap.ts';
 
 /** An etcd key with the value and lease that it had at the recovery target. */
 export interface HistoricalKey extends LeasedValue {
@@ -24,11 +25,11 @@ export class HistoricalKeyStore implements Disposable {
   readonly #statements: Readonly<Record<keyof typeof sqlStatements, StatementSync>>;
   #hasModifiedKeys = false;
 
-  /** Creates the database. The file ends with the Pod, so it needs no journal. */
+  /** Creates the database. The file ends with the Pod, so it needs no journal. The Pod has no writable folder for SQLite's temporary files. */
   constructor(path: string) {
     this.#database = new DatabaseSync(path);
     this.#database.exec(`
-      PRAGMA page_size = 16384; PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF;
+      PRAGMA page_size = 16384; PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF; PRAGMA temp_store = MEMORY;
       CREATE TABLE keys (key BLOB PRIMARY KEY, lease INTEGER, value BLOB);
       CREATE TABLE touched (key BLOB PRIMARY KEY) WITHOUT ROWID;
       BEGIN`);
@@ -38,6 +39,7 @@ export class HistoricalKeyStore implements Disposable {
       remove: prepared('remove'),
       batchBytes: prepared('batchBytes'),
       batch: prepared('batch'),
+      single: prepared('single'),
       touch: prepared('touch'),
       isTouched: prepared('isTouched'),
     };
@@ -47,6 +49,7 @@ export class HistoricalKeyStore implements Disposable {
     for (const { key, put } of changes) {
       if (put === undefined) this.#statements.remove.run(key);
       else this.#statements.put.run(key, put.lease, put.value);
+      collectGarbageAfter(put?.value.length ?? 0);
     }
   }
 
@@ -59,8 +62,8 @@ export class HistoricalKeyStore implements Disposable {
     const after = last ?? '';
     let count = limits.keys;
     while (count > 1 && Number(this.#statements.batchBytes.get(after, count)?.['bytes']) > limits.bytes) count >>= 1;
-    const row = { ...this.#statements.batch.get(after, count) };
-    const layout: KeyLayout[] = JSON.parse(String(row['layout']));
+    const row = { ...this.#statements[count === 1 ? 'single' : 'batch'].get(after, count) };
+    const layout: KeyLayout[] = JSON.parse(String(row['layout'] ?? '[]'));
     const takeKey = columnReader(row['keys']);
     const takeValue = columnReader(row['contents']);
     return layout
@@ -97,6 +100,9 @@ const sqlStatements = {
   batch: `SELECT json_group_array(json_array(length(key), ifnull(length(value), 0), CAST(lease AS TEXT))) AS layout,
       CAST(group_concat(key, '') AS BLOB) AS keys, CAST(group_concat(value, '') AS BLOB) AS contents
     FROM (SELECT * FROM keys WHERE key > ? ORDER BY key LIMIT ?)`,
+  // The same row without the copies that an aggregate makes.
+  single: `SELECT json_array(json_array(length(key), ifnull(length(value), 0), CAST(lease AS TEXT))) AS layout, key AS keys, value AS contents
+    FROM keys WHERE key > ? ORDER BY key LIMIT ?`,
   touch: 'INSERT OR IGNORE INTO touched VALUES (?)',
   isTouched: 'SELECT 1 FROM touched WHERE key = ?',
 };

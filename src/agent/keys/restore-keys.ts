@@ -12,6 +12,7 @@ import { ResponseTooLarge } from '../../etcd/raw-grpc.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import { recreateFolder } from '../restore/download.ts';
 import { AgentError, errorClause } from '../failure.ts';
+import { collectGarbageAfter } from '../heap.ts';
 import { DiscontinuityError } from '../history/follow/listener.ts';
 import { SourceCluster } from '../history/follow/source.ts';
 import { throttleReports } from '../progress.ts';
@@ -78,7 +79,7 @@ export class KeyRestorer {
   /** The largest batch that etcd accepts, as far as is known. */
   readonly #limits = { keys: 128, bytes: 2 ** 20 };
   /** The keys of the next batch. Doubles while the current values are small: they must fit into the memory. */
-  #batchKeys = 32;
+  #batchKeys = 8;
   /** How many keys of the recovery target the cluster has. */
   #present = 0;
   /** Bytes that the size of the database possibly lacks. */
@@ -127,6 +128,7 @@ export class KeyRestorer {
     const judged = await this.#decideBatch(calls, keys);
     const writes = judged.filter((each) => each.writes);
     const size = totalBytes(writes);
+    collectGarbageAfter(totalBytes(keys));
     if (this.#modifications !== undefined && writes.length > 0) {
       await this.#assertFitsQuota(call, size);
       const revision = await writeKeysIfUnchanged(calls, writes);
@@ -143,6 +145,7 @@ export class KeyRestorer {
 
   async #decideBatch(calls: BatchCalls, keys: readonly HistoricalKey[]): Promise<readonly DecidedKey[]> {
     const { old, task } = this.#context;
+    collectGarbageAfter(totalBytes(keys));
     const ended = await findEndedLeases(calls, keys);
     const { revision, values, bytes } = await readLiveKeys(calls, keys);
     if (bytes < maxReadBytes / 4) this.#batchKeys = 2 * keys.length;

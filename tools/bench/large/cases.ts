@@ -81,6 +81,24 @@ export async function measureMassDelete(app: string): Promise<Measurement[]> {
   ];
 }
 
+/** A key restore of the largest supported values: half from the base snapshot and half from segments, over other large values. */
+export async function measureLargeKeyRestore(app: string): Promise<Measurement[]> {
+  await using member = await RecordedMember.start(app);
+  const { client, recording, destination } = member;
+  const put = (prefix: string) => client.putMany({ ...singlePuts(8, 0, prefix), value: () => randomBytes(1e7) }, 1);
+  await put('/large/a');
+  await using recorder = await member.startRecorder();
+  await recording.takeBase();
+  await put('/large/b');
+  const task = { ...keysTask(recording, '/large/', client.revision), destination, overwrite: true };
+  await client.deletePrefix('/large/');
+  await put('/large/a');
+  await member.untilStored();
+  await recorder.stop();
+  const { mb } = await runAgent(member.agents, { ...task, previewRevision: Number(client.revision) });
+  return [figure('key restore of 16 values of 10 MB: agent at its peak, MB', mb, agentLimitMB)];
+}
+
 /** The CPU seconds of a member for the same delete. */
 async function deleteUnderEtcdctl(app: string): Promise<number> {
   await using member = await RecordedMember.start(app);
