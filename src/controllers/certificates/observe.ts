@@ -50,7 +50,7 @@ import {
   type OpenFreshConnection,
 } from './trial-io.ts';
 import { failedTrialOf } from './trial.ts';
-import { serverLeaf, sidesInUse, type TlsSide } from './wanted.ts';
+import { serverLeaf, sidesInUse, stillAdvertised, type TlsSide } from './wanted.ts';
 import type { CertificateState } from './write.ts';
 
 /** The clients, clock and caches through which the certificates controller observes a cluster. */
@@ -131,10 +131,10 @@ async function readAll(
   const stored = withoutUndefined<StoredCertificates>({ ...all.stored, ...rest });
   const leavesSeen = observeLeaves(cluster, leaves);
   const seen = observeAuthorities(authorities, { published, pods: podList.items, leaves: leavesSeen, given });
+  const names = { cluster, domain, namesInUse: stillAdvertised(podList.items, leavesSeen.server?.certificate?.names) };
   const observed: ObservedCertificates = {
     now: now(),
-    cluster,
-    domain,
+    ...names,
     authorities: seen,
     leaves: leavesSeen,
     lost: Object.keys(lost),
@@ -144,7 +144,7 @@ async function readAll(
     ...rotation,
     ...observeCertificateTrial(stored),
     members: [],
-    isRequested: hasCertificateSpec(request, desiredCertificateSpec(cluster, serverLeaf(cluster, domain))),
+    isRequested: hasCertificateSpec(request, desiredCertificateSpec(cluster, serverLeaf(names))),
     ...problemsOf(all.taken, given),
     ...report,
     owners: ownersOf(cluster, claimList.items),

@@ -1,19 +1,14 @@
 // One observation of the certificates of a cluster: everything that a decision can use. Keys are not in it.
 import type { RotationNotice } from '../../crd/helpers/rotation-notice.ts';
-import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { TLSProbeResult } from '../../etcd/tls-probe.ts';
 import type { CAState } from '../../pki/authority.ts';
 import type { CertificateFacts } from '../../pki/certificate.ts';
-import type { LeafName, TlsSide } from './wanted.ts';
+import type { LeafName, ServerNameInputs, TlsSide } from './wanted.ts';
 
 /** One observation of a cluster's CAs and certificates, without keys: the input of `planCertificates`. */
-export interface ObservedCertificates {
+export interface ObservedCertificates extends ServerNameInputs {
   /** Milliseconds since the epoch: the only clock of a decision. */
   readonly now: number;
-  /** With all defaults. */
-  readonly cluster: EtcdCluster;
-  /** The DNS domain of the Kubernetes cluster. */
-  readonly domain: string;
   readonly authorities: Readonly<Record<TlsSide, ObservedAuthority>>;
   readonly leaves: Readonly<Partial<Record<LeafName, ObservedLeaf>>>;
   /** The names of certificates that were deleted, and that the operator still knows. */

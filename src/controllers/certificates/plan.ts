@@ -59,9 +59,7 @@ export function planCertificates(o: ObservedCertificates): readonly CertificateS
   if (o.taken.some((object) => !isUserCertificateSecret(o.cluster, object))) return publishIfChanged(o, o.published);
   const groups = [
     sides.flatMap((side) => authoritySteps(o, side)),
-    sides.includes('client') && !o.isRequested
-      ? [{ kind: 'Request', leaf: serverLeaf(o.cluster, o.domain) } as const]
-      : [],
+    sides.includes('client') && !o.isRequested ? [{ kind: 'Request', leaf: serverLeaf(o) } as const] : [],
     sortTrialsLast(leavesInUse(o).flatMap((leaf) => leafSteps(o, leaf))),
     formerUserLeaves(o).map((leaf) => ({ kind: 'Delete', leaf }) as const),
     publishSteps(o, sides),
@@ -177,7 +175,7 @@ const hasBundle = (o: ObservedCertificates, leaf: DesiredLeafSecret, found: Obse
 
 /** The step that gives members their next server certificate. Undefined: they keep the one that they show their clients. */
 export function nextServerCertificateStep(o: ObservedCertificates): NextPairStep | undefined {
-  const leaf = serverLeaf(o.cluster, o.domain);
+  const leaf = serverLeaf(o);
   return isExternallyIssued(o, leaf) ? copyIfDue(o, leaf) : issueIfDue(o, leaf);
 }
 

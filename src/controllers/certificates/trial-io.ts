@@ -165,7 +165,7 @@ export async function beginTrial(kube: Kube, seen: CertificateState, member: str
 /** Gives the certificate of the trial to all members. */
 export async function passTrial(kube: Kube, seen: CertificateState): Promise<void> {
   const { cluster, domain } = seen.observed;
-  await writeLeaf(kube, seen, serverLeaf(cluster, domain), tlsPairDataOf(seen.stored.trial?.secret));
+  await writeLeaf(kube, seen, serverLeaf({ cluster, domain }), tlsPairDataOf(seen.stored.trial?.secret));
   await removeTrial(kube, seen);
 }
 

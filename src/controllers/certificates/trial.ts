@@ -111,7 +111,7 @@ const isUrgent = (o: ObservedCertificates, shown: CertificateFacts | undefined):
 
 /** Identifies the next certificate. The operator issues another one for each trial, but from the same CA and with the same names. */
 const nextCertificateId = ({ issued, authorities, cluster, domain }: ObservedCertificates): string =>
-  issued?.files ?? hash([authorities.client.issuer?.digest, serverLeaf(cluster, domain).names]);
+  issued?.files ?? hash([authorities.client.issuer?.digest, serverLeaf({ cluster, domain }).names]);
 
 /** The last failed trial, if it was of the certificate that is still the next one. */
 export const failedTrialOf = (o: ObservedCertificates): FailedCertificateTrial | undefined =>

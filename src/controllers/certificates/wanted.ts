@@ -2,8 +2,9 @@
 import { advertisedHosts } from '../../crd/helpers/advertised.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { tlsNames } from '../../crd/tls-names.ts';
+import type { Pod } from '../../kube/objects.ts';
 import { isServerName } from '../../crd/validate.ts';
-import { canonicalServerName } from '../../values/server-name.ts';
+import { canonicalServerName, hostOfURL } from '../../values/server-name.ts';
 
 /** Each side has its own CA: of connections between members, and of connections with clients. */
 export const tlsSides = ['peer', 'client'] as const;
@@ -33,7 +34,7 @@ export function wantedLeaves(cluster: EtcdCluster, domain: string): readonly Des
   return [
     // The first name identifies a member. Members find each other by the names of their Services. Only this cluster trusts the CA.
     leafOf(name, 'peer', 'peer', [`${name}-peers.${inDomain}`, `*.${inDomain}`]),
-    serverLeaf(cluster, domain),
+    serverLeaf({ cluster, domain }),
     // With users, etcd gives this name all rights.
     leafOf(name, 'operator', 'root', []),
     leafOf(name, 'client', 'client', []),
@@ -58,12 +59,37 @@ export const userLeaf = (cluster: string, user: string): DesiredLeafSecret => ({
 export const isUserCertificateSecret = ({ metadata }: EtcdCluster, object: string): boolean =>
   object.startsWith(`Secret/${tlsNames(metadata?.name ?? '').user('')}`);
 
+/** What decides the names in the server certificate. */
+export interface ServerNameInputs {
+  /** With all defaults. */
+  readonly cluster: EtcdCluster;
+  /** The DNS domain of the Kubernetes cluster. */
+  readonly domain: string;
+  /** The result of `stillAdvertised`. */
+  readonly namesInUse?: readonly string[];
+}
+
+/** Those of a certificate's names that a member advertises. After a change of the spec, that goes on until the member restarts. */
+export function stillAdvertised(pods: readonly Pod[], names: readonly string[] = []): readonly string[] {
+  const hosts = pods
+    .flatMap(({ spec }) => spec?.containers ?? [])
+    .flatMap(({ command = [], args = [] }) => [...command, ...args])
+    .flatMap((word) => /^--advertise-client-urls=(.*)/.exec(word)?.[1]?.split(',') ?? [])
+    .filter((url) => URL.canParse(url))
+    .map(hostOfURL);
+  return names.filter((name) => hosts.includes(name));
+}
+
 /** The certificate that members show their clients. */
-export function serverLeaf({ metadata, spec }: EtcdCluster, domain: string): DesiredLeafSecret {
+export function serverLeaf({
+  cluster: { metadata, spec },
+  domain,
+  namesInUse = [],
+}: ServerNameInputs): DesiredLeafSecret {
   const { name = '', namespace = '' } = metadata ?? {};
   // All certificates are renewed on time, also while the spec is wrong.
   const extraNames = [...(spec.tls?.client.extraNames ?? []), ...advertisedHosts(spec)].filter(isServerName);
-  const names = [...serverNames(name, namespace, domain), ...extraNames];
+  const names = [...serverNames(name, namespace, domain), ...extraNames, ...namesInUse];
   return leafOf(name, 'server', 'server', names);
 }
 

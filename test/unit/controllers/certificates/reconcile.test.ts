@@ -5,7 +5,7 @@ import { observeCertificates } from '../../../../src/controllers/certificates/ob
 import { findTrustedCAs as certificatesInCluster } from '../../../../src/controllers/cluster/observed/certificates.ts';
 import { etcdClusters } from '../../../../src/crd/kinds.ts';
 import { annotations, labels } from '../../../../src/crd/labels.ts';
-import { claimKind, configMapKind, secretKind, type Secret } from '../../../../src/kube/objects.ts';
+import { claimKind, configMapKind, podKind, secretKind, type Secret } from '../../../../src/kube/objects.ts';
 import { certificateFacts, parseCertificateBundle } from '../../../../src/pki/certificate.ts';
 import { CertificateControllerHarness, tlsSpec } from '../../../support/loop/certificates.ts';
 import { editSpec } from '../../../support/loop/lifecycle.ts';
@@ -106,6 +106,21 @@ describe('a certificate is issued again', () => {
     await untilIdle();
     const { items } = await ground.others.list(configMapKind, { namespace: at.namespace });
     expect(findTrustedCAs(at.name, items)?.serverNames).toEqual(expect.arrayContaining(['vm.example.com', 'fd00::1']));
+  });
+
+  test('without a former host only when no member advertises it', async () => {
+    const namesWith = async (host: string) => {
+      await editSpec(ground, { service: { type: 'ClusterIP', advertiseURLs: [`https://${host}:1`] } });
+      await untilIdle();
+      return (await leafOf('server-tls'))?.names.filter((name) => name.endsWith('.test'));
+    };
+    await namesWith('a.test');
+    const own = { [labels.cluster]: at.name, [labels.clusterUID]: (await ground.cluster()).metadata?.uid ?? '' };
+    const containers = [{ name: 'etcd', args: ['--advertise-client-urls=https://a.test:1,https://foreign.test:1'] }];
+    await ground.others.create(podKind, { metadata: { ...at, labels: own }, spec: { containers } });
+    expect(await namesWith('b.test')).toEqual(['a.test', 'b.test']);
+    ground.others.remove(podKind, at);
+    expect(await namesWith('b.test')).toEqual(['b.test']);
   });
 
   test('after somebody has deleted its Secret', async () => {
