@@ -91,7 +91,11 @@ export function clusterConnectionInfo(cluster: EtcdCluster, asked?: string): Con
 /** The address outside Kubernetes, and why clients can fail at an address. */
 export function addressNotes({ spec: { service }, status }: EtcdCluster): readonly string[] {
   if (status === undefined) return [];
-  const external = externalAddressOf(status);
+  // With `mode: Allow`, one port has both schemes, and the forms need that of the endpoint.
+  const external = externalAddressOf(status)?.replaceAll(
+    'http://',
+    status.endpoint?.startsWith('https:') ? 'https://' : 'http://',
+  );
   const advertisesHttp = status.tls?.clientMode === 'Allow' && !service.advertiseURLs?.length;
   return [
     ...(external === undefined ? [] : [`Outside Kubernetes, add: --address=${shellQuote(external)}`]),
@@ -105,7 +109,9 @@ const advertisesHttpNote =
 
 const addressWarningsIn = ({ plan }: EtcdClusterStatus): readonly string[] =>
   (plan?.also ?? [])
-    .filter(({ reason }) => reason === 'CertificateLacksAddress' || reason === 'AdvertisedSchemeNotServed')
+    .filter(({ reason }) =>
+      ['CertificateLacksAddress', 'AdvertisedSchemeNotServed', 'NoClientService'].includes(reason),
+    )
     .map(({ message, action = '' }) => `Warning: ${message} ${action}`);
 
 /** The URLs for clients outside Kubernetes. `NODE` stands for the address of any node. */
