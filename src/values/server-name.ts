@@ -18,3 +18,9 @@ export const hostOfURL = (url: string): string => new URL(url).hostname.replace(
 /** Whether a certificate with these names is valid for the host. A wildcard stands for one label. */
 export const coversHost = (names: readonly string[], host: string): boolean =>
   names.some((name) => [host, host.replace(/^[^.]+/, '*')].includes(name.toLowerCase()));
+
+/** The words of a setting that can be host names. `etcd` and `storage.etcd` are too common: they count only with a port, or as the whole text. */
+export const hostsIn = (text: string): readonly string[] =>
+  [...text.matchAll(/(\w[\w-]*(?:\.[\w-]+)*)(:\d{4})?/g)].flatMap(([, host = '', port]) =>
+    /(^|\D\.)etcd$/.test(host) && port === undefined && host !== text ? [] : [host.replace(/^_[\w-]+\._tcp\./, '')],
+  );

@@ -1,6 +1,7 @@
 // Finds the objects of the namespace that use names which go away with the old members. Prints only the names of these objects. Pure.
 import { labels } from '../../crd/labels.ts';
 import { quoteIfUnusual } from '../../values/sentence.ts';
+import { hostsIn } from '../../values/server-name.ts';
 import { findDataObject, listNote, metadataNameOf } from './installation.ts';
 import type { MigrationNote, PossibleClient, SourceInstallation } from './installation.ts';
 import { memberHostPattern } from './services.ts';
@@ -24,12 +25,6 @@ function stringsBelow(value: unknown, fields: readonly string[], isBelow = false
     stringsBelow(inner, fields, isBelow || fields.includes(name)),
   );
 }
-
-/** The words of a text that can be host names. `etcd` and `storage.etcd` are too common: they count only with a port, or as the whole text. */
-const hostsIn = (text: string): readonly string[] =>
-  [...text.matchAll(/([\w-]+(?:\.[\w-]+)*)(:\d{4})?/g)].flatMap(([, host = '', port]) =>
-    /(^|\D\.)etcd$/.test(host) && port === undefined && host !== text ? [] : [host],
-  );
 
 /** Whether the object is a workload that has ended, or whose owner is searched in its place. */
 function isRedundant({ kind, metadata, status }: PossibleClient, { unlisted }: SourceInstallation): boolean {
@@ -74,7 +69,7 @@ export function clientNotes(installation: SourceInstallation): readonly Migratio
   return [
     ...listNote(
       users.map(quoteIfUnusual),
-      'Do',
+      'Access',
       (list) =>
         `Change ${list}: the names of the old Pods and of their headless Service stop working at the switch. Use a Service of spec.standby.services, and restart these clients first.`,
     ),

@@ -99,7 +99,9 @@ function unknownVariables(
 ): readonly string[] {
   const references = JSON.stringify([container, held.map(({ data }) => data)]).match(/(?<=\$[({]?)\w+/g) ?? [];
   const podFields = (container.env ?? []).filter(({ valueFrom }) => valueFrom?.fieldRef).map(({ name }) => name);
-  const explained = new Set([...references, ...podFields, recoveryVariable]);
+  // Etcd and Go read these themselves, whatever else uses them.
+  const inputs = references.filter((name) => !/^(ETCD_|GO[A-Z]+$)/.test(name));
+  const explained = new Set([...inputs, ...podFields, recoveryVariable]);
   return [...variables]
     .filter(([name, value]) => value !== '' && !explained.has(name) && !irrelevantVariables.test(name))
     .map(([name]) => name)

@@ -67,6 +67,20 @@ export function advertisedSpecOf(
   };
 }
 
+/** Notes for a source that has TLS settings beside its http port, or that listens only inside its Pod. */
+const unusedListenerNotes = (settings: SourceEtcdSettings): readonly MigrationNote[] => [
+  ...noteIf(
+    settings.flags.has('cert-file') && !clientSchemesOf(settings).includes('https'),
+    'Access',
+    'Left out: --cert-file and the other settings of client TLS, because the client port seems to have only http. If clients use https, set spec.tls.client.',
+  ),
+  ...noteIf(
+    settings.flags.has('listen-client-urls') && remoteURLsOf(settings, 'listen-client-urls').length === 0,
+    'Access',
+    'The old members listen only inside their Pods. The new members accept connections from all Pods.',
+  ),
+];
+
 export function listenerNotes(settings: SourceEtcdSettings): readonly MigrationNote[] {
   const client = clientListener(settings);
   const others = listenersOf(settings, 'listen-client-urls').filter(({ port }) => port !== client.port);
@@ -78,6 +92,7 @@ export function listenerNotes(settings: SourceEtcdSettings): readonly MigrationN
       'Access',
       (list) => `Left out of --listen-client-urls: port ${list}. The new members have one client port.`,
     ),
+    ...unusedListenerNotes(settings),
     ...noteIf(
       !isOpen || metrics.some(({ scheme, port }) => scheme !== 'http' || port !== metricsPort),
       'Access',

@@ -3,6 +3,7 @@ import { parseDocument } from 'yaml';
 import { quoteIfUnusual } from '../../values/sentence.ts';
 import {
   findDataObject,
+  listNote,
   mountedObjectsOf,
   namespaceOf,
   noteIf,
@@ -57,16 +58,42 @@ export function sourceSettingsOf(installation: SourceInstallation, container: Co
       text: `The variables in the ${kind} ${quoteIfUnusual(name)}: it is missing, or you cannot read it.`,
     };
   });
-  return { container, flags, variables, places, notes: [...unknown, ...notes, ...commandNotes(commands)] };
+  return {
+    container,
+    flags,
+    variables,
+    places,
+    notes: [...unknown, ...notes, ...commandNotes(commands), ...branchNotes(commands)],
+  };
+}
+
+/** Flags whose next word is certainly their value. After a boolean flag, it can be more flags. */
+const takesValue = /^-[^=]*(name|urls|dir|file|initial-cluster|state|token)$/;
+
+/** A note on the flags that differ between the branches of a start script, except those that tell a first start from a later one. */
+function branchNotes(commands: Script['commands']): readonly MigrationNote[] {
+  const starts = commands
+    .map((words) => new Map(flagsOfCommand(words)))
+    .filter((flags) => flags.has('listen-client-urls'));
+  const differing = [...new Set(starts.flatMap((flags) => [...flags.keys()]))]
+    .filter((name) => !name.startsWith('initial-') && new Set(starts.map((flags) => flags.get(name))).size > 1)
+    .map((name) => `--${name}`);
+  return listNote(
+    differing,
+    'Access',
+    (list) =>
+      `The start script has branches that differ in ${list}. The manifest has the last value of each. Compare it with the log of an old member.`,
+  );
 }
 
 /** A note if etcd can get flags that no text shows: from a program of the image, or from a word that only the running shell can expand. */
 function commandNotes(commands: Script['commands']): readonly MigrationNote[] {
   const starts = commands.filter((words) => words.length === 0 || startsEtcd(words));
   const isUnexpanded = (word: string, index: number, words: readonly string[]) =>
-    /^[$`]/.test(word) && !/^-[^=]*$/.test(words[index - 1] ?? '');
+    /^[$`]/.test(word) && !takesValue.test(words[index - 1] ?? '');
+  const sourcesUnreadFile = commands.some(([program]) => program === '.' || program === 'source');
   return noteIf(
-    starts.length === 0 || starts.some((words) => words.some(isUnexpanded)),
+    starts.length === 0 || sourcesUnreadFile || starts.some((words) => words.some(isUnexpanded)),
     'Unknown',
     'The flags that the command of the container adds when it runs. Compare the spec with the log of an old member.',
   );
@@ -161,12 +188,14 @@ const isEtcdProgram = (word: string): boolean => /^(\S*\/)?etcd$/.test(word);
 const startsEtcd = (words: readonly string[]): boolean =>
   words.some(isEtcdProgram) || words[0]?.startsWith('-') === true;
 
-/** The etcd flags in a command line. */
+/** The etcd flags in a command line, also from `env ETCD_NAME=VALUE etcd`. */
 function flagsOfCommand(words: readonly string[]): (readonly [string, string])[] {
   if (!startsEtcd(words)) return [];
   const program = words.findIndex(isEtcdProgram);
   return words.flatMap((word, index) => {
-    const [, name, value] = (index > program ? /^--?([a-z][a-z0-9-]*)(?:=([^]*))?$/.exec(word) : null) ?? [];
+    const [, variable = '', assigned = ''] = /^(\w+)=([^]*)$/.exec(word) ?? [];
+    if (index < program) return flagsOfVariables(new Map([[variable, assigned]]));
+    const [, name, value] = /^--?([a-z][a-z0-9-]*)(?:=([^]*))?$/.exec(word) ?? [];
     const next = words[index + 1] ?? '--';
     return name === undefined ? [] : [[name, value ?? (/^--|^-[a-z]/.test(next) ? 'true' : next)] as const];
   });

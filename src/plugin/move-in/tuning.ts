@@ -104,7 +104,7 @@ export function compactionOf({ flags }: SourceEtcdSettings): SpecWithNotes<Compa
     'The new cluster keeps all revisions, so its database grows. If no application reads old revisions, remove spec.etcd.autoCompaction.';
   const note: MigrationNote = isNever
     ? { kind: 'Do', text: `The old members never compact. ${advice}` }
-    : { kind: 'Unknown', text: `The value of --auto-compaction-retention. ${advice}` };
+    : { kind: 'Unknown', text: `The value of --auto-compaction-retention, or its mode. ${advice}` };
   return { spec: { mode: 'Revision', revisions: maxRevisions }, notes: [note] };
 }
 
@@ -113,6 +113,7 @@ function equivalentCompaction(mode: string | undefined, retention: string): Comp
   const isNumber = /^\d+$/.test(retention);
   if (mode === 'revision')
     return isNumber ? { mode: 'Revision', revisions: Math.min(Number(retention), maxRevisions) } : undefined;
+  if (mode !== undefined && mode !== 'periodic') return undefined;
   const period = isNumber ? `${retention}h` : retention;
   return durationMs(period) >= 1000 && !period.endsWith('ms') ? { mode: 'Periodic', period } : undefined;
 }

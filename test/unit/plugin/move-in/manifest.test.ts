@@ -42,6 +42,7 @@ const section = (heading: string, shape: InstallationShape, more: Partial<Source
     .split('\n#\n')
     .find((part) => part.startsWith(`# ${heading}`))
     ?.replaceAll(/\n# +/g, ' ') ?? '';
+const scripted = (script: string): InstallationShape => ({ container: { command: ['sh', '-c', script] } });
 const flagged = (...args: string[]): InstallationShape => ({ container: { args } });
 
 describe.each(Object.entries<InstallationShape>(installationShapes))('%s', (name, shape) => {
@@ -299,6 +300,13 @@ describe('what the manifest lacks', () => {
     ['--client-crl-file', flagged('--cert-file=/a', '--client-crl-file=/b')],
     ['--client-cert-auth', flagged('--cert-file=/a', '--trusted-ca-file=/b')],
     ['port 4001', flagged('--listen-client-urls=http://0.0.0.0:2379,http://0.0.0.0:4001')],
+    ['--cert-file', flagged('--listen-client-urls=http://0.0.0.0:2379', '--cert-file=/a')],
+    ['only inside their Pods', flagged('--listen-client-urls=http://127.0.0.1:2379')],
+    ['--cors', { container: { command: ['env', 'ETCD_CORS=a', 'etcd'] } }],
+    [
+      'differ in --listen-client-urls',
+      scripted('if a; then etcd --listen-client-urls=https://a:1; else etcd --listen-client-urls=http://a:1; fi'),
+    ],
     ['hostNetwork', pod({ hostNetwork: true })],
     ['hostPort', { container: { ports: [{ containerPort: 2379, hostPort: 2379 }] } }],
     ['sidecar proxy', pod({ initContainers: [{ name: 'proxy', restartPolicy: 'Always' }] })],
@@ -325,6 +333,7 @@ describe('what the manifest lacks', () => {
     ['ETCD_DISASTER_RECOVERY', { container: { env: env({ ETCD_DISASTER_RECOVERY: 'yes' }) } }],
     ['GOGC', { container: { command: ['sh', '-c', 'GOGC=50 etcd'] } }],
     ['TOKEN', { container: { envFrom: [{ secretRef: { name: 's' } }] }, held: [secret('s', { TOKEN: password })] }],
+    ['GOMEMLIMIT', scripted('export GOMEMLIMIT=${GOMEMLIMIT:-1GiB}; etcd')],
     ['futureField', pod({ futureField: password })],
     ['schedulerName', pod({ schedulerName: 'own' })],
     [
@@ -336,6 +345,14 @@ describe('what the manifest lacks', () => {
   ])('is listed, without its value: %s', (name, shape) => {
     expect(section('DIFFERENT', shape)).toContain(name);
     expect(saidOf(shape)).not.toContain(password);
+  });
+
+  test.each([
+    ['. /shared/env.sh; etcd', 'adds when it runs'],
+    ['etcd --enable-pprof $(cat /flags)', 'adds when it runs'],
+    ['etcd --auto-compaction-retention=5 --auto-compaction-mode=$MODE', 'or its mode'],
+  ])('is reported as unknown in `%s`', (script, note) => {
+    expect(saidOf(scripted(script))).toContain(note);
   });
 
   test('is not listed if it changes nothing', () => {
@@ -376,7 +393,7 @@ describe('the new members advertise', () => {
 
 describe('a user of the names of old Pods', () => {
   const usersIn = (shape: InstallationShape, possibleClients: PossibleClient[], unlisted: string[] = []) =>
-    section('TO DO', shape, { possibleClients, unlisted }).match(/\w+\/[\w-]+/g) ?? [];
+    section('WHO', shape, { possibleClients, unlisted }).match(/\w+\/[\w-]+/g) ?? [];
   const config = (text: string): PossibleClient => ({ kind: 'ConfigMap', metadata: { name: 'app' }, data: { text } });
   const workload = (kind: string, name: string, owner?: string): PossibleClient => ({
     kind,
@@ -389,6 +406,8 @@ describe('a user of the names of old Pods', () => {
 
   test.each([
     ['endpoints:\n- etcd-0.etcd-headless.shop.svc.cluster.local:2379', 'etcd-headless', true],
+    ['${E:-etcd-0.etcd-headless:2379}', 'etcd-headless', true],
+    ['_client._tcp.etcd-headless.shop.svc', 'etcd-headless', true],
     ['host: etcd-headless', 'etcd-headless', true],
     ['http://etcd-$i.etcd-headless.$NS', 'etcd-headless', true],
     ['http://etcd:2379', 'etcd', true],

@@ -1,8 +1,8 @@
-// Searches the Pods and ConfigMaps of the namespace for the DNS names of the source's Pods. Only the names of the hits are kept.
+// Searches the Pods, ConfigMaps and Services of the namespace for the DNS names of the source's Pods. Only the names of the hits are kept.
 import { labels } from '../../../../crd/labels.ts';
 import { KubeError } from '../../../../errors.ts';
 import type { Kube } from '../../../../kube/kube.ts';
-import { configMapKind, podKind, type Kind, type KubeObject, type Pod } from '../../../../kube/objects.ts';
+import { configMapKind, podKind, serviceKind, type Kind, type KubeObject, type Pod } from '../../../../kube/objects.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { mentionsPodName, type PodNames } from '../../observed/standby/pod-names.ts';
 import { selects, type PodNameSearch, type SourceService } from '../../observed/standby/source-objects.ts';
@@ -57,6 +57,7 @@ async function findPodNameUsers(
   try {
     await search(podKind, settingsOf);
     await search(configMapKind, ({ data = {} }) => Object.values(data));
+    await search(serviceKind, ({ spec }) => [spec?.externalName ?? '']);
     return { users: [...users].sort() };
   } catch (error) {
     // The search only leads to a note, so its failure must not stop the migration.

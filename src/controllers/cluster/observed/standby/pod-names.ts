@@ -1,4 +1,5 @@
 // Recognizes the DNS names that end with the Pods of a source: theirs, and those of their headless Services. Pure.
+import { hostsIn } from '../../../../values/server-name.ts';
 
 /** The Pods of a source, and the headless Services that select them. */
 export interface PodNames {
@@ -16,10 +17,6 @@ export const isPodName = ({ namespace, pods, services }: PodNames, host: string)
       (name) => host === name || host === `${name}.${namespace}` || `${host}.`.startsWith(`${name}.${namespace}.svc.`),
     );
 
-/** Whether a setting has such a name. A single word counts only with a port, because a Service is often called `etcd`. */
-export function mentionsPodName(names: PodNames, text: string): boolean {
-  if (!names.services.some((service) => text.includes(service))) return false;
-  for (const [, host = '', port] of text.matchAll(/([\w.-]+)(:\d{4})?/g))
-    if ((host.includes('.') || port !== undefined) && isPodName(names, host)) return true;
-  return false;
-}
+/** Whether a setting has such a name. */
+export const mentionsPodName = (names: PodNames, text: string): boolean =>
+  names.services.some((service) => text.includes(service)) && hostsIn(text).some((host) => isPodName(names, host));
