@@ -8,11 +8,14 @@ import type { MemberCall } from '../../etcd/call.ts';
 import type { ClientIdentity } from '../../etcd/credentials.ts';
 import { fromHex } from '../../etcd/endpoint.ts';
 import type { StatusResponse } from '../../etcd/gen/rpc_pb.ts';
+import { toEtcdError } from '../../etcd/grpc-errors.ts';
 import { ResponseTooLarge } from '../../etcd/raw-grpc.ts';
+import { exponentialDelayMs } from '../../values/backoff.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import { recreateFolder } from '../restore/download.ts';
 import { AgentError, errorClause } from '../failure.ts';
 import { collectGarbageAfter } from '../heap.ts';
+import { transientCodes } from '../history/follow/call-retrier.ts';
 import { DiscontinuityError } from '../history/follow/listener.ts';
 import { SourceCluster } from '../history/follow/source.ts';
 import { throttleReports } from '../progress.ts';
@@ -49,13 +52,35 @@ export async function runRestoreKeys(task: RestoreKeysTask, tools: RestoreKeysTo
   const { cluster, endpoints, shunned } = task;
   const settings = { clusterID: fromHex(cluster.id), endpoints, shunned: shunned.map(fromHex) };
   try {
-    using connection = await new SourceCluster({ ...settings, identity: tools.identity }).connect();
-    return { ok: true, outcome: await new KeyRestorer({ task, tools, range, old, connection }).run() };
+    const source = new SourceCluster({ ...settings, identity: tools.identity });
+    return { ok: true, outcome: await restoreWithRetries(source, { task, tools, range, old }) };
   } catch (error) {
     if (error instanceof DiscontinuityError)
       throw new AgentError('KeysInterrupted', 'Etcd has ended the watch of the agent.');
-    if (!(error instanceof EtcdError || Object(error).details !== undefined)) throw error;
+    if (!isCallError(error)) throw error;
     throw new AgentError('KeysInterrupted', `A call to etcd has failed: ${errorClause(error)}.`, { cause: error });
+  }
+}
+
+const isCallError = (error: unknown): boolean => error instanceof EtcdError || Object(error).details !== undefined;
+
+const retryBackOff = { firstMs: 2_000, maxMs: 30_000 };
+const maxRetries = 5;
+
+/** After a timeout or the restart of a member, goes on as the next agent would, but without another download. */
+async function restoreWithRetries(
+  source: SourceCluster,
+  context: Omit<KeyRestoreContext, 'connection'>,
+): Promise<KeyRestoreOutcome> {
+  for (let retries = 0; ; retries += 1) {
+    try {
+      using connection = await source.connect();
+      return await new KeyRestorer({ ...context, connection }).run();
+    } catch (error) {
+      const isTransient = isCallError(error) && transientCodes.includes(toEtcdError('restore', error).code);
+      if (!isTransient || retries === maxRetries) throw error;
+    }
+    await delay(exponentialDelayMs(retryBackOff, retries), undefined, { signal: context.tools.stopping });
   }
 }
 

@@ -139,11 +139,24 @@ export function keysContract(minor: Minor): void {
       let steps = 0;
       const killed = () => ((steps += 1) > 1 ? Promise.reject(new Error('killed')) : Promise.resolve());
       await expect(disturbed(recording, task, killed)).rejects.toThrow('killed');
-      expect(Object.keys(await valuesOf(recording, '/twice/'))).toHaveLength(32);
+      expect(Object.keys(await valuesOf(recording, '/twice/'))).toHaveLength(8);
       expect(await compared(recording, task)).toMatchObject({ missing: { count: 70 }, added: 0 });
       await deletePrefix(recording, '/twice/00');
       expect(await compared(recording, task)).toMatchObject({ writtenSince: { count: 10 } });
       expect(Object.keys(await valuesOf(recording, '/twice/'))).toHaveLength(60);
+    });
+
+    test('an agent goes on after a restart of the member', async () => {
+      const task = await deleted('/restart/', 200);
+      let restart: Promise<unknown> | undefined;
+      const progress = (line: object): void => {
+        if ('unit' in line && line.unit === 'Keys')
+          restart ??= recording.ground.quit(recording.first).then(() => recording.startMembers());
+      };
+      const outcome = await compared(recording, task, { progress }).catch(String);
+      await restart;
+      expect(outcome).toMatchObject({ missing: { count: 200 } });
+      expect(Object.keys(await valuesOf(recording, '/restart/'))).toHaveLength(200);
     });
 
     test('a key gets its lease again, and is left out if that has ended, also in the last moment', async () => {

@@ -9,7 +9,7 @@ import { memberCallTimeoutMs, type MemberConnection } from './member-connection.
 import type { SourceCluster } from './source.ts';
 
 /** The errors of a busy member, or of an election. */
-const transientCodes: readonly EtcdCode[] = ['DeadlineExceeded', 'NoLeader', 'Unavailable'];
+export const transientCodes: readonly EtcdCode[] = ['DeadlineExceeded', 'NoLeader', 'Unavailable'];
 
 const retryBackOff = { firstMs: 100, maxMs: 2_000 };
 
