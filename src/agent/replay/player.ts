@@ -35,6 +35,11 @@ export class HistoryPlayer {
     this.revision = etcd.revision;
   }
 
+  /** How far etcd is. One revision can take minutes. */
+  get appliedRevision(): bigint {
+    return this.#etcd.revision;
+  }
+
   async add(entries: readonly HistoryEntry[]): Promise<void> {
     for (const entry of entries) {
       this.revision = entry.revision;

@@ -139,7 +139,9 @@ export class ReplayEtcd implements Disposable {
   async #waitForApplied(index: bigint): Promise<void> {
     const { stopping } = this.#tools;
     const ask = () => retryUntilEtcdStarts(() => this.#call().status(), this.#tools, this.size);
-    while ((await ask()).raftAppliedIndex < index) await delay(5, undefined, { signal: stopping });
+    const startedAt = performance.now();
+    const pauseMs = () => Math.min(1_000, 5 + (performance.now() - startedAt) / 20);
+    while ((await ask()).raftAppliedIndex < index) await delay(pauseMs(), undefined, { signal: stopping });
     // In one answer, the revision can be older than the index.
     this.#status = await ask();
   }

@@ -98,7 +98,7 @@ async function playToTarget(
   const catalog = new HistoryCatalog(tools.store, place.destination, place.cluster);
   const total = Number(highestRevisionOf(restorePlan) - base.revision);
   using _ = startProgressReports(tools, () => ({
-    done: Number(player.revision - base.revision),
+    done: Number(player.appliedRevision - base.revision),
     total,
     unit: 'Revisions',
   }));
