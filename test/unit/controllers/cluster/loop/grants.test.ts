@@ -219,6 +219,15 @@ describe('the user goes', () => {
     expect((await ground.cluster()).status?.plan?.kind).toBe('Stalled');
   });
 
+  test('during a rolling update', async () => {
+    await tenant();
+    await editSpec(ground, { etcd: { logLevel: 'debug' } });
+    removeUser(ground, 'team-a/web');
+    for (let pass = 0; pass < 10; pass += 1) await operator.pass();
+    expect((await notesOf(ground))?.grants).toEqual([]);
+    expect((await ground.cluster()).status?.rollout?.updated).toBe(0);
+  });
+
   test('while Kubernetes refuses the act of another rule again and again', async () => {
     await tenant();
     ground.kube.forbid('create', 'PersistentVolumeClaim');
