@@ -56,6 +56,7 @@ const isReportedElsewhere = (o: Observed, m: ObservedMember): boolean =>
 /** Says how many more members the cluster can lose. */
 function describeFaultTolerance(o: Observed): string {
   const more = failuresTolerated(voterCount(o), healthyVoters(o).length);
+  if (2 * healthyVoters(o).length <= voterCount(o)) return 'A quorum answers, but is not healthy.';
   if (more <= 0) return 'The cluster works, but cannot lose another member.';
   return `The cluster works, and can lose ${String(more)} more ${more === 1 ? 'member' : 'members'}.`;
 }
