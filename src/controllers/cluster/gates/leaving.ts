@@ -2,6 +2,7 @@
 // Why all reasons share two rules: docs/decisions/0004-members-that-go.md
 import { replaceAfterMs } from '../../../crd/helpers/recovery.ts';
 import { memoizeByObject } from '../../../values/memo.ts';
+import { lacksAdvertisedNodePort } from '../assess/client-service.ts';
 import { diskLossReason, listedDataLossReason } from '../assess/data.ts';
 import { isAnnouncing, isDown, isStuckLearner } from '../assess/down.ts';
 import { isInMemory, isLeavingMemory } from '../assess/medium.ts';
@@ -150,9 +151,10 @@ const nextToReplaceForSpec = memoizeByObject((o: Observed): ObservedMember | und
 const replacesOnlyVoter = (o: Observed): boolean =>
   isSingleVoterCluster(o) && o.cluster.spec.rollout.onlyMember === 'Replace';
 
-/** Whether a paused rollout or a closed maintenance window stops replacements. One that has begun continues when the window closes. */
+/** Whether a paused rollout, a missing node port or a closed maintenance window stops replacements. One that has begun continues when the window closes. */
 const isReplacementPaused = (o: Observed): boolean =>
-  o.cluster.spec.rollout.paused || (windowClosedNow(o) !== undefined && !isReplacing(o));
+  o.cluster.spec.rollout.paused ||
+  ((windowClosedNow(o) !== undefined || lacksAdvertisedNodePort(o)) && !isReplacing(o));
 
 /** Whether a replacement is in progress: more members exist, or are being created, than are wanted. */
 const isReplacing = (o: Observed): boolean =>

@@ -2,10 +2,10 @@
 import { advertiseURLsOf } from '../../../crd/helpers/advertised.ts';
 import type { EtcdClusterStatus } from '../../../crd/schema/status.ts';
 import { clientPort } from '../../../etcd/arguments.ts';
-import type { Service } from '../../../kube/objects.ts';
 import { formatShortList } from '../../../values/sentence.ts';
 import { coversHost, hostOfURL } from '../../../values/server-name.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
+import { assignedNodePort, clientService, lacksAdvertisedNodePort } from '../assess/client-service.ts';
 import { clusterName } from '../assess/identity.ts';
 import { targetTLS } from '../assess/tls.ts';
 import { clientServiceName } from '../desired/names.ts';
@@ -16,19 +16,16 @@ type ExternalAddresses = Pick<EtcdClusterStatus, 'externalEndpoints' | 'nodePort
 
 /** `status.externalEndpoints` and `status.nodePort`. `scheme`: that of `status.endpoint`. */
 export function externalAddressStatus(o: Observed, scheme: string): ExternalAddresses {
-  const urls = externalURLs(o, scheme);
+  const urls = lacksAdvertisedNodePort(o) ? [] : externalURLs(o, scheme);
   return withoutUndefined<ExternalAddresses>({
     externalEndpoints: urls.length === 0 ? undefined : urls.slice(0, 8),
-    nodePort: clientService(o)?.spec?.ports?.[0]?.nodePort,
+    nodePort: assignedNodePort(o),
   });
 }
 
 /** Warns of addresses at which clients cannot connect. */
 export const addressWarnings = (o: Observed): readonly Warning[] =>
   [unservedSchemeWarning(o), missingNameWarning(o)].flatMap((warning) => warning ?? []);
-
-export const clientService = (o: Observed): Service | undefined =>
-  o.services.find(({ metadata }) => metadata?.name === clientServiceName(clusterName(o).name));
 
 /** The advertised URLs outside Kubernetes, or else those of the load balancer. */
 function externalURLs(o: Observed, scheme: string): readonly string[] {
@@ -71,7 +68,7 @@ function missingNameWarning(o: Observed): Warning | undefined {
     action:
       o.cluster.spec.tls?.client.issuer.type === 'Secret'
         ? 'Put a certificate with that address into the Secret of spec.tls.client.issuer.'
-        : 'Put the address that clients use into spec.service.advertiseURLs or spec.tls.client.extraNames, and wait for the new certificate.',
+        : 'A new certificate follows when spec.service.advertiseURLs or spec.tls.client.extraNames has the address that clients use.',
   };
 }
 

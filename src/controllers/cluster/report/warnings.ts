@@ -2,6 +2,7 @@
 import { supportsRevisionJump } from '../../../etcd/restore.ts';
 import { supportsTracing } from '../../../etcd/tracing.ts';
 import { minors } from '../../../etcd/versions.ts';
+import { clientService, selectsOtherPods } from '../assess/client-service.ts';
 import { clusterName } from '../assess/identity.ts';
 import { voterVersions, formatMemberNames } from '../assess/members.ts';
 import { currentTLS } from '../assess/tls.ts';
@@ -13,7 +14,7 @@ import { lineBreakWarnings, unusablePasswordWarnings } from '../gates/auth/passw
 import { formerTenantsWarning } from '../gates/auth/tenants.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
-import { addressWarnings, clientService } from './addresses.ts';
+import { addressWarnings } from './addresses.ts';
 import { isolationWarnings } from './isolation.ts';
 import { unmovedServiceWarnings, lateSourceWritesWarning } from './standby/switch.ts';
 import type { Warning } from './warning.ts';
@@ -46,10 +47,13 @@ export const warningsOf = (o: Observed): readonly Warning[] => warningChecks.fla
 function noClientServiceWarning(o: Observed): Warning | undefined {
   const name = clientServiceName(clusterName(o).name);
   const isEnding = isClusterBeingDeleted(o) || o.isNamespaceEnding === true;
-  if (!o.membership.known || isEnding || clientService(o) !== undefined) return undefined;
+  const isMissing = clientService(o) === undefined;
+  if (!o.membership.known || isEnding || !(isMissing || selectsOtherPods(o))) return undefined;
   return {
     reason: 'NoClientService',
-    message: `Clients cannot connect: the cluster lacks its Service ${name}.`,
+    message: isMissing
+      ? `Clients cannot connect: the cluster lacks its Service ${name}.`
+      : `Clients cannot connect: the Service ${name} does not select the members.`,
     action: 'If this lasts, fix what status.plan or the condition Degraded names.',
   };
 }

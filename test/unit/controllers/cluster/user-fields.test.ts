@@ -138,6 +138,33 @@ test('if Kubernetes refuses a load balancer, the operator still scales and repai
   expect(refused.length).toBeGreaterThan(1);
 });
 
+test.each([1, 3] as const)('no member of %i advertises a node port that Kubernetes refuses', async (size) => {
+  const { ground, operator: allowed } = await settledAt(size);
+  const before = await uids(ground);
+  const operator = new TestOperator(ground, (write, go) =>
+    write === 'patch Service' ? Promise.reject(new KubeError('Invalid', 'provided port is already allocated')) : go(),
+  );
+  const advertiseURLs = ['http://node.example.com:30379'];
+  await change(ground, { service: { type: 'NodePort', nodePort: 30_379, advertiseURLs } });
+  for (let i = 0; i < 20; i += 1) {
+    await operator.pass();
+    await ground.moves();
+  }
+  expect([await uids(ground), (await ground.cluster()).status?.externalEndpoints]).toEqual([before, undefined]);
+  await untilSettled(ground, allowed);
+  expect(await uids(ground)).not.toEqual(before);
+  expect((await ground.cluster()).status?.externalEndpoints).toEqual(advertiseURLs);
+});
+
+test('a paused cluster says that its Service selects other Pods', async () => {
+  const { ground, operator } = await settledAt(1);
+  await change(ground, { paused: true });
+  const edit = { metadata: {}, spec: { selector: { 'etcdoperator.dev/cluster': 'other' } } };
+  await ground.others.patch(serviceKind, { ...at, name: 'shop-client' }, edit);
+  await operator.pass();
+  expect((await ground.cluster()).status?.plan?.also).toMatchObject([{ reason: 'NoClientService' }]);
+});
+
 test('with an older CRD without these fields the cluster still works', async () => {
   const { ground, operator } = await settledAt(1);
   const before = await uids(ground);

@@ -16,6 +16,7 @@
 // Why it evicts, and does not wait for Ready: docs/decisions/0007-how-a-change-reaches-the-members.md
 import { failuresTolerated } from '../../../../etcd/quorum.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
+import { lacksAdvertisedNodePort } from '../../assess/client-service.ts';
 import { disconnectedWithout } from '../../assess/connections.ts';
 import { caughtUpLagEntries, isDown, isRestarting, specFailsToStart } from '../../assess/down.ts';
 import { isInMemory } from '../../assess/medium.ts';
@@ -109,6 +110,14 @@ function describeRestartCause(o: Observed, members: readonly ObservedMember[]): 
 }
 
 function waitIfRolloutPaused(o: Observed, behind: readonly ObservedMember[]): RuleVerdict | undefined {
+  if (lacksAdvertisedNodePort(o))
+    return wait(
+      'RolloutPaused',
+      'No member restarts while the Service lacks the node port that members would advertise.',
+      {
+        action: 'Choose a free port in `spec.service.nodePort` and `spec.service.advertiseURLs`.',
+      },
+    );
   if (!o.cluster.spec.rollout.paused) return undefined;
   return wait(
     'RolloutPaused',

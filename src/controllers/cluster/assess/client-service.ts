@@ -1,0 +1,27 @@
+// Whether the client Service leads to the members, at the port of the spec. Pure.
+import { advertiseURLsOf } from '../../../crd/helpers/advertised.ts';
+import type { Service } from '../../../kube/objects.ts';
+import { clientServiceName } from '../desired/names.ts';
+import { desiredClientService } from '../desired/services.ts';
+import type { Observed } from '../observed/observed.ts';
+import { clusterName } from './identity.ts';
+
+export const clientService = (o: Observed): Service | undefined =>
+  o.services.find(({ metadata }) => metadata?.name === clientServiceName(clusterName(o).name));
+
+export const assignedNodePort = (o: Observed): number | undefined => clientService(o)?.spec?.ports?.[0]?.nodePort;
+
+/** Whether the spec advertises URLs, and the Service lacks its node port. That port can belong to another etcd. */
+export function lacksAdvertisedNodePort(o: Observed): boolean {
+  const { spec } = o.cluster;
+  const { nodePort } = spec.service;
+  return nodePort !== undefined && nodePort !== assignedNodePort(o) && advertiseURLsOf(spec).length > 0;
+}
+
+/** Whether the selector has a value that no member has. That lasts only while the operator cannot correct it, as during a pause. */
+export function selectsOtherPods(o: Observed): boolean {
+  const desired = { ...desiredClientService(clusterName(o), o.cluster.spec.service).spec?.selector };
+  return Object.entries(clientService(o)?.spec?.selector ?? {}).some(
+    ([label, value]) => (desired[label] ?? value) !== value,
+  );
+}
