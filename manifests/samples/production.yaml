@@ -72,6 +72,7 @@ spec:
   resources:
     requests:
       cpu: '1'
+      # 1.5 times the database. The full quota of 8Gi needs 12Gi.
       memory: 4Gi
     limits:
       # The same as the request, so that other Pods cannot take this memory. No CPU limit: throttling causes elections.

@@ -106,7 +106,7 @@ export const recoverQuorumCommand = operationCommand({
 
 export const rotateCACommand = operationCommand({
   usage: 'NAME',
-  does: 'Replaces the CAs and all their certificates',
+  does: 'Replaces all CAs. Clients get ten minutes to reload, unless you hold it',
   words: [1, 1],
   options: yesOption,
   requestOf(_, cluster) {
