@@ -90,7 +90,7 @@ test('users of the names of Pods are named, and so are the kinds that cannot be 
   await create('/api/v1/namespaces/bitnami/configmaps', { metadata: { name: 'milvus' }, data });
   const kubeconfig = await ground.readerOf('bitnami', ['statefulsets', 'services', 'configmaps']);
   const text = await ground.etcdc('move-in', 'etcd', '-n', 'bitnami', `--kubeconfig=${kubeconfig}`);
-  expect(text).toMatch(/TO DO\n.*ConfigMap\/milvus:/);
+  expect(text).toMatch(/WHO CAN CONNECT\n.*ConfigMap\/milvus:/);
   expect(text).toMatch(/cannot list:[^.]*NetworkPolicy[^.]*Deployment/);
 });
 
