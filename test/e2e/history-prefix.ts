@@ -1,4 +1,5 @@
 // Somebody deletes keys, and the plugin brings them back while clients write under the prefix and outside. With TLS, users and encryption.
+import { randomBytes } from 'node:crypto';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -31,6 +32,7 @@ export const historyPrefix: Scenario = {
   name: 'history-prefix',
   level: 'full',
   lane: 'operator',
+  onlyLocal: true,
   run: async (trial) => {
     const etcdc = await prepare(trial);
     const [under, outside] = await Promise.all([
@@ -56,8 +58,22 @@ export const historyPrefix: Scenario = {
     const objects = JSON.stringify(await trial.api.list(etcdOperations, { namespace: trial.namespace }));
     assertInvariant(!`${listed}${screen}${objects}`.includes(value), 'a screen or a status has a value');
     await Promise.all([under.verify(1), outside.verify(1)]);
+    await restoreLargeValues(trial, etcdc);
   },
 };
+
+/** Only a Pod has the memory limit and the read-only root that such values must work with. */
+async function restoreLargeValues(trial: ScenarioRun, etcdc: ReturnType<typeof pluginIn>): Promise<void> {
+  const exec = ['exec', '--stdin', `--namespace=${trial.namespace}`, 'svc/etcd-client', '--', 'etcdctl', ...asAdmin];
+  for (let n = 0; n < 8; n += 1) {
+    const input = randomBytes(7_500_000).toString('base64');
+    await trial.local?.kubectl([...exec, '--max-request-bytes=11000000', 'put', `/large/${n}`], { input });
+  }
+  const { header } = JSON.parse(await admin(trial, 'del', '--prefix', '/large/', '--write-out=json'));
+  await etcdc('restore', '--prefix=/large/', `--at=${header.revision - 1}`, decrypting, '--yes');
+  const { count } = JSON.parse(await admin(trial, 'get', '--prefix', '/large/', '--keys-only', '--write-out=json'));
+  assertInvariant(count === 8, `${count} large values are back`);
+}
 
 async function prepare(trial: ScenarioRun): Promise<ReturnType<typeof pluginIn>> {
   const folder = await mkdtemp(join(tmpdir(), 'etcdc-'));
@@ -72,6 +88,8 @@ async function prepare(trial: ScenarioRun): Promise<ReturnType<typeof pluginIn>>
   const encryption = { recipients: [await identityToRecipient(identity)] };
   await applyCluster(trial, 'etcd', {
     ...secureSpec,
+    storage: { size: '2Gi' },
+    etcd: { maxRequestSize: '10Mi' },
     backup: { destination, encryption, history: { interval: '1s' } },
   });
   await waitUntilSettled(trial, 'etcd');
