@@ -7,6 +7,7 @@
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { toVoidedTicket } from '../../../src/etcd/ticket.ts';
+import type { Minor } from '../../../src/etcd/versions.ts';
 import { until } from '../../support/e2e/wait.ts';
 import type { MemberSite } from '../../support/environments/etcd.ts';
 import { gateway } from '../../support/environments/gateway.ts';
@@ -36,48 +37,47 @@ async function restartSource(move: Migration, extraArgs: Readonly<Record<string,
     ground.start(at, { state: 'new', members, token: 'source' }, { checkAtBoot: false, extraArgs });
 }
 
-// The database stores a few leases inline, and many on several pages.
-test.concurrent.each([
-  ['3.4', 2],
-  ['3.5', 200],
-  ['3.6', 2],
-  ['3.7', 200],
-] as const)(
-  'with etcd %s and %d leases, a checkpoint outlasts leaders and restarts, but no migration or restore',
-  async (minor, leases) => {
-    await using move = await Migration.open({ from: minor, sizes: [3, 1], sourceOptions: { extraArgs: checkpoints } });
-    const { ground, source } = move;
-    for (let ID = lastLease - leases + 1; ID <= lastLease; ID += 1)
-      await move.callAsRoot('lease/grant', { ID, TTL: grantedSeconds });
-    await until('the first checkpoint', async () => {
-      const age = grantedSeconds - (await secondsLeft(move, source));
-      return age > intervalSeconds + 5 ? { is: true } : { seen: `an age of ${age} s` };
-    });
+/** From where the TTL of a lease counts after each event. */
+async function followLease(minor: Minor, leases: number) {
+  await using move = await Migration.open({ from: minor, sizes: [3, 1], sourceOptions: { extraArgs: checkpoints } });
+  const { ground, source } = move;
+  for (let ID = lastLease - leases + 1; ID <= lastLease; ID += 1)
+    await move.callAsRoot('lease/grant', { ID, TTL: grantedSeconds });
+  await until('the first checkpoint', async () => {
+    const age = grantedSeconds - (await secondsLeft(move, source));
+    return age > intervalSeconds + 5 ? { is: true } : { seen: `an age of ${age} s` };
+  });
 
-    await move.killLeader();
-    const newLeader = await countsFrom(move);
-    await restartSource(move, checkpoints);
-    const restarted = await countsFrom(move);
-    await restartSource(move, {});
-    await move.until(async () => (await move.callAsRoot('lease/keepalive', { ID: lastLease })).result !== undefined);
-    const renewedWithoutArguments = await countsFrom(move);
+  await move.killLeader();
+  const newLeader = await countsFrom(move);
+  await restartSource(move, checkpoints);
+  const restarted = await countsFrom(move);
+  await restartSource(move, {});
+  await move.until(async () => (await move.callAsRoot('lease/keepalive', { ID: lastLease })).result !== undefined);
+  const renewedWithoutArguments = await countsFrom(move);
 
-    await move.begin();
-    await move.takeOver('first', await move.fence('first'));
-    const migrated = await countsFrom(move, move.member);
+  await move.begin();
+  await move.takeOver('first', await move.fence('first'));
+  const migrated = await countsFrom(move, move.member);
 
-    await ground.stop(source);
-    const place = await recoverAsPod(ground, minor, join(ground.folder, source.name));
-    ground.start(place, toVoidedTicket(place, { token: 'new' }));
-    const restored = await countsFrom(move, place);
+  await ground.stop(source);
+  const place = await recoverAsPod(ground, minor, join(ground.folder, source.name));
+  ground.start(place, toVoidedTicket(place, { token: 'new' }));
+  const restored = await countsFrom(move, place);
 
-    expect({ newLeader, restarted, renewedWithoutArguments, migrated, restored }).toEqual({
-      newLeader: 'checkpoint',
-      restarted: 'checkpoint',
-      renewedWithoutArguments: 'checkpoint',
-      migrated: 'full TTL',
-      restored: 'full TTL',
-    });
-  },
-  900_000,
-);
+  return { newLeader, restarted, renewedWithoutArguments, migrated, restored };
+}
+
+// One test: Jest refuses the lazy imports of concurrent tests once the first has ended.
+test('a checkpoint outlasts leaders and restarts, but no migration or restore', async () => {
+  // The database stores a few leases inline, and many on several pages.
+  const runs = [followLease('3.4', 2), followLease('3.5', 200), followLease('3.6', 2), followLease('3.7', 200)];
+  const value = {
+    newLeader: 'checkpoint',
+    restarted: 'checkpoint',
+    renewedWithoutArguments: 'checkpoint',
+    migrated: 'full TTL',
+    restored: 'full TTL',
+  };
+  expect(await Promise.allSettled(runs)).toEqual(runs.map(() => ({ status: 'fulfilled', value })));
+}, 900_000);
