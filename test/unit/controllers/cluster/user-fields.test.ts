@@ -165,6 +165,19 @@ test('a paused cluster says that its Service selects other Pods', async () => {
   expect((await ground.cluster()).status?.plan?.also).toMatchObject([{ reason: 'NoClientService' }]);
 });
 
+test('a CRD that refuses the external address gets the status without it', async () => {
+  const { ground, operator } = await settledAt(1);
+  await change(ground, { paused: true, service: { advertiseURLs: ['http://etcd.example.com:2379'] } });
+  ground.kube.fail({
+    verb: 'apply',
+    kind: 'EtcdCluster',
+    error: new KubeError('Invalid', 'field not declared in schema'),
+  });
+  await operator.pass();
+  const { status } = await ground.cluster();
+  expect([status?.plan?.reason, status?.externalEndpoints]).toEqual(['Paused', undefined]);
+});
+
 test('with an older CRD without these fields the cluster still works', async () => {
   const { ground, operator } = await settledAt(1);
   const before = await uids(ground);
