@@ -133,8 +133,8 @@ export const purposeReasons = {
   ),
   Hibernated: purpose('The size is 0: no member runs, and the PVCs keep the data.', 'To wake the cluster, set `size`.'),
   RolloutPaused: purpose(
-    'A change of the spec waits, because `rollout.paused` is true, or the Service lacks the node port that members would advertise.',
-    'To continue, set `spec.rollout.paused` to false, or choose a free port.',
+    'A change of the spec waits, because `rollout.paused` is true.',
+    'To continue, set `spec.rollout.paused` to false.',
     'HeldRollout',
   ),
   WaitingForWindow: purpose(
