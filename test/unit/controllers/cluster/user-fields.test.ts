@@ -151,6 +151,7 @@ test.each([1, 3] as const)('no member of %i advertises a node port that Kubernet
     await ground.moves();
   }
   expect([await uids(ground), (await ground.cluster()).status?.externalEndpoints]).toEqual([before, undefined]);
+  expect(JSON.stringify((await ground.cluster()).status?.plan)).toContain('port is already allocated');
   await untilSettled(ground, allowed);
   expect(await uids(ground)).not.toEqual(before);
   expect((await ground.cluster()).status?.externalEndpoints).toEqual(advertiseURLs);

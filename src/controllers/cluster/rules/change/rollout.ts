@@ -112,7 +112,7 @@ function describeRestartCause(o: Observed, members: readonly ObservedMember[]): 
 function waitIfRolloutPaused(o: Observed, behind: readonly ObservedMember[]): RuleVerdict | undefined {
   if (lacksAdvertisedNodePort(o))
     return wait(
-      'RolloutPaused',
+      'ApplyingServices',
       'No member restarts while the Service lacks the node port that members would advertise.',
       {
         action: 'Choose a free port in `spec.service.nodePort` and `spec.service.advertiseURLs`.',
