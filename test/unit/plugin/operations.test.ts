@@ -4,7 +4,7 @@ import type { Invocation } from '../../../src/plugin/command.ts';
 import { commands } from '../../../src/plugin/commands.ts';
 import { Kubectl, KubectlError } from '../../../src/plugin/kubectl.ts';
 
-const is = (type: string) => ({ conditions: [{ type, status: 'True' }] });
+const is = (type: string) => ({ conditions: [{ type, status: 'True', message: '' }] });
 const metadata = { namespace: 'prod', name: 'shop', generation: 2 };
 
 /** What one read of a wait finds. */

@@ -126,6 +126,7 @@ describe('npm test', () => {
       'wrong-data',
       'history-lost',
       'history-nodes',
+      'history-prefix',
       'applications-ca-rotation',
       'applications-maintenance',
       'applications-migration',
