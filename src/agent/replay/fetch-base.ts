@@ -38,8 +38,17 @@ export interface ReplayPlan extends RestoreChoice {
 /** The name of the file in which the Fetch container leaves the recovery plan for the Replay container. */
 const replayPlanFile = 'route';
 
-export const readReplayPlan = async (copy: string): Promise<ReplayPlan> =>
-  deserialize(await readFile(join(copy, replayPlanFile)));
+// The file has the field names of earlier releases. With a mutable tag, the two containers can differ, and a plan that is not found skips the replay.
+const writeReplayPlan = (copy: string, { restorePlan, ...rest }: ReplayPlan): Promise<void> =>
+  writeFile(
+    join(copy, replayPlanFile),
+    serialize({ ...rest, way: restorePlan && { ...restorePlan, stretch: restorePlan.range } }),
+  );
+
+export async function readReplayPlan(copy: string): Promise<ReplayPlan> {
+  const { way, ...rest } = deserialize(await readFile(join(copy, replayPlanFile)));
+  return way === undefined ? rest : { ...rest, restorePlan: { ...way, range: way.stretch } };
+}
 
 /** Plans a point-in-time recovery, downloads and prepares its base snapshot, and saves the plan for the task Replay. */
 export async function fetchReplayBase(task: FetchTask, replay: ReplayOptions, tools: FetchTools): Promise<AgentAnswer> {
@@ -67,7 +76,7 @@ export async function fetchReplayBase(task: FetchTask, replay: ReplayOptions, to
     place,
     newest: newestSnapshotAfter(choice.snapshot, listing.snapshots),
   };
-  await writeFile(join(replay.copy, replayPlanFile), serialize(plan));
+  await writeReplayPlan(replay.copy, plan);
   return { ok: true, manifestName: choice.snapshot.manifestName };
 }
 
