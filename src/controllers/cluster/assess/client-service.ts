@@ -11,11 +11,15 @@ export const clientService = (o: Observed): Service | undefined =>
 
 export const assignedNodePort = (o: Observed): number | undefined => clientService(o)?.spec?.ports?.[0]?.nodePort;
 
-/** Whether the spec advertises URLs, and the Service lacks its node port. That port can belong to another etcd. */
+/** Whether the spec advertises its node port, and the Service lacks it. That port can belong to another etcd. */
 export function lacksAdvertisedNodePort(o: Observed): boolean {
   const { spec } = o.cluster;
   const { nodePort } = spec.service;
-  return nodePort !== undefined && nodePort !== assignedNodePort(o) && advertiseURLsOf(spec).length > 0;
+  return (
+    nodePort !== undefined &&
+    nodePort !== assignedNodePort(o) &&
+    advertiseURLsOf(spec).some((url) => url.endsWith(`:${nodePort}`))
+  );
 }
 
 /** Whether the selector has a value that no member has. That lasts only while the operator cannot correct it, as during a pause. */
