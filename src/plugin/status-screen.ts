@@ -163,7 +163,7 @@ const findOperatorAdvice =
 const operatorAbsentActions = ({ openOperations = [] }: ScreenContext): readonly string[] => [
   ...openOperations.map(
     ({ metadata, spec }) =>
-      `The EtcdOperation ${metadata?.name ?? ''} (${spec.type}) runs when an operator is back. Delete it if you no longer want it.`,
+      `The EtcdOperation ${metadata?.name ?? ''} (${spec.type}) is open, and runs when an operator is back.`,
   ),
   findOperatorAdvice,
 ];

@@ -10,7 +10,7 @@ export const warningReasons = {
     'Set `spec.version` to 3.4.27 or newer. Until then, restart these clients after each restore.',
   ),
   NoClientService: warning(
-    'The members run, but clients cannot connect, because the client Service is missing, or selects other Pods.',
+    'The members run, but clients cannot connect, because the client Service is missing, or its selector has a wrong value.',
     'If Kubernetes refuses the Service, correct `spec.service` or the quota. The condition `Degraded` has the answer.',
   ),
   CAReloadDue: warning(

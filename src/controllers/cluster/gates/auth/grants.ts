@@ -2,6 +2,7 @@
 import { maxUserBytes } from '../../../../crd/helpers/accounts.ts';
 import { delegatedPrefixes } from '../../../../crd/helpers/access.ts';
 import { passwordSeedSecretName } from '../../../../crd/helpers/grants.ts';
+import { annotatedSuccessorOf } from '../../../../crd/helpers/replacement.ts';
 import type { Reason } from '../../../../crd/reasons.ts';
 import { etcdUserRolePrefix } from '../../../../etcd/auth.ts';
 import { joinKey } from '../../../../values/object-key.ts';
@@ -62,7 +63,8 @@ function isRevoked({ cluster }: Observed, { etcdUser, namespace }: KnownAccount)
 /** Warns that EtcdUsers keep their access while the cluster is paused or hibernated. */
 function keptAccessWarning(o: Observed): GrantWarning | undefined {
   const all = o.grants !== undefined && (isPaused(o) || isHibernated(o)) ? accountsOf(o).filter(hasAccess) : [];
-  if (all.length === 0) return undefined;
+  // A replaced cluster serves nobody, and must stay paused.
+  if (all.length === 0 || annotatedSuccessorOf(o.cluster) !== undefined) return undefined;
   const revoked = all.filter((each) => isRevoked(o, each));
   const others = all.filter((each) => !isRevoked(o, each));
   const first =
@@ -85,7 +87,7 @@ function migratedUsersWarning(o: Observed): GrantWarning | undefined {
   return {
     reason: 'UsersNotUpdated',
     message: `These EtcdUsers keep their login, but get no changes, because they name another cluster: ${formatShortList(keys, 2)}.`,
-    action: `Before you delete the old cluster, set spec.cluster.name of each to ${clusterName(o).name}. Then restart its application, which gets new credentials.`,
+    action: `Before you delete the old cluster, set spec.cluster of each to the name ${clusterName(o).name} and the namespace ${clusterName(o).namespace}. Then restart its application, which gets new credentials.`,
   };
 }
 
