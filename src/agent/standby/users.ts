@@ -18,7 +18,7 @@ const authEntriesOf = ({ auth, passwords }: AuthData): readonly AuthEntry[] =>
     entry.kind === 'User' && !passwords.has(entry.user) ? { ...entry, hasNoPassword: true } : entry,
   );
 
-/** The users whose password differs, each with the wanted hash. Members with etcd 3.4 can only be given a password, and not its hash. */
+/** The users that are new or have another password, each with the wanted hash. */
 export const changedPasswords = (have: AuthData, wanted: AuthData): readonly (readonly [string, string])[] =>
   [...wanted.passwords].filter(([user, hash]) => have.passwords.get(user) !== hash);
 

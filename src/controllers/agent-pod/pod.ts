@@ -65,7 +65,7 @@ export interface PodVariants {
   readonly accountOfToday?: string;
 }
 
-/** The variants of a Pod that can run on any node. */
+/** An agent Pod for any node, and its fallbacks if Kubernetes refuses it: placed like a member, or without a priority. */
 export function podVariantsOf({ backup }: AgentSpec, podThat: (stands: AgentPlacement) => Pod): PodVariants {
   const pod = podThat('Apart');
   const ifRefused = podThat('LikeMember');

@@ -55,8 +55,8 @@ function nextReconcileMs({ now, user }: ObservedUser, { step, replaces, reason }
   const ready = user.status?.conditions?.find(({ type }) => type === 'Ready');
   const isOld = ready?.reason === reason && now - parseTimeMs(ready.lastTransitionTime) >= creationGraceMs;
   // The users of a cluster are reconciled at the same time, so that they share its reads. Each cluster has its own offset.
-  const target = Number.parseInt(hash(clusterOfUser(user)).slice(0, 6), 16);
-  return unwatchedReasons.includes(reason) && !isOld ? fastPollMs : secretPollMs - ((now + target) % secretPollMs);
+  const offsetMs = Number.parseInt(hash(clusterOfUser(user)).slice(0, 6), 16);
+  return unwatchedReasons.includes(reason) && !isOld ? fastPollMs : secretPollMs - ((now + offsetMs) % secretPollMs);
 }
 
 /** Reconciles one EtcdUser. `watched`: as its watch has it. While nothing is to do, only its Secret is read. Before a write, it reads again. */

@@ -6,7 +6,7 @@ import { choice, flag, integer, list, object, text, time, openEnum } from './sch
 const revisionField = (description: string) =>
   integer(description, { format: 'int64', minimum: 1, maximum: Number.MAX_SAFE_INTEGER });
 
-const countField = (description: string) => integer(description, { format: 'int64' });
+const int64Schema = (description: string) => integer(description, { format: 'int64' });
 
 const keyField = (description: string, message: string) =>
   text(description, { maxLength: 1024, rules: [{ rule: "self != ''", message }] });
@@ -64,7 +64,7 @@ export const listChangesSchema = object('For the type ListChanges: the key. The 
 /** The schema of a group of keys in the outcome of a key restore: their number, and the first names. */
 const keyGroupSchema = (description: string) =>
   object(description, {
-    count: countField('Number of keys.'),
+    count: int64Schema('Number of keys.'),
     names: list(
       'The first names. An unusual name is in quotes and has codes, and a long one lacks its middle.',
       text('Name of a key.', { maxLength: 1024 }),
@@ -75,7 +75,7 @@ const keyGroupSchema = (description: string) =>
 /** The schema of the preview or the result of a key restore. */
 const keysOutcomeSchema = (description: string) =>
   object(description, {
-    comparedRevision: countField('The revision of the cluster when the comparison began.'),
+    comparedRevision: int64Schema('The revision of the cluster when the comparison began.'),
     missing: keyGroupSchema('Keys of the recovery target that the cluster lacked. They come back.'),
     changed: keyGroupSchema(
       'Keys that had another value than at the recovery target. They stay, unless the spec has overwrite.',
@@ -83,16 +83,16 @@ const keysOutcomeSchema = (description: string) =>
     leaseEnded: keyGroupSchema('Keys that do not come back, because their lease has ended.'),
     writtenSince: keyGroupSchema('Keys that clients have written or deleted since the preview. They stay as they are.'),
     tooLarge: keyGroupSchema('Keys that do not come back, because etcd.maxRequestSize is too small for them.'),
-    unchanged: countField('Number of keys that already had their value at the recovery target.'),
-    added: countField('Number of keys that did not exist at the recovery target. They stay.'),
+    unchanged: int64Schema('Number of keys that already had their value at the recovery target.'),
+    added: int64Schema('Number of keys that did not exist at the recovery target. They stay.'),
     warning: Type.Optional(text('What would stop the restore.', { maxLength: 1024 })),
   });
 
 const keyChangeSchema = object('A write or a deletion of the key.', {
   time: time('When the recorder heard of the change.'),
-  revision: countField('The revision of the change.'),
+  revision: int64Schema('The revision of the change.'),
   type: openEnum<'Put' | 'Delete'>('Put or Delete.'),
-  size: Type.Optional(countField('For Put: number of bytes in the value.')),
+  size: Type.Optional(int64Schema('For Put: number of bytes in the value.')),
   lease: Type.Optional(text('For Put: the ID of the lease in hexadecimal, if the key has one.', { maxLength: 32 })),
 });
 

@@ -94,14 +94,14 @@ export class PriorityQueues {
 
   /** Frees the workers of idle reconciles, which go on without them. */
   moveToBackground(isIdle: (key: string) => boolean): void {
-    for (const { working, background: backgroundAct } of this.#all) {
-      for (const key of working) if (isIdle(key) && working.delete(key)) backgroundAct.add(key);
+    for (const { working, background } of this.#all) {
+      for (const key of working) if (isIdle(key) && working.delete(key)) background.add(key);
     }
   }
 
   /** Frees the key's place: its reconcile has ended. */
   done(key: string): void {
-    for (const { working, background: backgroundAct } of this.#all) if (!working.delete(key)) backgroundAct.delete(key);
+    for (const { working, background } of this.#all) if (!working.delete(key)) background.delete(key);
   }
 
   /** The key of each namespace that has waited longest with this priority. */
@@ -126,9 +126,9 @@ export class PriorityQueues {
  * of the workers that can be used.
  */
 function takeNextKey(lane: FairQueue, workers: number, part: number): string | undefined {
-  const { working, background: backgroundAct } = lane;
-  if (working.size < workers * part && working.size + backgroundAct.size < workers * maxReconcilesPerWorker)
+  const { working, background } = lane;
+  if (working.size < workers * part && working.size + background.size < workers * maxReconcilesPerWorker)
     return lane.next();
-  const sole = workers > 1 && working.size + backgroundAct.size > 1 ? lane.soleNamespace() : undefined;
+  const sole = workers > 1 && working.size + background.size > 1 ? lane.soleNamespace() : undefined;
   return sole === undefined ? undefined : lane.next(sole);
 }

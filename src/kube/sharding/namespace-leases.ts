@@ -113,11 +113,11 @@ export class NamespaceLeases {
 
   /** Another installation for all namespaces has proved that it exists, by a Lease outside of `default`, and has left none to this replica. */
   #isRedundant(): boolean {
-    const conflict = this.#rival();
+    const rival = this.#rival();
     const places = [...this.#leases];
     const isProof = ([namespace, { lease }]: [string, LeaseState]): boolean =>
-      namespace !== allNamespacesLease.namespace && lease.holder() === conflict;
-    return conflict !== undefined && places.some(isProof) && places.every(([, { until }]) => until === -Infinity);
+      namespace !== allNamespacesLease.namespace && lease.holder() === rival;
+    return rival !== undefined && places.some(isProof) && places.every(([, { until }]) => until === -Infinity);
   }
 
   /** The holder of `allNamespacesLease`, if that is another installation. */

@@ -17,7 +17,7 @@ import { memberHost, type ClusterName } from '../desired/names.ts';
 import { operatorTLSIdentity } from '../desired/tls.ts';
 import { isSilentAnswer, type HashComparison } from '../observed/answer.ts';
 import { claimFacts } from '../observed/claim.ts';
-import { imageToStart, containerStateOf } from '../observed/container.ts';
+import { imageToStart, containerStateByName } from '../observed/container.ts';
 import { containersToRead } from '../observed/image-pod.ts';
 import { latchOf } from '../observed/latch.ts';
 import type { ObservedMember } from '../observed/member.ts';
@@ -86,7 +86,7 @@ function isPodMissing(cluster: ClusterName, reads: LabelledObjects): boolean {
 /** Sets `lacksQuorum` if fewer Pods run, and are not terminating, than a quorum needs. */
 function quorumFacts(cluster: ClusterName, reads: LabelledObjects): Pick<MemberTarget, 'lacksQuorum'> {
   const running = reads.pods.filter(
-    (pod) => hasClusterUID(cluster)(pod) && containerStateOf(pod, 'etcd').running !== undefined,
+    (pod) => hasClusterUID(cluster)(pod) && containerStateByName(pod, 'etcd').running !== undefined,
   );
   const staying = running.filter(({ metadata }) => metadata?.deletionTimestamp === undefined);
   const needed = quorumSize(reads.cluster.status?.members?.length ?? 1);
@@ -98,7 +98,7 @@ const startingMemberTimeoutMs = 100;
 
 /** Whether the etcd container has run for less than `startingPeriodMs`. */
 function isStarting(pod: Pod, now: number): boolean {
-  const { startedAt } = containerStateOf(pod, 'etcd').running ?? {};
+  const { startedAt } = containerStateByName(pod, 'etcd').running ?? {};
   return startedAt !== undefined && now - parseTimeMs(startedAt) < startingPeriodMs;
 }
 

@@ -18,13 +18,13 @@ export function containerFacts(pod: Pod): ContainerFacts {
 
 /** Why a container that runs once has failed or cannot start. Undefined while it makes normal progress, and after success. */
 export function oneShotContainerProblem(pod: Pod, name: string, program = 'etcd'): string | undefined {
-  const { terminated, waiting } = containerStateOf(pod, name);
+  const { terminated, waiting } = containerStateByName(pod, name);
   if (terminated?.exitCode === 0) return undefined;
   if (terminated !== undefined) return formatTermination(terminated, program);
   return isNormalWait(waiting) ? undefined : pendingMessage(pod, waiting, name);
 }
 
-export const containerStateOf = (pod: Pod, name: string): ContainerState =>
+export const containerStateByName = (pod: Pod, name: string): ContainerState =>
   containerStatuses(pod).find((c) => c.name === name)?.state ?? {};
 
 /** The statuses of all containers of a Pod, init containers included. */
@@ -89,7 +89,7 @@ const imagePullReasons = new Set(['ErrImagePull', 'ImagePullBackOff']);
 /** Whether the container waits for an image that cannot be pulled. Also where the kubelet is not allowed to pull, or does not trust the image. */
 export const lacksImage = (pod: Pod, container: string): boolean =>
   [...imagePullReasons, 'ErrImageNeverPull', 'RegistryUnavailable', 'SignatureValidationFailed'].includes(
-    containerStateOf(pod, container).waiting?.reason ?? '',
+    containerStateByName(pod, container).waiting?.reason ?? '',
   );
 
 const imageOf = (pod: Pod, container: string): string =>
@@ -136,7 +136,7 @@ export function imageToStart(pod: Pod): string | undefined {
   const { name, image } = pod.spec?.containers[0] ?? {};
   if (name !== 'etcd' || hasEnded(pod)) return undefined;
   const isPrepared = findPodCondition(pod, 'PodReadyToStartContainers')?.status === 'True';
-  const isNext = containerStateOf(pod, 'etcd').waiting?.reason === 'ContainerCreating';
+  const isNext = containerStateByName(pod, 'etcd').waiting?.reason === 'ContainerCreating';
   return isPrepared && isNext && !contactsRegistry(pod) ? image : undefined;
 }
 

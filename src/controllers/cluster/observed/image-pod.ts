@@ -9,7 +9,7 @@ import { versionOfContainer } from '../desired/image-pod.ts';
 import {
   containerStatuses,
   hasEnded,
-  containerStateOf,
+  containerStateByName,
   stableMessage,
   oneShotContainerProblem,
   unscheduledMessage,
@@ -74,7 +74,7 @@ function versionFacts(
   log: LogsOfPod[string] | undefined,
 ): Pick<ImageFacts, 'says' | 'trouble'> {
   const says = log !== undefined && 'text' in log ? parseEtcdVersion(log.text) : undefined;
-  if (containerStateOf(pod, name).running !== undefined) return says === undefined || says === '' ? {} : { says };
+  if (containerStateByName(pod, name).running !== undefined) return says === undefined || says === '' ? {} : { says };
   const trouble = log !== undefined && 'why' in log ? log.why : versionContainerProblem(pod, name);
   return withoutUndefined<Pick<ImageFacts, 'says' | 'trouble'>>({ says, trouble });
 }
@@ -82,7 +82,7 @@ function versionFacts(
 /** Why a container of an image Pod has not printed its etcd version: its own failure, or that of another tool's container. */
 const versionContainerProblem = (pod: Pod, name: string): string | undefined =>
   oneShotContainerProblem(pod, name) ??
-  (containerStateOf(pod, name).waiting && foreignContainerProblem(pod, versionContainerNames(pod)));
+  (containerStateByName(pod, name).waiting && foreignContainerProblem(pod, versionContainerNames(pod)));
 
 /** Why the Pod cannot run: the reason of the scheduler, the kubelet, or the init container of another tool. A failed container of ours has its own reason. */
 function failureOf(pod: Pod): Pick<ImagePodFacts, 'failed' | 'hasNoRoom' | 'isUnscheduled'> {

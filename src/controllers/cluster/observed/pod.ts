@@ -6,7 +6,7 @@ import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { etcdContainerName, hasReplacedImage, dataVolumeName } from '../desired/container.ts';
 import type { Role } from '../desired/names.ts';
 import { tlsOfPod, type PodTLS } from '../desired/tls.ts';
-import { containerFacts, hasEnded, containerStateOf, type ContainerFacts } from './container.ts';
+import { containerFacts, hasEnded, containerStateByName, type ContainerFacts } from './container.ts';
 import { unreservedMetadata, orphanFacts } from './metadata.ts';
 import { resourceFacts, type ResourceFacts } from './resources.ts';
 
@@ -166,7 +166,7 @@ function unschedulableSince(pod: Pod): number | undefined {
 
 /** Whether a condition dates from before the running container started. Both times are in whole seconds, from the clock of the node. */
 function isBeforeContainerStart(since: string | undefined, pod: Pod): boolean {
-  const started = containerStateOf(pod, etcdContainerName).running?.startedAt;
+  const started = containerStateByName(pod, etcdContainerName).running?.startedAt;
   return since !== undefined && started !== undefined && parseTimeMs(since) < parseTimeMs(started);
 }
 

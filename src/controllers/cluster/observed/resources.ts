@@ -7,7 +7,7 @@ import { parseTimeMs } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import type { Resources } from '../desired/amounts.ts';
 import { etcdContainerName } from '../desired/container.ts';
-import { containerStatuses, containerStateOf } from './container.ts';
+import { containerStatuses, containerStateByName } from './container.ts';
 
 /** The CPU and memory of the etcd container, and the state of an in-place resize. */
 export interface ResourceFacts {
@@ -58,7 +58,7 @@ export interface LastMemoryResize {
 /** Extracts the requested and actual CPU and memory of the etcd container, and the state of an in-place resize. */
 export function resourceFacts(pod: Pod): ResourceFacts {
   const { resources = {}, resizePolicy = [] } = pod.spec?.containers.find(isEtcdContainer) ?? {};
-  const started = containerStateOf(pod, etcdContainerName).running?.startedAt;
+  const started = containerStateByName(pod, etcdContainerName).running?.startedAt;
   return withoutUndefined<ResourceFacts>({
     asked: resources,
     actual: containerStatuses(pod).find(isEtcdContainer)?.resources,

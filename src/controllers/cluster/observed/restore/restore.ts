@@ -36,7 +36,7 @@ import {
   restoreContainerNames,
   type SnapshotLocation,
 } from '../../desired/restore-pod.ts';
-import { hasEnded, lacksImage, containerStateOf, oneShotContainerProblem } from '../container.ts';
+import { hasEnded, lacksImage, containerStateByName, oneShotContainerProblem } from '../container.ts';
 import { restoreToNewestPoint, repeatInitialRestore } from './last-recovery-target.ts';
 import type { OpenOperationTask } from '../operation.ts';
 import { snapshotProblemOf, type SnapshotProblem } from '../snapshots.ts';
@@ -261,7 +261,7 @@ const sequentialContainerNames = ({ spec }: Pod): readonly string[] =>
 
 /** The name of our container that runs now, apart from the etcd sidecar. */
 export const runningRestoreStep = (pod: Pod): string | undefined =>
-  sequentialContainerNames(pod).find((name) => containerStateOf(pod, name).running !== undefined);
+  sequentialContainerNames(pod).find((name) => containerStateByName(pod, name).running !== undefined);
 
 /** What the running containers of restore Pods have last logged. */
 export interface RestoreProgress {
@@ -276,7 +276,7 @@ const ownContainerNames = [...restoreContainerNames, logReaderContainerName, sid
 /** Extracts the progress and the result of a restore Pod, from the answers of its agents and the state of its containers. */
 export function restorePodFacts(pod: Pod): RestorePodFacts {
   const answers = ownContainerNames.flatMap(
-    (name) => parseAgentAnswer(containerStateOf(pod, name).terminated?.message) ?? [],
+    (name) => parseAgentAnswer(containerStateByName(pod, name).terminated?.message) ?? [],
   );
   const good = answers.filter((answer) => answer.ok);
   const known = withoutUndefined({ ...podIdentityOf(pod), node: pod.spec?.nodeName, ...dataOriginOf(good) });
@@ -301,10 +301,10 @@ export function restorePodFacts(pod: Pod): RestorePodFacts {
 /** The failure of a Pod in which a container ran out of memory. Also while its agent still waits for an etcd in a crash loop. */
 function memoryFailureOf(pod: Pod, failure?: { readonly reason: string }): Partial<RestorePodFacts> {
   if (!isInterruption(failure?.reason)) return {};
-  const isEtcdNeeded = ['replay', 'save'].every((name) => containerStateOf(pod, name).terminated?.exitCode !== 0);
+  const isEtcdNeeded = ['replay', 'save'].every((name) => containerStateByName(pod, name).terminated?.exitCode !== 0);
   const killed = outOfMemoryOf(pod, isEtcdNeeded ? ownContainerNames : sequentialContainerNames(pod));
   const hasRecovered =
-    runningRestoreStep(pod) !== undefined && containerStateOf(pod, sidecarEtcdName).waiting === undefined;
+    runningRestoreStep(pod) !== undefined && containerStateByName(pod, sidecarEtcdName).waiting === undefined;
   if (killed === undefined || hasRecovered) return {};
   return { state: 'failed', reason: killed.reason, message: killed.message, endedAt: killed.at };
 }
@@ -315,7 +315,7 @@ const lacksEtcdImage = (pod: Pod): true | undefined =>
 
 /** Whether the Pod has read the raft log of an old member. */
 const hasReadLog = (pod: Pod): boolean =>
-  parseAgentAnswer(containerStateOf(pod, logReaderContainerName).terminated?.message)?.ok === true;
+  parseAgentAnswer(containerStateByName(pod, logReaderContainerName).terminated?.message)?.ok === true;
 
 /** The result that an agent container reports after success. */
 type SuccessfulAnswer = Extract<AgentAnswer, { readonly ok: true }>;
@@ -341,7 +341,7 @@ const podIdentityOf = ({ metadata }: Pod): Pick<RestorePodFacts, 'uid' | 'deleti
 
 /** When the last of our containers terminated; milliseconds since the epoch. */
 function finishedAtOf(pod: Pod): number | undefined {
-  const ends = ownContainerNames.flatMap((name) => containerStateOf(pod, name).terminated?.finishedAt ?? []);
+  const ends = ownContainerNames.flatMap((name) => containerStateByName(pod, name).terminated?.finishedAt ?? []);
   return ends.length === 0 ? undefined : Math.max(...ends.map(parseTimeMs));
 }
 

@@ -11,7 +11,7 @@ import { parseJsonAs } from '../../../agent-pod/answer.ts';
 import type { AgentProgram } from '../../../agent-pod/container.ts';
 import { outOfMemoryOf, type OutOfMemory } from '../../../agent-pod/memory.ts';
 import { hasAgentEnded, agentWaitOf, type AgentWait } from '../../../agent-pod/state.ts';
-import { containerStateOf } from '../container.ts';
+import { containerStateByName } from '../container.ts';
 import type { Latch } from '../latch.ts';
 
 /** The phase of a standby, and the state of its feeder (the replication agent). */
@@ -78,14 +78,14 @@ export function feederPodFacts(pod: Pod): FeederPod {
 
 /** The IP address and start time of a feeder Pod. Undefined unless its container runs. */
 function runningFactsOf(pod: Pod): FeederPod['running'] {
-  const { running } = containerStateOf(pod, agentContainer);
+  const { running } = containerStateByName(pod, agentContainer);
   const ip = pod.status?.podIP;
   return running === undefined || ip === undefined ? undefined : { ip, since: parseTimeMs(running.startedAt ?? '') };
 }
 
 /** Why a feeder Pod has ended: the message of the Pod, else the reason and exit code of its container. */
 function terminationMessage(pod: Pod): string {
-  const { reason = 'Error', exitCode = 0 } = containerStateOf(pod, agentContainer).terminated ?? {};
+  const { reason = 'Error', exitCode = 0 } = containerStateByName(pod, agentContainer).terminated ?? {};
   return pod.status?.message ?? pod.status?.reason ?? `${reason}, exit code ${String(exitCode)}`;
 }
 
