@@ -53,6 +53,7 @@ export interface ClusterSpecInput {
   };
   readonly etcd?: {
     readonly metrics?: 'Basic' | 'Extensive';
+    readonly maxRequestSize?: string;
     readonly backendQuota?: string;
     readonly snapshotCount?: number;
     readonly extraArgs?: Readonly<Record<string, string>>;
