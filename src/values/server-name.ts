@@ -19,8 +19,12 @@ export const hostOfURL = (url: string): string => new URL(url).hostname.replace(
 export const coversHost = (names: readonly string[], host: string): boolean =>
   names.some((name) => [host, host.replace(/^[^.]+/, '*')].includes(name.toLowerCase()));
 
-/** The words of a setting that can be host names. `etcd` and `storage.etcd` are too common: they count only with a port, or as the whole text. */
-export const hostsIn = (text: string): readonly string[] =>
-  [...text.matchAll(/(\w[\w-]*(?:\.[\w-]+)*)(:\d{4})?/g)].flatMap(([, host = '', port]) =>
-    /(^|\D\.)etcd$/.test(host) && port === undefined && host !== text ? [] : [host.replace(/^_[\w-]+\._tcp\./, '')],
-  );
+/** Whether a setting has a host name that matches. Reads one word at a time, because a ConfigMap can have half a million. */
+export function mentionsHost(text: string, matches: (host: string) => boolean): boolean {
+  for (const [, host = '', port] of text.matchAll(/(\w[\w-]*(?:\.[\w-]+)*)(:\d{4})?/g)) {
+    // `etcd` and `storage.etcd` count only with a port, or as the whole text.
+    const isCommonWord = /(^|\D\.)etcd$/.test(host) && port === undefined && host !== text;
+    if (!isCommonWord && matches(host.replace(/^_[\w-]+\._tcp\./, ''))) return true;
+  }
+  return false;
+}

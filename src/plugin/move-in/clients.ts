@@ -1,7 +1,7 @@
 // Finds the objects of the namespace that use names which go away with the old members. Prints only the names of these objects. Pure.
 import { labels } from '../../crd/labels.ts';
 import { quoteIfUnusual } from '../../values/sentence.ts';
-import { hostsIn } from '../../values/server-name.ts';
+import { mentionsHost } from '../../values/server-name.ts';
 import { findDataObject, listNote, metadataNameOf } from './installation.ts';
 import type { MigrationNote, PossibleClient, SourceInstallation } from './installation.ts';
 import { memberHostPattern } from './services.ts';
@@ -57,9 +57,9 @@ function applicationObjects(installation: SourceInstallation): readonly Possible
 export function clientNotes(installation: SourceInstallation): readonly MigrationNote[] {
   const memberHost = memberHostPattern(installation);
   const usesMembers = (object: object) =>
-    stringsBelow(object, ['data', 'command', 'args', 'value', 'externalName'])
-      .flatMap(hostsIn)
-      .some((host) => memberHost.test(host));
+    stringsBelow(object, ['data', 'command', 'args', 'value', 'externalName']).some((text) =>
+      mentionsHost(text, (host) => memberHost.test(host)),
+    );
   const users = [
     ...applicationObjects(installation)
       .filter(usesMembers)

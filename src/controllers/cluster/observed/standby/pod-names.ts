@@ -1,5 +1,5 @@
 // Recognizes the DNS names that end with the Pods of a source: theirs, and those of their headless Services. Pure.
-import { hostsIn } from '../../../../values/server-name.ts';
+import { mentionsHost } from '../../../../values/server-name.ts';
 
 /** The Pods of a source, and the headless Services that select them. */
 export interface PodNames {
@@ -19,4 +19,4 @@ export const isPodName = ({ namespace, pods, services }: PodNames, host: string)
 
 /** Whether a setting has such a name. */
 export const mentionsPodName = (names: PodNames, text: string): boolean =>
-  names.services.some((service) => text.includes(service)) && hostsIn(text).some((host) => isPodName(names, host));
+  names.services.some((service) => text.includes(service)) && mentionsHost(text, (host) => isPodName(names, host));
