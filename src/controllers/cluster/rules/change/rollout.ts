@@ -75,7 +75,8 @@ export const rolloutRule: Rule = {
     if (behind.length === 0) return waitForLastRestart(o, voters);
     // The rules `departures` and `scale` report a replacement.
     if (behind.some((m) => isReplacedForSpec(o, m))) return undefined;
-    const inPlace = finishResize(o, behind) ?? waitIfRolloutPaused(o, behind) ?? startSafeResize(o, behind);
+    const inPlace =
+      finishResize(o, behind) ?? waitForNodePort(o) ?? waitIfRolloutPaused(o, behind) ?? startSafeResize(o, behind);
     return inPlace ?? waitForMembershipChanges(o, behind) ?? waitForVoters(o, behind) ?? advanceRollout(o, behind);
   },
 };
@@ -109,15 +110,15 @@ function describeRestartCause(o: Observed, members: readonly ObservedMember[]): 
   return `${formatMemberNames(members)} still ${members.length === 1 ? 'runs' : 'run'} the old spec.`;
 }
 
+function waitForNodePort(o: Observed): RuleVerdict | undefined {
+  if (!lacksAdvertisedNodePort(o)) return undefined;
+  const message = 'No member restarts while the Service lacks the node port that members would advertise.';
+  return wait('ApplyingServices', message, {
+    action: 'Choose a free port in `spec.service.nodePort` and `spec.service.advertiseURLs`.',
+  });
+}
+
 function waitIfRolloutPaused(o: Observed, behind: readonly ObservedMember[]): RuleVerdict | undefined {
-  if (lacksAdvertisedNodePort(o))
-    return wait(
-      'ApplyingServices',
-      'No member restarts while the Service lacks the node port that members would advertise.',
-      {
-        action: 'Choose a free port in `spec.service.nodePort` and `spec.service.advertiseURLs`.',
-      },
-    );
   if (!o.cluster.spec.rollout.paused) return undefined;
   return wait(
     'RolloutPaused',

@@ -1,6 +1,6 @@
 import { replaceAfterMs } from '../../../../crd/helpers/recovery.ts';
 import { metricsPort } from '../../../../etcd/arguments.ts';
-import { failuresTolerated } from '../../../../etcd/quorum.ts';
+import { failuresTolerated, quorumSize } from '../../../../etcd/quorum.ts';
 import { isDisconnected, isConnectionUndecided } from '../../assess/connections.ts';
 import { exitedOnInconsistentData } from '../../assess/data.ts';
 import {
@@ -56,7 +56,7 @@ const isReportedElsewhere = (o: Observed, m: ObservedMember): boolean =>
 /** Says how many more members the cluster can lose. */
 function describeFaultTolerance(o: Observed): string {
   const more = failuresTolerated(voterCount(o), healthyVoters(o).length);
-  if (2 * healthyVoters(o).length <= voterCount(o)) return 'A quorum answers, but is not healthy.';
+  if (healthyVoters(o).length < quorumSize(voterCount(o))) return 'A quorum answers, but is not healthy.';
   if (more <= 0) return 'The cluster works, but cannot lose another member.';
   return `The cluster works, and can lose ${String(more)} more ${more === 1 ? 'member' : 'members'}.`;
 }
