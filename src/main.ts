@@ -128,7 +128,7 @@ function runOperator(replica: ProcessContext): RunningOperator {
   const { namespaces, clusters, all } = startControllers(replica, etcd, shards);
   const firstOf = (ask: (controller: Controller) => string | undefined) => all.map(ask).find(Boolean);
   const stuck = () => firstOf((controller) => controller.stuck());
-  const trouble = leaseErrorTracker(log);
+  const problem = leaseErrorTracker(log);
   const isAble = createCanWorkCheck();
   const stopping = new AbortController();
   const keeping = namespaces.keepRenewing(stopping.signal);
@@ -152,12 +152,12 @@ function runOperator(replica: ProcessContext): RunningOperator {
       log.info(leads ? 'leading' : 'no longer leading');
       metrics.leading(leads);
     },
-    onError: (error) => trouble.note(error),
+    onError: (error) => problem.note(error),
   });
   return {
     clusters,
     stuckReason: stuck,
-    notReadyReason: () => trouble.words() ?? namespaces.unreadyReason() ?? firstOf((controller) => controller.denied()),
+    notReadyReason: () => problem.words() ?? namespaces.unreadyReason() ?? firstOf((controller) => controller.denied()),
     async stop() {
       await membership.stop();
       stopping.abort();

@@ -983,3 +983,21 @@ test/unit/controllers/cluster/addresses.test.ts:
   - agents reach each member at its own address, whatever it advertises
 test/unit/controllers/certificates/deadlines.test.ts:
   - members accept old client certificates until the hold ends
+test/unit/agent/replay/from-backup.test.ts:
+  - a store with any object of the cluster does not count as empty
+  - fromBackup waits while the original writes backups
+  - fromBackup never chooses between clusters that overlap or started empty
+  - a restore does not hide that a cluster started empty
+  - only acceptLoss restores a backup with missing objects
+  - segments without an index are not left out silently
+  - a late marker does not hide the newest hour
+test/unit/controllers/cluster/loop/from-backup.test.ts:
+  - the policy Required never starts empty
+  - an error of the store never starts a cluster empty
+  - an empty folder says nothing about another one
+test/unit/controllers/cluster/loop/token-type.test.ts:
+  - members never mix simple tokens and JWT
+test/unit/controllers/cluster/rules/growth.test.ts:
+  - a due defragmentation goes before growth
+test/unit/controllers/cluster/restore-pod-exit.test.ts:
+  - no restore Pod with a process is deleted without a grace period

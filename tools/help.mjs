@@ -2,7 +2,7 @@
 // The help of every command, in one place, as plain text: it works in a fresh clone, before anything is installed.
 import { goneBenchmarks } from './bench/gone.mjs';
 
-/** @typedef {'check' | 'test' | 'mutants' | 'explain' | 'demo' | 'cluster' | 'operator' | 'bench' | 'plugin' | 'release' | 'docs' | 'etcd-versions'} Command */
+/** @typedef {'check' | 'test' | 'mutants' | 'robustness' | 'explain' | 'demo' | 'cluster' | 'operator' | 'bench' | 'plugin' | 'release' | 'docs' | 'etcd-versions'} Command */
 
 /** For every command that can start the local cluster. */
 const localClusterNeeds = `Needs
@@ -84,6 +84,30 @@ Needs
 Examples
   npm run mutants
   npm run mutants -- --only successor`,
+  },
+  robustness: {
+    summary: 'random actions and faults on a local cluster, judged by what its clients saw',
+    text: `Usage: npm run robustness -- --seed N [OPTIONS]
+
+Draws a configuration, actions and faults from the seed, and plays them on a local Kubernetes under
+traffic. It then checks linearizability, watches, restores and the status: see docs/proofs.md.
+test/e2e/diagnostics/ gets the schedule, a timeline and the record of the clients. A failure adds
+logs, and has the exit code 1.
+
+Options
+  --seed N            several seeds, separated by commas, run one after another
+  --minutes M         for how long actions begin (default: 10, at most 120). The start and the
+                      checks take a few minutes more
+  --replay FILE       instead of --seed: play this schedule.yaml, which you can edit
+  --previous-release  test the operator of the previous release, which has known faults
+  --print             only print the schedule
+
+${localClusterNeeds}
+  A schedule with the early patch of etcd 3.4 needs micromamba.
+
+Examples
+  npm run robustness -- --seed 7 --minutes 10
+  npm run robustness -- --replay test/e2e/diagnostics/robustness-7-record/schedule.yaml`,
   },
   explain: {
     summary: 'what the operator would do with a dump of a cluster, and why',

@@ -45,6 +45,13 @@ spec:
     # Backups have all keys and values. To encrypt them, add the public key from `age-keygen`, and decryptionSecret below.
     # encryption:
     #   recipients: [age1...]
+  bootstrap:
+    # Disaster recovery: in a new Kubernetes cluster, this file restores the newest state from the bucket. docs/disaster-recovery.md has the runbook.
+    fromBackup:
+      # The cluster starts only when it can list the bucket. After the first backup, change this to Required.
+      policy: IfPresent
+      # With encryption: the Secret with the private key.
+      # decryptionSecret: backup-identity
   storage:
     # The volume holds the log and two copies of the database. You can raise the size later. Volumes never shrink.
     size: 20Gi

@@ -1,5 +1,6 @@
 // Converts the errors that end the agent into its answer to the operator.
 import { EtcdError, StoreError, type StoreCode, errorMessage } from '../errors.ts';
+import { formatBytes } from '../values/quantity.ts';
 import type { AgentAnswer, FailureReason } from './protocol/task.ts';
 
 /** An error that ends the task, with the reason that the operator reports in the status. */
@@ -9,6 +10,18 @@ export class AgentError extends Error {
   constructor(reason: FailureReason, message: string, options?: ErrorOptions) {
     super(message, options);
     this.reason = reason;
+  }
+}
+
+/** The database to restore does not fit into the quota. With `storage.maxSize`, the operator sizes the next volume by `databaseBytes`. */
+export class DatabaseTooLargeError extends AgentError {
+  readonly databaseBytes: number;
+  constructor(databaseBytes: number, quota: number) {
+    super(
+      'VolumeTooSmall',
+      `The snapshot has ${formatBytes(databaseBytes)}, and the database quota of the member is ${formatBytes(quota)}.`,
+    );
+    this.databaseBytes = databaseBytes;
   }
 }
 
@@ -33,7 +46,8 @@ const maxMessageLength = 1_000;
 /** Converts the error that ended a task into the agent's result for the operator: a reason and a message. */
 export function failureAnswer(error: unknown): AgentAnswer {
   const [reason, message] = reasonAndMessage(error);
-  return { ok: false, reason, message: message.slice(0, maxMessageLength) };
+  const size = error instanceof DatabaseTooLargeError ? { databaseBytes: error.databaseBytes } : {};
+  return { ok: false, reason, message: message.slice(0, maxMessageLength), ...size };
 }
 
 /** The reason for an error, and a whole sentence for the status. */

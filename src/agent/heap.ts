@@ -14,6 +14,8 @@ export const largeBufferBytes = 16 * 2 ** 20;
 export function tuneAgentHeap(): void {
   // The young generation has 2 MB, for which helper threads cost more than they save.
   setFlagsFromString('--no-parallel-scavenge');
+  // The top compiler tier costs more CPU than it saves, except for code that runs for each key. The default is 3,000.
+  setFlagsFromString('--invocation-count-for-turbofan=30000');
   const setGrowth = () =>
     setFlagsFromString(
       `--heap-growing-percent=${Math.max(25, Math.ceil((100 * headroomBytes) / getHeapStatistics().used_heap_size))}`,

@@ -20,6 +20,8 @@ import { sleepBlocking } from './history/follow/watch-batching.ts';
 import { Recorder, defaultRecorderIntervals, defaultUploadQueueBytes } from './history/record/recorder.ts';
 import { reopeningStore } from './history/record/reopening.ts';
 import { tuneAgentHeap } from './heap.ts';
+import { HistoryCatalog } from './history/catalog.ts';
+import { inventoryOf } from './history/inventory.ts';
 import { readClientIdentity } from './identity.ts';
 import type { KeysTask } from './protocol/keys-task.ts';
 import { listKeyChanges } from './keys/list-changes.ts';
@@ -28,6 +30,7 @@ import type { StartupWait } from './restore/wait-for-etcd.ts';
 import { removeSnapshot } from './snapshot/remove-snapshot.ts';
 import { replayHistory } from './replay/replay.ts';
 import { feederFolders } from './protocol/feed-task.ts';
+import type { InventoryLine } from './protocol/inventory-task.ts';
 import { fetchBaseFromFeeder } from './standby/fetch-base.ts';
 import { runFeeder, type FeederStateLine } from './standby/serve.ts';
 import { takeSnapshot } from './snapshot/take-snapshot.ts';
@@ -78,6 +81,7 @@ async function runStoreTask(
   const store = await openStore(task.destination, storeFolders);
   if (task.kind === 'Delete') return removeSnapshot(task, store);
   if (task.kind === 'Find') return rediscoverSnapshot(task, store);
+  if (task.kind === 'Inventory') return logInventory(new HistoryCatalog(store, task.destination, task.cluster));
   if (task.kind === 'Compare') return compareRestored(task, { ...waiting, store });
   const tools = { ...waiting, store, progress: logLine };
   const identities = join(root, identitiesFolder);
@@ -91,6 +95,15 @@ async function runStoreTask(
     openSnapshot: snapshotOpener(readMemberIdentity),
     now: Date.now,
   });
+}
+
+/** Waits until the line is written: it can exceed the buffer of the pipe, and the process exits next. */
+async function logInventory(catalog: HistoryCatalog): Promise<AgentAnswer> {
+  const line: InventoryLine = { inventory: inventoryOf(await catalog.listAll()) };
+  await new Promise((resolve) => {
+    process.stdout.write(`${JSON.stringify(line)}\n`, resolve);
+  });
+  return { ok: true };
 }
 
 /** Runs ListChanges or RestoreKeys. The latter is imported on demand, because only it loads SQLite. */

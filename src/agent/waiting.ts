@@ -44,6 +44,24 @@ export class Mutex {
 export const abortableSleep = (milliseconds: number, signal: AbortSignal): Promise<void> =>
   delay(milliseconds, undefined, { signal }).catch(() => undefined);
 
+/** The clocks and timers of an agent, so that a simulation can run it in virtual time. All in milliseconds. */
+export interface AgentClock {
+  /** Since the epoch. */
+  now(): number;
+  monotonic(): number;
+  /** As `abortableSleep`. */
+  sleep(milliseconds: number, signal: AbortSignal): Promise<void>;
+  timeout(milliseconds: number): AbortSignal;
+}
+
+/** The real time. */
+export const processClock: AgentClock = {
+  now: () => Date.now(),
+  monotonic: () => performance.now(),
+  sleep: abortableSleep,
+  timeout: (milliseconds) => AbortSignal.timeout(milliseconds),
+};
+
 /** An attempt that fails later than this has done more than wait for timeouts, such as transfer a snapshot. */
 const costlyAttemptMs = 15_000;
 

@@ -52,7 +52,7 @@ function withQuantitiesAsText({ resources, storage, etcd, ...spec }: EtcdCluster
       requests: requests && stringifyAmounts(requests),
       limits: limits && stringifyAmounts(limits),
     }),
-    storage: { ...storage, ...stringifyAmounts({ size: storage.size }) },
+    storage: { ...storage, ...stringifyAmounts(withoutUndefined({ size: storage.size, maxSize: storage.maxSize })) },
     etcd: { ...etcd, ...stringifyAmounts(withoutUndefined({ backendQuota, maxRequestSize })) },
   };
 }

@@ -82,6 +82,8 @@ export const annotations = {
   formerUntil: `${group}/former-until`,
   /** On a PVC: the hash of the size and the class that the spec asked for. */
   storageHash: `${group}/storage-hash`,
+  /** On a PVC: the size that automatic growth has chosen. */
+  grownSize: `${group}/grown-size`,
   restored: `${group}/restored`,
   reached: `${group}/reached`,
   lastEntry: `${group}/last-entry`,

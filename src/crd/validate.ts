@@ -60,7 +60,8 @@ function resourceProblems({ resources: { requests = {}, limits = {} } }: EtcdClu
 const isResourceName = (name: string): boolean => /^(?:cpu|memory|ephemeral-storage|hugepages-.+|.+\/.+)$/.test(name);
 
 /** Quantities that the operator cannot parse. Kubernetes reads more forms, such as 1e009. */
-const quantityProblems = ({ etcd, maintenance }: EtcdClusterSpec): string[] => [
+const quantityProblems = ({ etcd, maintenance, storage }: EtcdClusterSpec): string[] => [
+  ...problemIf(isInvalidQuantity(storage.maxSize), messages.maxSize),
   ...problemIf(isInvalidQuantity(etcd.backendQuota), messages.backendQuota),
   ...problemIf(isInvalidQuantity(etcd.maxRequestSize), messages.maxRequestSize),
   ...problemIf(isInvalidQuantity(maintenance?.defragment?.minReclaim), messages.minReclaim),

@@ -19,8 +19,8 @@ export function toEtcdError(what: string, error: unknown): EtcdError {
 const openSSLErrorPattern = /\w+:error:\w+:SSL routines:[^:]*:([^:]*).*/s;
 
 /** Removes times from a message: the same error must have the same text in every reconcile. Node also gives advice that only helps its developers. */
-const stabilizeMessage = (words: string): string =>
-  words
+const stabilizeMessage = (text: string): string =>
+  text
     .replace(/; if the root CA is installed locally, .*$/s, '')
     .replace(/^Deadline exceeded after .*$/s, 'no answer within the deadline')
     .replace(/ \(\d{4}-\d\d-\d\dT[\d:.]+Z\)/g, '');
@@ -70,18 +70,18 @@ const etcdCodeByGrpcStatus: ReadonlyMap<status, EtcdCode> = new Map<status, Etcd
 ]);
 
 /** Our error code for an error message of etcd or gRPC. Undefined for an unknown message. */
-function codeOfMessage(words: string): EtcdCode | undefined {
+function codeOfMessage(text: string): EtcdCode | undefined {
   // The text goes on with a cause. As after our own deadline, etcd possibly made the change.
-  if (words.startsWith('request timed out')) return 'DeadlineExceeded';
-  return codesByMessage.get(words) ?? connectionFailureCode(words);
+  if (text.startsWith('request timed out')) return 'DeadlineExceeded';
+  return codesByMessage.get(text) ?? connectionFailureCode(text);
 }
 
 /**
  * The code for a host that answers that nothing listens on the port, or accepts the connection and then ends it. A lost or disconnected host does not answer.
  */
-function connectionFailureCode(words: string): EtcdCode | undefined {
-  if (/\bconnect ECONNREFUSED\b/.test(words)) return 'ConnectionRefused';
-  return /\b(?:certificate|TLS|SSL)\b|\bECONNRESET\b|^Failed to connect$/i.test(words) ? 'ConnectionEnded' : undefined;
+function connectionFailureCode(text: string): EtcdCode | undefined {
+  if (/\bconnect ECONNREFUSED\b/.test(text)) return 'ConnectionRefused';
+  return /\b(?:certificate|TLS|SSL)\b|\bECONNRESET\b|^Failed to connect$/i.test(text) ? 'ConnectionEnded' : undefined;
 }
 
 /** Whether the error is a gRPC status error of grpc-js. */

@@ -156,8 +156,8 @@ export async function fetchResponse(wanted: PageRequest, milliseconds: number) {
   } catch (error) {
     if (error instanceof RangeError) throw new EtcdError('Refused', `${describeRequest(wanted)}: ${error.message}`);
     if (!signal.aborted) throw error;
-    const words = `${describeRequest(wanted)}: no answer within ${milliseconds} ms`;
-    throw new EtcdError('DeadlineExceeded', words, { cause: error });
+    const text = `${describeRequest(wanted)}: no answer within ${milliseconds} ms`;
+    throw new EtcdError('DeadlineExceeded', text, { cause: error });
   }
 }
 

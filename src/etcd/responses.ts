@@ -35,10 +35,10 @@ export function toEtcdMember({ ID, name, peerURLs, clientURLs, isLearner }: Memb
  * Reads the debug text of an alarm, `memberID:123 alarm:NOSPACE `. Spaces differ by version, and a member ID of zero is left out.
  * Undefined for other texts, such as `etcdserver: no leader`.
  */
-function parseAlarm(words: string): Alarm | undefined {
-  const type = /\balarm:\s*(\w+)/.exec(words)?.[1];
+function parseAlarm(text: string): Alarm | undefined {
+  const type = /\balarm:\s*(\w+)/.exec(text)?.[1];
   if (type === undefined) return undefined;
-  const memberID = BigInt(/\bmemberID:\s*(\d+)/.exec(words)?.[1] ?? 0);
+  const memberID = BigInt(/\bmemberID:\s*(\d+)/.exec(text)?.[1] ?? 0);
   return { type: alarmTypes.find((known) => known === type) ?? 'UNKNOWN', ...(memberID === 0n ? {} : { memberID }) };
 }
 

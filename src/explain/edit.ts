@@ -1,9 +1,11 @@
 // What an edit of an EtcdCluster would do, before the edit is applied. Pure.
 import { clusterName } from '../controllers/cluster/assess/identity.ts';
 import { isHealthy } from '../controllers/cluster/assess/members.ts';
+import { grownSizeOf } from '../controllers/cluster/observed/grown-size.ts';
 import type { ObservedMember } from '../controllers/cluster/observed/member.ts';
 import type { Observed } from '../controllers/cluster/observed/observed.ts';
 import { withDefaults } from '../crd/defaults.ts';
+import { withGrownSize } from '../crd/helpers/grown-size.ts';
 import type { EtcdCluster } from '../crd/schema/etcdcluster.ts';
 import { printableParagraphs } from '../values/printable.ts';
 import { isRecord, deepEqual } from '../values/same.ts';
@@ -35,7 +37,7 @@ export function explainEdit({ observed: before }: Dump, edited: EtcdCluster): st
 export const withEdit = (o: Observed, { metadata, spec }: EtcdCluster): Observed => ({
   ...o,
   members: o.members.map((m) => withConnections(o, m)),
-  cluster: { ...o.cluster, metadata, spec: withDefaults(spec) },
+  cluster: { ...o.cluster, metadata, spec: withGrownSize(withDefaults(spec), grownSizeOf(o)) },
 });
 
 /** Assumes that healthy members are connected to each other: the operator reads connections only when a change needs them. */

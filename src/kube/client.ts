@@ -177,8 +177,9 @@ class Client implements Kube {
     }
   }
 
-  async create<T extends KubeObject>(kind: Kind<T>, object: T): Promise<T> {
-    const path = collectionPath(kind, objectNameOf(object), { fieldManager: this.#fieldManager });
+  async create<T extends KubeObject>(kind: Kind<T>, object: T, { dryRun }: Pick<Patch, 'dryRun'> = {}): Promise<T> {
+    const query = { fieldManager: this.#fieldManager, dryRun: dryRun && 'All' };
+    const path = collectionPath(kind, objectNameOf(object), query);
     const body = withTypeMeta(kind, object);
     return this.#write('create', kind, objectNameOf(object), { method: 'POST', path, body });
   }

@@ -89,7 +89,7 @@ export interface Kube {
   /** By default a consistent list: it contains every write that was answered before. All items have apiVersion and kind. */
   list<T extends KubeObject>(kind: Kind<T>, options: ListOptions<NoInfer<T>>): Promise<List<T>>;
   /** POST. Fails with AlreadyExists if the name is taken. */
-  create<T extends KubeObject>(kind: Kind<T>, object: T): Promise<T>;
+  create<T extends KubeObject>(kind: Kind<T>, object: T, how?: Pick<Patch, 'dryRun'>): Promise<T>;
   /**
    * Server-side apply with force. An existing object needs `metadata.uid`: without it, the server would create a new object.
    * The status subresource checks `metadata.resourceVersion` instead. Fields of an earlier apply that are missing now are removed.

@@ -72,8 +72,8 @@ export class ReconcileMemoryBudget {
     if (this.#tryAdmit(namespace, reconcile, expected)) return;
     const { promise, resolve, reject } = Promise.withResolvers<void>();
     const wake = (): void => void (this.#tryAdmit(namespace, reconcile, expected) && resolve());
-    const words = 'other reconciles of this namespace hold too much memory';
-    const cancel = this.#clock.after(maxWaitMs, () => reject(new KubeError('Timeout', words)));
+    const text = 'other reconciles of this namespace hold too much memory';
+    const cancel = this.#clock.after(maxWaitMs, () => reject(new KubeError('Timeout', text)));
     namespace.waiting.add(wake);
     try {
       await promise;

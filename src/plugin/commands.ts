@@ -1,11 +1,8 @@
 // The commands. The list of all is at the end, and the longer ones have a file in commands/.
-import { text } from 'node:stream/consumers';
 import type { EtcdCluster, MemberStatus } from '../crd/schema/etcdcluster.ts';
-import { apiVersion, etcdClusters } from '../crd/kinds.ts';
 import { labels, annotations } from '../crd/labels.ts';
 import { readDump } from '../explain/dump.ts';
 import { explainEdit } from '../explain/edit.ts';
-import type { KubeObject } from '../kube/objects.ts';
 import { printableLines } from '../values/printable.ts';
 import {
   getNamedCluster,
@@ -15,7 +12,9 @@ import {
   pluginCommandFor,
   type Command,
   type Invocation,
+  clustersInFile,
 } from './command.ts';
+import { backupsCommand } from './commands/backups.ts';
 import { checkCommand } from './commands/check.ts';
 import { connectCommand } from './commands/connect.ts';
 import { credentialsCommand, replaceLoginCommand } from './commands/credentials.ts';
@@ -99,21 +98,9 @@ const planCommand: Command = {
   does: 'Shows what a changed EtcdCluster would do. Applies nothing',
   words: [1, 1],
   async run({ kubectl, words: [file = ''], say }) {
-    const input = file === '-' ? { input: await text(process.stdin) } : {};
-    const args = ['apply', '--dry-run=server', `--filename=${file}`];
-    const applied = await kubectl.json<KubeObject & { readonly items?: readonly KubeObject[] }>(args, {
-      ...input,
-      withoutObjects: true,
-    });
-    const clusters = (applied.items ?? [applied]).filter(isCluster);
-    if (clusters.length === 0) throw new CliError(`${file} has no EtcdCluster.`);
-    for (const cluster of clusters) say(await explainPlannedEdit(kubectl, cluster));
+    for (const cluster of await clustersInFile(kubectl, file)) say(await explainPlannedEdit(kubectl, cluster));
   },
 };
-
-/** Whether the object is an EtcdCluster of this operator. */
-const isCluster = (object: KubeObject): object is EtcdCluster =>
-  object.apiVersion === apiVersion && object.kind === etcdClusters.kind;
 
 /** Describes what applying this EtcdCluster would do, by the operator's last observation. */
 async function explainPlannedEdit(kubectl: Kubectl, cluster: EtcdCluster): Promise<string> {
@@ -193,6 +180,7 @@ export const commands: Readonly<Partial<Record<string, Command>>> = {
   wake: withOperatorCheck(wakeCommand),
   snapshot: withOperatorCheck(snapshotCommand),
   history: historyCommand,
+  backups: backupsCommand,
   restore: withOperatorCheck(restoreCliCommand),
   'recover-quorum': withOperatorCheck(recoverQuorumCommand),
   'move-in': moveInCommand,

@@ -35,7 +35,8 @@ function whyOutsideRange(cluster: EtcdCluster, target: ParsedRecoveryTarget, clo
   if (from === undefined || until === undefined)
     return `The history of ${clusterDisplayKey(cluster)} has no recovery window yet. To see why: ${pluginCommandFor(cluster, 'history')}`;
   if (target.target !== 'Time') return undefined;
-  if (target.time < parseTimeMs(from)) return `The history begins later. ${formatNearestTimes([from], clock)}`;
+  if (target.time < parseTimeMs(from))
+    return `The history begins later, and \`kubectl etcdc backups\` lists those of earlier clusters. ${formatNearestTimes([from], clock)}`;
   return whyTooNew(cluster, target.time, until, clock) ?? whyInGap(cluster, target.time, clock);
 }
 

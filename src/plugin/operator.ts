@@ -3,6 +3,7 @@ import { isObjectName } from '../crd/schema/patterns.ts';
 import { leaseKind, type Lease } from '../kube/objects.ts';
 import { namespaceLeaseName } from '../kube/sharding/namespace-leases.ts';
 import { replicaOwning } from '../kube/sharding/shard-table.ts';
+import { tryParseJSON } from '../values/json.ts';
 import { namespaceOfKey, splitKey, joinKey } from '../values/object-key.ts';
 import { quoteIfUnusual } from '../values/sentence.ts';
 import { CliError, KubectlError, nameArgument, type Kubectl } from './kubectl.ts';
@@ -38,7 +39,9 @@ export async function findOwningReplica(kubectl: Kubectl, namespace: string) {
   const lease = await readLease(kubectl, holder);
   const pod = (replicaOwning(lease, namespace) || holderOf(lease)).replace(/-[0-9a-f]{8}$/, '');
   if (!isObjectName(pod)) throw invalidHolderError(lease, pod);
-  const silent = Date.now() - renewedAt(lease);
+  const at = renewedAt(lease);
+  const skewMs = await clockSkewMs(kubectl, [{ at, patienceMs: replicaLeaseTimeoutMs }]);
+  const silent = Date.now() - skewMs - at;
   if (silent <= replicaLeaseTimeoutMs) return { namespace: home, pod };
   throw new CliError(
     `No operator works: the Pod ${pod} has stopped ${formatAge(silent)} ago. Run \`kubectl get pods -n ${home}\` to see why.`,
@@ -82,7 +85,7 @@ const renewedAt = ({ spec }: Lease): number => Date.parse(spec?.renewTime ?? '')
 
 /** The last heartbeat of an operator. */
 export interface OperatorHeartbeat {
-  /** Milliseconds since the epoch. */
+  /** Milliseconds since the epoch, to compare with the user's clock. */
   readonly at: number;
   /** After this time without another heartbeat, no operator works. In milliseconds. */
   readonly patienceMs: number;
@@ -114,7 +117,7 @@ export async function readOperatorHeartbeats(
       ),
     ),
   );
-  return new Map(
+  const heartbeats = new Map(
     found.items.map((lease) => {
       const renewed = leaders.get(lease.spec?.holderIdentity ?? '');
       const heartbeat: OperatorHeartbeat =
@@ -128,6 +131,21 @@ export async function readOperatorHeartbeats(
       return [lease.metadata?.namespace ?? '', heartbeat];
     }),
   );
+  const skewMs = await clockSkewMs(kubectl, [...heartbeats.values()]);
+  return new Map(
+    [...heartbeats].map(([namespace, { at, patienceMs }]) => [namespace, { at: at + skewMs, patienceMs }]),
+  );
+}
+
+/**
+ * How far the user's clock is ahead of the API server's. Zero if no heartbeat looks late, or the server does not say. Every user can create a
+ * SelfSubjectReview, which has the time of the server and is not stored.
+ */
+async function clockSkewMs(kubectl: Kubectl, heartbeats: readonly OperatorHeartbeat[]): Promise<number> {
+  if (heartbeats.every(({ at, patienceMs }) => Date.now() - at <= patienceMs)) return 0;
+  const review = tryParseJSON((await kubectl.tryRead(['auth', 'whoami', '--output=json'])) ?? '');
+  const serverNow = Date.parse(Object(review).metadata?.creationTimestamp);
+  return Number.isNaN(serverNow) ? 0 : Date.now() - serverNow;
 }
 
 /** Undefined if kubectl fails: most users are not allowed to read everything. */

@@ -119,9 +119,18 @@ const intendedOutageHeadlines: Readonly<Partial<Record<string, string>>> = {
   Deleting: 'IS BEING DELETED',
 };
 
-function availableHeadline({ failuresTolerated, size, plan }: EtcdClusterStatus, paint: Paint): string {
-  const noService = plan?.also?.find(({ reason }) => reason === 'NoClientService');
-  if (noService !== undefined) return `${paint('red', 'UNREACHABLE')}: ${printable(noService.message)}`;
+/** The headlines of warnings that say that clients cannot connect, the worst first. */
+const unreachableHeadlines = { NoClientService: 'UNREACHABLE', ServiceNotMoved: 'PARTLY UNREACHABLE' };
+
+function availableHeadline(status: EtcdClusterStatus, paint: Paint): string {
+  for (const [reason, text] of Object.entries(unreachableHeadlines)) {
+    const warning = status.plan?.also?.find((each) => each.reason === reason);
+    if (warning !== undefined) return `${paint('red', text)}: ${printable(warning.message)}`;
+  }
+  return faultToleranceHeadline(status, paint);
+}
+
+function faultToleranceHeadline({ failuresTolerated, size }: EtcdClusterStatus, paint: Paint): string {
   if (failuresTolerated === undefined) return paint('green', 'WORKS');
   if (failuresTolerated > 0) {
     const members = failuresTolerated === 1 ? 'member' : 'members';

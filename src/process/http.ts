@@ -17,8 +17,8 @@ export type HTTPRoutes = Readonly<Record<string, (query: URLSearchParams) => HTT
 
 /** The HTTP response of a health check: 200, or 503 with the problem. */
 export function healthCheckPage(check: HealthCheck): HTTPPage {
-  const trouble = check();
-  return { status: trouble === undefined ? 200 : 503, type: 'text/plain', body: `${trouble ?? 'ok'}\n` };
+  const problem = check();
+  return { status: problem === undefined ? 200 : 503, type: 'text/plain', body: `${problem ?? 'ok'}\n` };
 }
 
 /** Starts an HTTP server, and resolves when it listens. Throws a ConfigError if the port is in use. */

@@ -17,7 +17,7 @@ export const createLog = (level: string): Logger =>
 const repeatIntervalMs = 60_000;
 
 /** Returns whether to log an error that recurs every few seconds: true for the first, for each new text of this kind, and again after a minute. */
-export function createLogDeduplicator(clock: Clock): (kind: string, words: string) => boolean {
+export function createLogDeduplicator(clock: Clock): (kind: string, text: string) => boolean {
   const said = new Map<string, { readonly words: string; readonly at: number }>();
   return (kind, words) => {
     const last = said.get(kind);

@@ -119,7 +119,7 @@ const connectionProblemByCode: ReadonlyMap<unknown, ConnectionProblem> = new Map
 export const connectionProblemOf = (error: unknown): ConnectionProblem | undefined =>
   causesOf(error)
     .map(({ code }) => connectionProblemByCode.get(code))
-    .find((trouble) => trouble !== undefined);
+    .find((problem) => problem !== undefined);
 
 /** The fields of the errors of Node. */
 interface NodeErrorFields {

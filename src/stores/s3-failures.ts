@@ -174,12 +174,12 @@ export const isCredentialsError = (error: unknown): boolean =>
 function connectionAdvice(error: ConnectionError, { endpoint, pathStyle, bucket }: S3Destination): string | undefined {
   const { code }: { code?: unknown } = Object(error.cause);
   // A DNS server without a way out of the cluster fails for each name that it does not know.
-  const trouble = code === 'EAI_AGAIN' ? 'host' : connectionProblemOf(error);
-  if (endpoint === undefined && trouble === 'host') return 'Check `s3.region`, or set `s3.endpoint`';
+  const problem = code === 'EAI_AGAIN' ? 'host' : connectionProblemOf(error);
+  if (endpoint === undefined && problem === 'host') return 'Check `s3.region`, or set `s3.endpoint`';
   const hasBucket = !pathStyle && error.host.startsWith(`${bucket}.`);
-  if (hasBucket && (trouble === 'host' || trouble === 'name'))
+  if (hasBucket && (problem === 'host' || problem === 'name'))
     return 'Set `s3.pathStyle` to true, or check `s3.endpoint`';
-  return trouble === undefined ? adviceForPort(code, endpoint) : adviceByConnectionProblem[trouble];
+  return problem === undefined ? adviceForPort(code, endpoint) : adviceByConnectionProblem[problem];
 }
 
 /** The advice for a refused or reset connection to S3: check the port or the scheme. */

@@ -13,11 +13,11 @@ export const formatShortList = (names: readonly string[], most = 3): string =>
     ? formatList(names)
     : `${names.slice(0, most).join(', ')} and ${String(names.length - most)} more`;
 
-/** The status message for a failed attempt that is retried. `words` is the error of Kubernetes or etcd, with or without a final full stop. */
-export const retryingMessage = (words: string): string =>
-  `The last attempt failed, and the operator tries again: ${withFullStop(words)}`;
+/** The status message for a failed attempt that is retried. `text` is the error of Kubernetes or etcd, with or without a final full stop. */
+export const retryingMessage = (text: string): string =>
+  `The last attempt failed, and the operator tries again: ${withFullStop(text)}`;
 
-export const withFullStop = (words: string): string => `${words.replace(/[\s.]+$/, '')}.`;
+export const withFullStop = (text: string): string => `${text.replace(/[\s.]+$/, '')}.`;
 
 /** Formats a user-chosen name. An unusual one is quoted, with escapes for what a terminal or a reader could take for more than text. */
 export function quoteIfUnusual(name: string): string {

@@ -31,16 +31,16 @@ const scenarioOf = (name: string, version: string, events: readonly ClusterEvent
   onlyLocal: true,
   timeoutSeconds: 3600,
   prepare: installApplications,
-  async run(trial) {
-    await createCluster(trial, version);
-    await runMatrix(trial, events);
+  async run(run) {
+    await createCluster(run, version);
+    await runMatrix(run, events);
   },
 });
 
 export const applications = [
   scenarioOf('ca-rotation', v36, [{ name: 'CA rotation', run: rotateCA }]),
   scenarioOf('maintenance', v35, [
-    { name: 'rolling restart', run: (trial) => operate(trial, 'restart', { type: 'Restart' }) },
+    { name: 'rolling restart', run: (run) => operate(run, 'restart', { type: 'Restart' }) },
     { name: 'upgrade', run: upgrade },
     { name: 'all members replaced', run: replaceAllMembers },
     { name: 'restore', isOutage: true, run: restore },
@@ -58,54 +58,54 @@ const specWith = (version: string, client: object) =>
     auth: { enabled: true, roles: [], users: [] },
   }) as const;
 
-async function createCluster(trial: ScenarioRun, version: string): Promise<void> {
-  const { namespace } = trial;
+async function createCluster(run: ScenarioRun, version: string): Promise<void> {
+  const { namespace } = run;
   // In a migration, the standby shows the same certificate.
   const extraNames = [`${standbyName}-client`, `*.${standbyName}-peers`].flatMap((host) => [
     `${host}.${namespace}.svc`,
     `${host}.${namespace}.svc.${domain}`,
   ]);
-  await applyCluster(trial, clusterName, specWith(version, { extraNames }));
+  await applyCluster(run, clusterName, specWith(version, { extraNames }));
   const users = realApplications.map(({ user }) => user);
-  for (const { metadata, spec } of users) await applyUser(trial, { ...metadata, namespace }, spec);
-  for (const { metadata } of users) await untilUser(trial, { ...metadata, namespace });
-  await waitUntilSettled(trial, clusterName);
+  for (const { metadata, spec } of users) await applyUser(run, { ...metadata, namespace }, spec);
+  for (const { metadata } of users) await untilUser(run, { ...metadata, namespace });
+  await waitUntilSettled(run, clusterName);
 }
 
 /** Creates an EtcdOperation, and waits for its success. */
-async function operate(trial: ScenarioRun, name: string, spec: object, seconds = waitTimeoutSeconds): Promise<void> {
-  const metadata = { namespace: trial.namespace, name };
+async function operate(run: ScenarioRun, name: string, spec: object, seconds = waitTimeoutSeconds): Promise<void> {
+  const metadata = { namespace: run.namespace, name };
   const object: object = { metadata, spec: { clusterName, ...spec } };
-  await trial.api.create(etcdOperations, object);
+  await run.api.create(etcdOperations, object);
   const look = async () => {
-    const { status } = await trial.api.get(etcdOperations, metadata);
+    const { status } = await run.api.get(etcdOperations, metadata);
     return status?.result === undefined ? { seen: status?.message ?? 'no status yet' } : { is: status };
   };
   const { result, message } = await until(`the end of the operation ${name}`, look, seconds);
   assertInvariant(result === 'Succeeded', `${name} ends with ${result}: ${message}`);
 }
 
-async function upgrade(trial: ScenarioRun): Promise<void> {
-  await trial.api.patch(etcdClusters, { namespace: trial.namespace, name: clusterName }, { spec: { version: v36 } });
-  const { status } = await waitUntilSettled(trial, clusterName);
+async function upgrade(run: ScenarioRun): Promise<void> {
+  await run.api.patch(etcdClusters, { namespace: run.namespace, name: clusterName }, { spec: { version: v36 } });
+  const { status } = await waitUntilSettled(run, clusterName);
   assertInvariant(status?.version === v36, `the cluster runs ${status?.version}`);
 }
 
-async function replaceAllMembers(trial: ScenarioRun): Promise<void> {
-  const { clusterID, members = [] } = (await waitUntilSettled(trial, clusterName)).status ?? {};
+async function replaceAllMembers(run: ScenarioRun): Promise<void> {
+  const { clusterID, members = [] } = (await waitUntilSettled(run, clusterName)).status ?? {};
   for (const { name: member } of members) {
-    await operate(trial, `replace-${member}`, { type: 'ReplaceMember', clusterID, member });
-    await waitUntilUnlisted(trial, clusterName, member);
-    await waitUntilSettled(trial, clusterName);
+    await operate(run, `replace-${member}`, { type: 'ReplaceMember', clusterID, member });
+    await waitUntilUnlisted(run, clusterName, member);
+    await waitUntilSettled(run, clusterName);
   }
 }
 
-async function restore(trial: ScenarioRun): Promise<void> {
-  await createBackupClaim(trial);
-  await createSnapshot(trial, 'first', { clusterName });
-  await waitForSnapshot(trial, 'first');
-  const { clusterID } = (await getCluster(trial, clusterName)).status ?? {};
-  await operate(trial, 'restore', {
+async function restore(run: ScenarioRun): Promise<void> {
+  await createBackupClaim(run);
+  await createSnapshot(run, 'first', { clusterName });
+  await waitForSnapshot(run, 'first');
+  const { clusterID } = (await getCluster(run, clusterName)).status ?? {};
+  await operate(run, 'restore', {
     type: 'Restore',
     clusterID,
     restore: { source: 'Snapshot', snapshotName: 'first' },
@@ -113,24 +113,24 @@ async function restore(trial: ScenarioRun): Promise<void> {
 }
 
 /** The applications keep their Service, their CA and their logins. */
-async function migrate(trial: ScenarioRun): Promise<void> {
+async function migrate(run: ScenarioRun): Promise<void> {
   const { server, client, operator } = tlsNames(clusterName);
-  const { endpoint } = (await getCluster(trial, clusterName)).status ?? {};
-  await applyCluster(trial, standbyName, {
+  const { endpoint } = (await getCluster(run, clusterName)).status ?? {};
+  await applyCluster(run, standbyName, {
     ...specWith(v36, { issuer: { type: 'Secret', secretName: server }, trustedCAs: [{ name: client }] }),
     standby: { endpoints: { urls: [endpoint], tlsSecret: operator }, services: [`${clusterName}-client`] },
   });
-  await waitUntilReadyToSwitch(trial);
-  await waitForSwitch(trial, await requestSwitch(trial));
-  await leaveStandby(trial);
+  await waitUntilReadyToSwitch(run);
+  await waitForSwitch(run, await requestSwitch(run));
+  await leaveStandby(run);
 }
 
 /** Applications get ten minutes for each step, so a rotation mostly waits. */
 const rotationSeconds = 2700;
 
 /** With the restarts that the guides name, and no others. */
-async function rotateCA(trial: ScenarioRun, running: RunningApplications): Promise<void> {
-  const read = (name: string) => secretAt(trial, { namespace: trial.namespace, name });
+async function rotateCA(run: ScenarioRun, running: RunningApplications): Promise<void> {
+  const read = (name: string) => secretAt(run, { namespace: run.namespace, name });
   const before = await Promise.all(applicationSecrets.map(read));
   const restartAfterNew = async (file: TLSFile) => {
     for (const [at, name] of applicationSecrets.entries()) {
@@ -139,10 +139,10 @@ async function rotateCA(trial: ScenarioRun, running: RunningApplications): Promi
       await until(`a new ${file} in ${name}`, look, rotationSeconds);
     }
     await running.restartFor(file);
-    trial.logProgress(`restarted the applications that read ${file} only once`);
+    run.logProgress(`restarted the applications that read ${file} only once`);
   };
   await Promise.all([
-    operate(trial, 'rotate', { type: 'RotateCertificates' }, rotationSeconds),
+    operate(run, 'rotate', { type: 'RotateCertificates' }, rotationSeconds),
     restartAfterNew('ca.crt').then(() => restartAfterNew('tls.crt')),
   ]);
 }

@@ -17,47 +17,47 @@ export const byHand: Scenario = {
   name: 'by-hand',
   level: 'full',
   lane: 'calm',
-  run: async (trial) => {
-    await Promise.all(['removed', 'added'].map((name) => applyCluster(trial, name, { size: 3 })));
-    await Promise.all([removed(trial), added(trial)]);
+  run: async (run) => {
+    await Promise.all(['removed', 'added'].map((name) => applyCluster(run, name, { size: 3 })));
+    await Promise.all([removed(run), added(run)]);
   },
 };
 
-async function removed(trial: ScenarioRun): Promise<void> {
-  await waitUntilSettled(trial, 'removed');
-  const writer = await startWriter(trial, 'removed');
-  const leader = (await leaderOf(trial, 'removed')).metadata.name;
-  const names = (await memberPods(trial, 'removed')).map(({ metadata }) => metadata.name);
+async function removed(run: ScenarioRun): Promise<void> {
+  await waitUntilSettled(run, 'removed');
+  const writer = await startWriter(run, 'removed');
+  const leader = (await leaderOf(run, 'removed')).metadata.name;
+  const names = (await memberPods(run, 'removed')).map(({ metadata }) => metadata.name);
   const victim = names.find((name) => name !== leader);
   assertInvariant(victim !== undefined, 'there is only one member');
-  const { id } = await statusOf(trial, victim);
+  const { id } = await statusOf(run, victim);
   // For 5 s after an election etcd lets nobody go.
-  await until('etcd to remove the member', async () => ({ is: await removeByHand(trial, leader, id) }));
-  trial.logProgress(`removed ${victim} by hand`);
+  await until('etcd to remove the member', async () => ({ is: await removeByHand(run, leader, id) }));
+  run.logProgress(`removed ${victim} by hand`);
   await until(`the Pod of ${victim} to be gone`, async () => {
-    const left = (await memberPods(trial, 'removed')).some(({ metadata }) => metadata.name === victim);
+    const left = (await memberPods(run, 'removed')).some(({ metadata }) => metadata.name === victim);
     return left ? { seen: 'it is still there' } : { is: true };
   });
-  await waitUntilSettled(trial, 'removed');
-  const now = await checkMembers(trial, 'removed', { size: 3, kept: [victim] });
+  await waitUntilSettled(run, 'removed');
+  const now = await checkMembers(run, 'removed', { size: 3, kept: [victim] });
   assertInvariant(!now.includes(victim), `${victim} was removed by hand and is a member again`);
   await expectServedThroughout(writer, 3);
 }
 
-async function added(trial: ScenarioRun): Promise<void> {
-  await waitUntilSettled(trial, 'added');
-  const leader = (await leaderOf(trial, 'added')).metadata.name;
+async function added(run: ScenarioRun): Promise<void> {
+  await waitUntilSettled(run, 'added');
+  const leader = (await leaderOf(run, 'added')).metadata.name;
   // For 5 s after an election etcd lets nobody in.
   const stray = await until('etcd to add the learner', async () => ({
-    is: await addLearnerByHand(trial, leader, strayURL),
+    is: await addLearnerByHand(run, leader, strayURL),
   }));
   const startedAt = performance.now();
-  trial.logProgress(`added a learner at ${strayURL} by hand`);
+  run.logProgress(`added a learner at ${strayURL} by hand`);
   await until('the stray learner to be taken out', async () => {
-    const listed = await listMembers(trial, leader);
+    const listed = await listMembers(run, leader);
     return listed.some(({ id }) => id === stray) ? { seen: 'it is still listed' } : { is: true };
   });
-  trial.logProgress(`taken out after ${((performance.now() - startedAt) / 1000).toFixed(1)} s`);
-  await waitUntilSettled(trial, 'added');
-  await checkMembers(trial, 'added', { size: 3 });
+  run.logProgress(`taken out after ${((performance.now() - startedAt) / 1000).toFixed(1)} s`);
+  await waitUntilSettled(run, 'added');
+  await checkMembers(run, 'added', { size: 3 });
 }

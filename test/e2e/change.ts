@@ -19,29 +19,29 @@ export const changeOfThree: Scenario = {
   name: 'change',
   level: 'core',
   lane: 'calm',
-  run: async (trial) => {
-    const { names, writer } = await createClusterWithWriter(trial, 'etcd', { size: 3 });
-    const before = await memberPods(trial, 'etcd');
+  run: async (run) => {
+    const { names, writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });
+    const before = await memberPods(run, 'etcd');
 
-    await applyCluster(trial, 'etcd', { size: 3, pod: { labels: { team: 'shop' } } });
-    await labelled(trial, 'shop');
-    await applyCluster(trial, 'etcd', { size: 3 });
-    await labelled(trial, undefined);
-    await applyCluster(trial, 'etcd', { size: 3, etcd: { snapshotCount: 20_000 }, rollout: { paused: true } });
-    await waitForPlan(trial, 'etcd', 'RolloutPaused');
+    await applyCluster(run, 'etcd', { size: 3, pod: { labels: { team: 'shop' } } });
+    await labelled(run, 'shop');
+    await applyCluster(run, 'etcd', { size: 3 });
+    await labelled(run, undefined);
+    await applyCluster(run, 'etcd', { size: 3, etcd: { snapshotCount: 20_000 }, rollout: { paused: true } });
+    await waitForPlan(run, 'etcd', 'RolloutPaused');
     assertInvariant(
-      uidsOf(await memberPods(trial, 'etcd')).join() === uidsOf(before).join(),
+      uidsOf(await memberPods(run, 'etcd')).join() === uidsOf(before).join(),
       'restarted though it is paused',
     );
     const startedAt = performance.now();
-    await changed(trial, { etcd: { snapshotCount: 20_000 } });
-    trial.logProgress(`the change took ${((performance.now() - startedAt) / 1000).toFixed(1)} s`);
-    await expectPodsRecreated(trial, 'etcd', before);
-    await leaderLast(trial);
+    await changed(run, { etcd: { snapshotCount: 20_000 } });
+    run.logProgress(`the change took ${((performance.now() - startedAt) / 1000).toFixed(1)} s`);
+    await expectPodsRecreated(run, 'etcd', before);
+    await leaderLast(run);
 
     // An image is tried before a member is stopped for it.
-    await wrong(trial, { image: { repository: 'example.invalid/etcd' } }, { words: 'cannot be pulled', left: 3 });
-    await checkSameMembers(trial, 'etcd', names);
+    await wrong(run, { image: { repository: 'example.invalid/etcd' } }, { words: 'cannot be pulled', left: 3 });
+    await checkSameMembers(run, 'etcd', names);
     await expectServedThroughout(writer, 3);
   },
 };
@@ -51,15 +51,15 @@ export const changeThatFails: Scenario = {
   name: 'change-that-fails',
   level: 'full',
   lane: 'calm',
-  run: async (trial) => {
-    const { names, writer } = await createClusterWithWriter(trial, 'etcd', { size: 3 });
+  run: async (run) => {
+    const { names, writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });
     await wrong(
-      trial,
+      run,
       { etcd: { extraArgs: { 'no-such-flag': 'x' } } },
       { words: 'flag provided but not defined', left: 2 },
     );
-    await wrong(trial, { resources: { requests: { cpu: '1000' } } }, { words: 'Insufficient cpu', left: 2 });
-    await checkSameMembers(trial, 'etcd', names);
+    await wrong(run, { resources: { requests: { cpu: '1000' } } }, { words: 'Insufficient cpu', left: 2 });
+    await checkSameMembers(run, 'etcd', names);
     await expectServedThroughout(writer, 3);
   },
 };
@@ -69,36 +69,36 @@ export const changeOfFive: Scenario = {
   name: 'change-of-five',
   level: 'full',
   lane: 'calm',
-  run: async (trial) => {
-    const { names, writer } = await createClusterWithWriter(trial, 'etcd', { size: 5 });
-    const before = await memberPods(trial, 'etcd');
-    const mostAway = watchMaxUnavailable(trial, 'etcd', 5);
-    await applyCluster(trial, 'etcd', { size: 5, integrity: { checkInterval: '4h' } });
-    await waitUntilSettled(trial, 'etcd');
+  run: async (run) => {
+    const { names, writer } = await createClusterWithWriter(run, 'etcd', { size: 5 });
+    const before = await memberPods(run, 'etcd');
+    const mostAway = watchMaxUnavailable(run, 'etcd', 5);
+    await applyCluster(run, 'etcd', { size: 5, integrity: { checkInterval: '4h' } });
+    await waitUntilSettled(run, 'etcd');
     const away = await mostAway();
     assertInvariant(away === 1, `${away} members were away at once`);
-    await expectPodsRecreated(trial, 'etcd', before);
-    await leaderLast(trial);
-    await checkSameMembers(trial, 'etcd', names);
+    await expectPodsRecreated(run, 'etcd', before);
+    await leaderLast(run);
+    await checkSameMembers(run, 'etcd', names);
     await expectServedThroughout(writer, 5);
   },
 };
 
-async function leaderLast(trial: ScenarioRun): Promise<void> {
-  const last = [...(await memberPods(trial, 'etcd'))].sort((a, b) => born(a) - born(b)).at(-1)?.metadata.name;
-  const { status } = await getCluster(trial, 'etcd');
+async function leaderLast(run: ScenarioRun): Promise<void> {
+  const last = [...(await memberPods(run, 'etcd'))].sort((a, b) => born(a) - born(b)).at(-1)?.metadata.name;
+  const { status } = await getCluster(run, 'etcd');
   const handedOver = status?.history?.find(
     ({ reason, message }) => reason === 'MovingLeader' && message.includes('restart'),
   )?.message;
   // On a busy machine an election may have come before.
   const isLast = handedOver === undefined || /etcd-\w+/.exec(handedOver)?.[0] === last;
   assertInvariant(isLast, `${last} was restarted last: ${handedOver}`);
-  trial.logProgress(handedOver ?? 'the leader had changed before');
+  run.logProgress(handedOver ?? 'the leader had changed before');
 }
 
-async function labelled(trial: ScenarioRun, team: string | undefined): Promise<void> {
+async function labelled(run: ScenarioRun, team: string | undefined): Promise<void> {
   await until(`all Pods to have the label ${team}`, async () => {
-    const found = (await memberPods(trial, 'etcd')).map(({ metadata }) => metadata.labels?.['team']);
+    const found = (await memberPods(run, 'etcd')).map(({ metadata }) => metadata.labels?.['team']);
     return found.every((label) => label === team) ? { is: true } : { seen: found.join() };
   });
 }
@@ -106,41 +106,41 @@ async function labelled(trial: ScenarioRun, team: string | undefined): Promise<v
 const born = ({ metadata }: { metadata: { creationTimestamp?: string | undefined } }): number =>
   Date.parse(metadata.creationTimestamp ?? '');
 
-async function changed(trial: ScenarioRun, wish: ClusterSpecInput): Promise<void> {
-  await applyCluster(trial, 'etcd', { size: 3, ...wish });
-  await waitUntilSettled(trial, 'etcd');
+async function changed(run: ScenarioRun, spec: ClusterSpecInput): Promise<void> {
+  await applyCluster(run, 'etcd', { size: 3, ...spec });
+  await waitUntilSettled(run, 'etcd');
 }
 
 /** It stops before the first member, or at it, in these words, and heals by itself when it is taken back. `left`: as they were, and serving. */
 async function wrong(
-  trial: ScenarioRun,
-  wish: ClusterSpecInput,
+  run: ScenarioRun,
+  spec: ClusterSpecInput,
   { words, left }: { words: string; left: number },
 ): Promise<void> {
-  const before = await memberPods(trial, 'etcd');
-  await applyCluster(trial, 'etcd', { size: 3, ...wish });
-  await waitForPlan(trial, 'etcd', 'RolloutStalled');
+  const before = await memberPods(run, 'etcd');
+  await applyCluster(run, 'etcd', { size: 3, ...spec });
+  await waitForPlan(run, 'etcd', 'RolloutStalled');
   // A kubelet first tells that the old container has ended.
-  const status = await untilCluster(trial, 'etcd', `to say "${words}"`, ({ status: seen }) => {
+  const status = await untilCluster(run, 'etcd', `to say "${words}"`, ({ status: seen }) => {
     const message = seen?.plan?.message ?? '';
     return message.includes(words) ? { is: seen } : { seen: message };
   });
-  const same = await remainingPods(trial, 'etcd', before);
+  const same = await remainingPods(run, 'etcd', before);
   assertInvariant(same.length === left && status?.readyMembers === left, `${same.length} Pods are as they were`);
-  await changed(trial, {});
+  await changed(run, {});
 }
 
 export const changeOfOne: Scenario = {
   name: 'change-of-one',
   level: 'full',
   lane: 'calm',
-  run: async (trial) => {
-    const { names: before, writer } = await createClusterWithWriter(trial, 'etcd', { size: 1 });
-    await applyCluster(trial, 'etcd', { size: 1, etcd: { snapshotCount: 20_000 } });
-    await waitUntilSettled(trial, 'etcd');
-    const after = await checkMembers(trial, 'etcd', { size: 1 });
+  run: async (run) => {
+    const { names: before, writer } = await createClusterWithWriter(run, 'etcd', { size: 1 });
+    await applyCluster(run, 'etcd', { size: 1, etcd: { snapshotCount: 20_000 } });
+    await waitUntilSettled(run, 'etcd');
+    const after = await checkMembers(run, 'etcd', { size: 1 });
     assertInvariant(after.join() !== before.join(), 'the only member was restarted');
-    const { status } = await getCluster(trial, 'etcd');
+    const { status } = await getCluster(run, 'etcd');
     assertInvariant(
       status?.rollout === undefined,
       `the status still tells of a rollout: ${JSON.stringify(status?.rollout)}`,

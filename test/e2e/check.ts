@@ -17,42 +17,42 @@ export const checkPerformance: Scenario = {
   level: 'full',
   lane: 'calm',
   onlyLocal: true,
-  run: async (trial) => {
-    await createSecret(trial, 'login', { password: 'the-password' });
-    await applyCluster(trial, 'etcd', { ...secureSpec, size: 3 });
-    await waitUntilSettled(trial, 'etcd');
-    const writer = await startWriter(trial, 'etcd');
+  run: async (run) => {
+    await createSecret(run, 'login', { password: 'the-password' });
+    await applyCluster(run, 'etcd', { ...secureSpec, size: 3 });
+    await waitUntilSettled(run, 'etcd');
+    const writer = await startWriter(run, 'etcd');
     // The verdict depends on the machine, and so does the exit code.
     const said = await runShell(
-      trial,
-      `etcdc check -n ${trial.namespace} --stop-leader --kill-leader --duration=90s || true`,
+      run,
+      `etcdc check -n ${run.namespace} --stop-leader --kill-leader --duration=90s || true`,
     );
-    trial.logProgress(said);
+    run.logProgress(said);
     for (const words of [/of 90 s/, /no acknowledged write lost/, /StopLeader ended/, /KillLeader ended/])
       expectMatch(said, words);
-    assertInvariant((await keysOfTests(trial)) === 0, 'the test has left keys');
-    await waitUntilSettled(trial, 'etcd');
-    await withKilledAgent(trial);
+    assertInvariant((await keysOfTests(run)) === 0, 'the test has left keys');
+    await waitUntilSettled(run, 'etcd');
+    await withKilledAgent(run);
     await writer.verify(3);
   },
 };
 
-async function keysOfTests(trial: ScenarioRun): Promise<number> {
+async function keysOfTests(run: ScenarioRun): Promise<number> {
   return (
-    JSON.parse(await etcdctlAsAdmin(trial, 'etcd', 'get', checkKeyPrefix, '--prefix', '--limit=1', '-wjson')).count ?? 0
+    JSON.parse(await etcdctlAsAdmin(run, 'etcd', 'get', checkKeyPrefix, '--prefix', '--limit=1', '-wjson')).count ?? 0
   );
 }
 
-async function withKilledAgent(trial: ScenarioRun): Promise<void> {
-  const { api, namespace } = trial;
+async function withKilledAgent(run: ScenarioRun): Promise<void> {
+  const { api, namespace } = run;
   const spec = { clusterName: 'etcd', type: 'CheckPerformance', check: { duration: '5m' } };
   const object: object = { metadata: { name: 'killed', namespace }, spec };
   await api.create(etcdOperations, object);
   await until('the agent to write more keys than one request deletes', async () => {
-    const keys = await keysOfTests(trial);
+    const keys = await keysOfTests(run);
     return keys > 1_000 ? { is: true } : { seen: `${keys} keys` };
   });
-  await deletePods(trial, await api.list(podKind, { namespace, labels: `${labels.operation}=killed` }), {
+  await deletePods(run, await api.list(podKind, { namespace, labels: `${labels.operation}=killed` }), {
     gracePeriodSeconds: 1,
   });
   const {
@@ -63,7 +63,7 @@ async function withKilledAgent(trial: ScenarioRun): Promise<void> {
     const { status } = await api.get(etcdOperations, { namespace, name: 'killed' });
     return status?.result === undefined ? { seen: status?.message ?? '' } : { is: status };
   });
-  trial.logProgress(message);
+  run.logProgress(message);
   assertInvariant(result === 'Failed' && check?.verdict === 'Unclear', message);
-  assertInvariant((await keysOfTests(trial)) === 0, 'the killed agent has left keys');
+  assertInvariant((await keysOfTests(run)) === 0, 'the killed agent has left keys');
 }

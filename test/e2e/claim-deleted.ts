@@ -14,30 +14,30 @@ export const claimDeleted: Scenario = {
   name: 'claim-deleted',
   level: 'full',
   lane: 'calm',
-  run: async (trial) => {
-    const { writer } = await createClusterWithWriter(trial, 'etcd', { size: 3 });
-    const leader = await leaderOf(trial, 'etcd');
-    await trial.api.delete(claimKind, { namespace: trial.namespace, name: leader.metadata.name });
-    trial.logProgress(`deleted the claim of ${leader.metadata.name}, which leads`);
-    await expectThroughout('three voters, of which none is stopped', gone(trial, leader), () => nothingStopped(trial));
-    await waitUntilSettled(trial, 'etcd');
-    const now = await checkMembers(trial, 'etcd', { size: 3 });
+  run: async (run) => {
+    const { writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });
+    const leader = await leaderOf(run, 'etcd');
+    await run.api.delete(claimKind, { namespace: run.namespace, name: leader.metadata.name });
+    run.logProgress(`deleted the claim of ${leader.metadata.name}, which leads`);
+    await expectThroughout('three voters, of which none is stopped', gone(run, leader), () => nothingStopped(run));
+    await waitUntilSettled(run, 'etcd');
+    const now = await checkMembers(run, 'etcd', { size: 3 });
     assertInvariant(!now.includes(leader.metadata.name), 'the member whose claim was deleted is still there');
     await expectServedThroughout(writer, 3);
   },
 };
 
-async function gone(trial: ScenarioRun, { metadata: { name, uid } }: MemberPod): Promise<void> {
+async function gone(run: ScenarioRun, { metadata: { name, uid } }: MemberPod): Promise<void> {
   await until(`${name} to be replaced`, async () => {
-    const left = (await memberPods(trial, 'etcd')).find((pod) => pod.metadata.uid === uid);
+    const left = (await memberPods(run, 'etcd')).find((pod) => pod.metadata.uid === uid);
     return left === undefined ? { is: true } : { seen: 'its Pod is still there' };
   });
 }
 
-async function nothingStopped(trial: ScenarioRun) {
-  const pods = await memberPods(trial, 'etcd');
+async function nothingStopped(run: ScenarioRun) {
+  const pods = await memberPods(run, 'etcd');
   const [asked] = pods.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
-  const listed = await listMembers(trial, asked?.metadata.name ?? '');
+  const listed = await listMembers(run, asked?.metadata.name ?? '');
   const voters = listed.filter(({ isLearner }) => !isLearner);
   const stopped = pods
     .filter(({ metadata }) => metadata.deletionTimestamp !== undefined)

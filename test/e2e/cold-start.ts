@@ -12,27 +12,27 @@ export const coldStart: Scenario = {
   name: 'cold-start',
   level: 'full',
   lane: 'calm',
-  run: async (trial) => {
-    await applyCluster(trial, 'etcd', { size: 3 });
-    const before = await waitUntilSettled(trial, 'etcd');
-    const volumes = (await memberClaims(trial, 'etcd')).map(({ metadata }) => metadata.uid).sort();
-    const writer = await startWriter(trial, 'etcd');
-    const pods = await memberPods(trial, 'etcd');
-    await deletePods(trial, pods);
+  run: async (run) => {
+    await applyCluster(run, 'etcd', { size: 3 });
+    const before = await waitUntilSettled(run, 'etcd');
+    const volumes = (await memberClaims(run, 'etcd')).map(({ metadata }) => metadata.uid).sort();
+    const writer = await startWriter(run, 'etcd');
+    const pods = await memberPods(run, 'etcd');
+    await deletePods(run, pods);
     const old = new Set(pods.map(({ metadata }) => metadata.uid));
     await until('the old Pods to be gone', async () => {
-      const left = (await memberPods(trial, 'etcd')).filter(({ metadata }) => old.has(metadata.uid));
+      const left = (await memberPods(run, 'etcd')).filter(({ metadata }) => old.has(metadata.uid));
       return left.length === 0 ? { is: true } : { seen: `${left.length} left` };
     });
-    await waitUntilSettled(trial, 'etcd');
-    await checkMembers(trial, 'etcd', { size: 3 });
+    await waitUntilSettled(run, 'etcd');
+    await checkMembers(run, 'etcd', { size: 3 });
     await writer.waitForWrites(100);
     await writer.verify(3);
-    const unchecked = (await memberTickets(trial, 'etcd')).filter(({ data = {} }) => !hasInitialCorruptCheck(data));
+    const unchecked = (await memberTickets(run, 'etcd')).filter(({ data = {} }) => !hasInitialCorruptCheck(data));
     assertInvariant(unchecked.length === 0, `no check at boot in ${namesOf(unchecked).join()}`);
-    const after = await getCluster(trial, 'etcd');
+    const after = await getCluster(run, 'etcd');
     assertInvariant(after.status?.clusterID === before.status?.clusterID, 'it came back as another etcd cluster');
-    const kept = (await memberClaims(trial, 'etcd')).map(({ metadata }) => metadata.uid).sort();
+    const kept = (await memberClaims(run, 'etcd')).map(({ metadata }) => metadata.uid).sort();
     assertInvariant(kept.join() === volumes.join(), 'it came back on other volumes');
   },
 };

@@ -16,20 +16,20 @@ export const snapshotsComeBack: Scenario = {
   builds: ['versitygw'],
   lane: 'calm',
   onlyLocal: true,
-  run: async (trial) => {
-    const { api } = trial;
-    const { writer } = await createClusterWithWriter(trial, 'etcd', { size: 1 });
-    const destination = await startS3(trial);
-    await createS3Credentials(trial);
-    const written = await snapshotUnderLoad(writer, trial, 'first', { destination });
-    await createSnapshot(trial, 'second', { destination });
-    const second = await waitForSnapshot(trial, 'second');
-    const first = await waitForSnapshot(trial, 'first');
+  run: async (run) => {
+    const { api } = run;
+    const { writer } = await createClusterWithWriter(run, 'etcd', { size: 1 });
+    const destination = await startS3(run);
+    await createS3Credentials(run);
+    const written = await snapshotUnderLoad(writer, run, 'first', { destination });
+    await createSnapshot(run, 'second', { destination });
+    const second = await waitForSnapshot(run, 'second');
+    const first = await waitForSnapshot(run, 'first');
 
-    const namespace = `${trial.namespace}-other`;
-    const other = { ...trial, namespace };
+    const namespace = `${run.namespace}-other`;
+    const other = { ...run, namespace };
     await createNamespace(api, namespace);
-    trial.atEnd(() => removeNamespace(api, namespace));
+    run.atEnd(() => removeNamespace(api, namespace));
     await createS3Credentials(other);
     await applyCluster(other, 'etcd', { size: 1 });
     await applyCluster(other, 'again', {

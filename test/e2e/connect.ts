@@ -20,15 +20,15 @@ export const connect: Scenario = {
   builds: ['etcd-3.5'],
   lane: 'calm',
   onlyLocal: true,
-  run: async (trial) => {
+  run: async (run) => {
     const samples = [...guides.map(({ title }) => clusterOf(title)), clusterSample('events')];
     const clusters = new Map(samples.map((sample) => [sample.metadata.name, sample]));
-    for (const sample of clusters.values()) await applySmall(trial, sample);
-    for (const { title } of guides) await applyUser(trial, title);
-    for (const name of clusters.keys()) await waitUntilSettled(trial, name);
-    await using site = siteOf(trial);
-    await keepEventsApart(trial, site);
-    for (const guide of guides) await follow(trial, site, guide);
+    for (const sample of clusters.values()) await applySmall(run, sample);
+    for (const { title } of guides) await applyUser(run, title);
+    for (const name of clusters.keys()) await waitUntilSettled(run, name);
+    await using site = siteOf(run);
+    await keepEventsApart(run, site);
+    for (const guide of guides) await follow(run, site, guide);
   },
 };
 
@@ -59,25 +59,25 @@ async function replace({ api, namespace }: ScenarioRun, site: Site, name: string
   return written(site, name, before);
 }
 
-async function follow(trial: ScenarioRun, site: Site, guide: Guide): Promise<void> {
+async function follow(run: ScenarioRun, site: Site, guide: Guide): Promise<void> {
   const sample = operatorSampleOf(guide.title);
   const secret = sample.kind === 'EtcdUser' ? secretOf(sample) : tlsNames(sample.metadata.name).user('admin');
   await written(site, secret);
   await using application = await guide.start(site);
   await waitUntilWorking(application, `for ${guide.title}`);
-  await replace(trial, site, secret);
+  await replace(run, site, secret);
   await application.refreshMounts();
   await application.use();
   if (guide.certificateNeedsRestart) {
     await application.restart();
     await waitUntilWorking(application, `for ${guide.title}, with a new login`);
   }
-  trial.logProgress(`${guide.title} works, also after its Secret was replaced`);
+  run.logProgress(`${guide.title} works, also after its Secret was replaced`);
 }
 
-async function keepEventsApart(trial: ScenarioRun, site: Site): Promise<void> {
+async function keepEventsApart(run: ScenarioRun, site: Site): Promise<void> {
   await written(site, 'kube-apiserver-etcd');
-  const renewed = await replace(trial, site, tlsNames('control-plane').server);
+  const renewed = await replace(run, site, tlsNames('control-plane').server);
   await until('events to show the new certificate of control-plane', async () => {
     const shown = await site.secret(tlsNames('events').server);
     return shown['tls.crt'] === renewed['tls.crt'] ? { is: true } : { seen: 'another certificate' };
@@ -92,5 +92,5 @@ async function keepEventsApart(trial: ScenarioRun, site: Site): Promise<void> {
   assertInvariant((await eventsIn('control-plane')) === '', 'control-plane has Events');
   const ofOthers = await eventsIn('events', 'kcp-etcd').catch(String);
   assertInvariant(ofOthers.includes('permission denied'), `another user of control-plane reads: ${ofOthers}`);
-  trial.logProgress('the Events are in memory, and only kube-apiserver reads them');
+  run.logProgress('the Events are in memory, and only kube-apiserver reads them');
 }

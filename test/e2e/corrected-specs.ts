@@ -35,38 +35,38 @@ const mistakesOfPods: Mistakes = {
   unit: { wrong: { resources: { limits: { memory: '513m' } } }, says: '512m is half a byte' },
 };
 
-const correctAll = (trial: ScenarioRun, all: Mistakes): readonly Promise<void>[] =>
-  Object.entries(all).map(([name, mistake]) => correct(trial, name, mistake));
+const correctAll = (run: ScenarioRun, all: Mistakes): readonly Promise<void>[] =>
+  Object.entries(all).map(([name, mistake]) => correct(run, name, mistake));
 
 export const correctedSpecs: readonly Scenario[] = [
   {
     name: 'corrected-specs',
     level: 'full',
     lane: 'calm',
-    run: async (trial) => {
-      await Promise.all([...correctAll(trial, mistakes), startWithThree(trial, 'size')]);
+    run: async (run) => {
+      await Promise.all([...correctAll(run, mistakes), startWithThree(run, 'size')]);
     },
   },
   {
     name: 'corrected-specs-of-pods',
     level: 'full',
     lane: 'calm',
-    run: async (trial) => {
-      await Promise.all(correctAll(trial, mistakesOfPods));
+    run: async (run) => {
+      await Promise.all(correctAll(run, mistakesOfPods));
     },
   },
 ];
 
 /** Five members are asked for, and only three nodes have room. The cluster serves without the other two. */
-async function startWithThree(trial: ScenarioRun, name: string): Promise<void> {
+async function startWithThree(run: ScenarioRun, name: string): Promise<void> {
   const pod = { affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [besideNone(name)] } } };
-  await applyCluster(trial, name, { size: 5, pod });
-  await untilCluster(trial, name, 'to serve with three members', ({ status }) =>
+  await applyCluster(run, name, { size: 5, pod });
+  await untilCluster(run, name, 'to serve with three members', ({ status }) =>
     status?.readyMembers === 3 ? { is: true } : { seen: status?.plan?.message ?? 'nothing' },
   );
-  await applyCluster(trial, name, { size: 3, pod });
-  await waitUntilSettled(trial, name);
-  await checkMembers(trial, name, { size: 3 });
+  await applyCluster(run, name, { size: 3, pod });
+  await waitUntilSettled(run, name);
+  await checkMembers(run, name, { size: 3 });
 }
 
 /** No two members of the cluster on one node. */
@@ -75,13 +75,13 @@ const besideNone = (cluster: string): object => ({
   topologyKey: 'kubernetes.io/hostname',
 });
 
-async function correct(trial: ScenarioRun, name: string, { wrong, right, says }: Mistake): Promise<void> {
-  await applyCluster(trial, name, { size: 1, ...wrong });
-  await untilCluster(trial, name, `to say "${says}"`, ({ status }) => {
-    const words = `${status?.plan?.message ?? 'nothing'} ${status?.plan?.action ?? ''}`;
-    return words.includes(says) ? { is: true } : { seen: words };
+async function correct(run: ScenarioRun, name: string, { wrong, right, says }: Mistake): Promise<void> {
+  await applyCluster(run, name, { size: 1, ...wrong });
+  await untilCluster(run, name, `to say "${says}"`, ({ status }) => {
+    const text = `${status?.plan?.message ?? 'nothing'} ${status?.plan?.action ?? ''}`;
+    return text.includes(says) ? { is: true } : { seen: text };
   });
-  await applyCluster(trial, name, { size: 1, ...right });
-  await waitUntilSettled(trial, name);
-  await checkMembers(trial, name, { size: 1, version });
+  await applyCluster(run, name, { size: 1, ...right });
+  await waitUntilSettled(run, name);
+  await checkMembers(run, name, { size: 1, version });
 }

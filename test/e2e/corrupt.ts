@@ -11,23 +11,23 @@ import { expectServedThroughout, createClusterWithWriter } from '../support/e2e/
 import { until } from '../support/e2e/wait.ts';
 import type { Writer } from '../support/e2e/writer.ts';
 
-type Who = (trial: ScenarioRun, cluster: string) => Promise<MemberPod>;
+type Who = (run: ScenarioRun, cluster: string) => Promise<MemberPod>;
 
 const whileRunning = (name: string, level: Scenario['level'], who: Who): Scenario => ({
   name,
   level,
   lane: 'calm',
   onlyLocal: true,
-  run: async (trial) => {
-    const writer = await begin(trial);
-    const victim = await who(trial, 'etcd');
-    await corruptValue(trial, victim);
+  run: async (run) => {
+    const writer = await begin(run);
+    const victim = await who(run, 'etcd');
+    await corruptValue(run, victim);
     const startedAt = performance.now();
-    await compactUntil(trial, `${victim.metadata.name} to be found`, async () => (await planOf(trial)) !== 'Settled');
+    await compactUntil(run, `${victim.metadata.name} to be found`, async () => (await planOf(run)) !== 'Settled');
     const foundAt = performance.now();
-    await replaced(trial, victim);
+    await replaced(run, victim);
     const seconds = (from: number, to: number) => ((to - from) / 1000).toFixed(1);
-    trial.logProgress(
+    run.logProgress(
       `found after ${seconds(startedAt, foundAt)} s, healed ${seconds(foundAt, performance.now())} s later`,
     );
     await expectServedThroughout(writer, 3);
@@ -42,13 +42,13 @@ export const corrupt: readonly Scenario[] = [
     level: 'full',
     lane: 'calm',
     onlyLocal: true,
-    run: async (trial) => {
-      const writer = await begin(trial);
-      const victim = await followerOf(trial, 'etcd');
-      await corruptValue(trial, victim);
-      await deletePods(trial, [victim]);
-      await compactUntil(trial, `${victim.metadata.name} to leave`, async () => !(await isMember(trial, victim)));
-      await replaced(trial, victim);
+    run: async (run) => {
+      const writer = await begin(run);
+      const victim = await followerOf(run, 'etcd');
+      await corruptValue(run, victim);
+      await deletePods(run, [victim]);
+      await compactUntil(run, `${victim.metadata.name} to leave`, async () => !(await isMember(run, victim)));
+      await replaced(run, victim);
       await expectServedThroughout(writer, 3);
     },
   },
@@ -57,56 +57,56 @@ export const corrupt: readonly Scenario[] = [
     level: 'full',
     lane: 'calm',
     onlyLocal: true,
-    run: async (trial) => {
-      const writer = await begin(trial);
-      const [right, ...wrong] = await memberPods(trial, 'etcd');
+    run: async (run) => {
+      const writer = await begin(run);
+      const [right, ...wrong] = await memberPods(run, 'etcd');
       assertInvariant(right !== undefined && wrong.length === 2, 'there are not three Pods');
-      for (const [index, pod] of wrong.entries()) await corruptValue(trial, pod, index);
-      await compactUntil(trial, 'no majority to be found', async () => (await planOf(trial)) === 'Corrupt');
-      const { plan, integrity } = (await waitForPlan(trial, 'etcd', 'Corrupt')).status ?? {};
+      for (const [index, pod] of wrong.entries()) await corruptValue(run, pod, index);
+      await compactUntil(run, 'no majority to be found', async () => (await planOf(run)) === 'Corrupt');
+      const { plan, integrity } = (await waitForPlan(run, 'etcd', 'Corrupt')).status ?? {};
       assertInvariant(new Set(integrity?.members?.map(({ hash }) => hash)).size === 3, JSON.stringify(integrity));
-      trial.logProgress(plan?.action ?? '');
-      for (const pod of wrong) await replace(trial, pod);
-      await waitUntilSettled(trial, 'etcd');
+      run.logProgress(plan?.action ?? '');
+      for (const pod of wrong) await replace(run, pod);
+      await waitUntilSettled(run, 'etcd');
       const names = wrong.map(({ metadata }) => metadata.name);
-      const now = await checkMembers(trial, 'etcd', { size: 3, kept: names });
+      const now = await checkMembers(run, 'etcd', { size: 3, kept: names });
       assertInvariant(now.includes(right.metadata.name), `${right.metadata.name} is no member any more`);
-      await expectOriginalValue(trial);
+      await expectOriginalValue(run);
       await expectServedThroughout(writer, 3);
     },
   },
 ];
 
 /** The value is in a page that etcd does not write again. */
-async function begin(trial: ScenarioRun): Promise<Writer> {
-  const { names, writer } = await createClusterWithWriter(trial, 'etcd', { size: 3 });
-  await putValue(trial, names[0] ?? '');
+async function begin(run: ScenarioRun): Promise<Writer> {
+  const { names, writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });
+  await putValue(run, names[0] ?? '');
   await writer.waitForWrites(400);
   return writer;
 }
 
-const planOf = async (trial: ScenarioRun): Promise<string | undefined> =>
-  (await getCluster(trial, 'etcd')).status?.plan?.reason;
+const planOf = async (run: ScenarioRun): Promise<string | undefined> =>
+  (await getCluster(run, 'etcd')).status?.plan?.reason;
 
-const isMember = async (trial: ScenarioRun, { metadata: { name } }: MemberPod): Promise<boolean> =>
-  (await getCluster(trial, 'etcd')).status?.members?.some((one) => one.name === name && one.role === 'voter') === true;
+const isMember = async (run: ScenarioRun, { metadata: { name } }: MemberPod): Promise<boolean> =>
+  (await getCluster(run, 'etcd')).status?.members?.some((one) => one.name === name && one.role === 'voter') === true;
 
-async function replaced(trial: ScenarioRun, victim: MemberPod): Promise<void> {
+async function replaced(run: ScenarioRun, victim: MemberPod): Promise<void> {
   const { name } = victim.metadata;
-  await until(`${name} to leave`, async () => ((await isMember(trial, victim)) ? { seen: 'a member' } : { is: true }));
-  const { status } = await waitUntilSettled(trial, 'etcd');
+  await until(`${name} to leave`, async () => ((await isMember(run, victim)) ? { seen: 'a member' } : { is: true }));
+  const { status } = await waitUntilSettled(run, 'etcd');
   assertInvariant(
     status?.integrity?.keptPVCs?.join() === name,
     `the status names ${JSON.stringify(status?.integrity)}`,
   );
-  const now = await checkMembers(trial, 'etcd', { size: 3, kept: [name] });
+  const now = await checkMembers(run, 'etcd', { size: 3, kept: [name] });
   assertInvariant(!now.includes(name), `${name} is a member again`);
-  await expectOriginalValue(trial);
+  await expectOriginalValue(run);
 }
 
 /** As the status says. */
-async function replace(trial: ScenarioRun, { metadata: { name } }: MemberPod): Promise<void> {
-  const clusterID = (await getCluster(trial, 'etcd')).status?.clusterID ?? '';
+async function replace(run: ScenarioRun, { metadata: { name } }: MemberPod): Promise<void> {
+  const clusterID = (await getCluster(run, 'etcd')).status?.clusterID ?? '';
   const spec = { clusterName: 'etcd', type: 'ReplaceMember', clusterID, member: name, ignoreWindow: false } as const;
-  await trial.api.create(etcdOperations, { metadata: { name: `replace-${name}`, namespace: trial.namespace }, spec });
+  await run.api.create(etcdOperations, { metadata: { name: `replace-${name}`, namespace: run.namespace }, spec });
 }

@@ -12,18 +12,18 @@ export const create: readonly Scenario[] = minors.map((minor) => ({
   level: 'full',
   builds: [`etcd-${minor}`],
   lane: 'calm',
-  run: async (trial) => {
+  run: async (run) => {
     const version = versions.etcd[minor];
-    await applyCluster(trial, 'one', { size: 1, version });
-    await applyCluster(trial, 'three', { size: 3, version });
-    await checkCreated(trial, 'one', 1, version);
-    await checkCreated(trial, 'three', 3, version);
+    await applyCluster(run, 'one', { size: 1, version });
+    await applyCluster(run, 'three', { size: 3, version });
+    await checkCreated(run, 'one', 1, version);
+    await checkCreated(run, 'three', 3, version);
   },
 }));
 
-async function checkCreated(trial: ScenarioRun, name: string, size: number, version: string): Promise<void> {
-  const { status } = await waitUntilSettled(trial, name);
-  await checkMembers(trial, name, { size, version });
+async function checkCreated(run: ScenarioRun, name: string, size: number, version: string): Promise<void> {
+  const { status } = await waitUntilSettled(run, name);
+  await checkMembers(run, name, { size, version });
   assertInvariant(status?.version === version, `${name} says that it runs ${status?.version}`);
   assertInvariant(status.membersReady === `${size}/${size}`, `${name} says ${status.membersReady}`);
   assertInvariant(

@@ -17,28 +17,28 @@ export const databaseFull: Scenario = {
   name: 'database-full',
   level: 'core',
   lane: 'calm',
-  run: async (trial) => {
-    const { names, writer } = await createClusterWithWriter(trial, 'etcd', { size: 3, etcd: { backendQuota: '32Mi' } });
-    const before = await memberPods(trial, 'etcd');
-    const count = await fillUntilNoSpace(trial, names[0] ?? '', 'one key');
+  run: async (run) => {
+    const { names, writer } = await createClusterWithWriter(run, 'etcd', { size: 3, etcd: { backendQuota: '32Mi' } });
+    const before = await memberPods(run, 'etcd');
+    const count = await fillUntilNoSpace(run, names[0] ?? '', 'one key');
     const startedAt = performance.now();
     await writer.waitForWrites(20);
-    trial.logProgress(
+    run.logProgress(
       `full after ${count} MB; writes again after ${((performance.now() - startedAt) / 1000).toFixed(1)} s`,
     );
-    const { status } = await waitUntilSettled(trial, 'etcd');
+    const { status } = await waitUntilSettled(run, 'etcd');
     assertInvariant(status?.alarms === undefined, `etcd still has the alarm ${status?.alarms?.join()}`);
-    assertInvariant((await remainingPods(trial, 'etcd', before)).length === 3, 'a member has restarted');
-    await checkSameMembers(trial, 'etcd', names);
+    assertInvariant((await remainingPods(run, 'etcd', before)).length === 3, 'a member has restarted');
+    await checkSameMembers(run, 'etcd', names);
     await expectServedThroughout(writer, 3);
   },
 };
 
 /** A defragmentation can make room for some more keys. Resolves when there is no room left. */
-async function overfilled(trial: ScenarioRun, member: string): Promise<Stored<EtcdCluster>> {
+async function overfilled(run: ScenarioRun, member: string): Promise<Stored<EtcdCluster>> {
   for (let written = 0; ;) {
-    written += await fillUntilNoSpace(trial, member, 'many keys', written);
-    const found = await untilCluster(trial, 'etcd', 'to have room or to need a larger volume', (seen) => {
+    written += await fillUntilNoSpace(run, member, 'many keys', written);
+    const found = await untilCluster(run, 'etcd', 'to have room or to need a larger volume', (seen) => {
       const { plan, alarms } = seen.status ?? {};
       const isOver = plan?.reason === 'NoSpace' || (plan?.reason === 'AlmostFull' && alarms === undefined);
       return isOver ? { is: seen } : { seen: plan?.message ?? 'no plan' };
@@ -53,22 +53,22 @@ export const databaseTooSmall: Scenario = {
   lane: 'calm',
   // A driver of somebody else would do it itself.
   onlyLocal: true,
-  run: async (trial) => {
-    const { names, writer } = await createClusterWithWriter(trial, 'etcd', { size: 3, storage: { size: '100Mi' } });
-    const { status } = await overfilled(trial, names[0] ?? '');
+  run: async (run) => {
+    const { names, writer } = await createClusterWithWriter(run, 'etcd', { size: 3, storage: { size: '100Mi' } });
+    const { status } = await overfilled(run, names[0] ?? '');
     const size = status?.neededStorageSize ?? '';
-    trial.logProgress(`${status?.plan?.action} (${size})`);
-    await applyCluster(trial, 'etcd', { size: 3, storage: { size } });
+    run.logProgress(`${status?.plan?.action} (${size})`);
+    await applyCluster(run, 'etcd', { size: 3, storage: { size } });
     for (const nth of [1, 2, 3]) {
       const claim = await until(`volume ${nth} to be asked for`, async () => {
-        const asked = (await memberClaims(trial, 'etcd')).find((each) => requested(each) !== capacity(each));
+        const asked = (await memberClaims(run, 'etcd')).find((each) => requested(each) !== capacity(each));
         return asked === undefined ? { seen: 'no claim asks' } : { is: asked };
       });
-      await playDriver(trial, claim, size);
+      await playDriver(run, claim, size);
     }
     await writer.waitForWrites(20);
-    await waitUntilSettled(trial, 'etcd');
-    await checkSameMembers(trial, 'etcd', names);
+    await waitUntilSettled(run, 'etcd');
+    await checkSameMembers(run, 'etcd', names);
     await writer.verify(3);
   },
 };

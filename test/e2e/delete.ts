@@ -14,29 +14,29 @@ export const deleted: Scenario = {
   name: 'delete-and-create-again',
   level: 'full',
   lane: 'calm',
-  run: async (trial) => {
-    await applyCluster(trial, 'etcd', { size: 3 });
-    const first = await waitUntilSettled(trial, 'etcd');
-    const kept = await claimNames(trial);
-    await deleteCluster(trial, 'etcd');
-    await until('everything but the claims to be gone', () => onlyClaimsLeft(trial));
-    assertInvariant((await claimNames(trial)).join() === kept.join(), 'the claims of the deleted cluster are gone');
+  run: async (run) => {
+    await applyCluster(run, 'etcd', { size: 3 });
+    const first = await waitUntilSettled(run, 'etcd');
+    const kept = await claimNames(run);
+    await deleteCluster(run, 'etcd');
+    await until('everything but the claims to be gone', () => onlyClaimsLeft(run));
+    assertInvariant((await claimNames(run)).join() === kept.join(), 'the claims of the deleted cluster are gone');
 
-    await applyCluster(trial, 'etcd', { size: 3 });
-    await saysRetained(trial, kept);
-    await expectStays('the absence of new Pods and claims', 4, () => nothingNew(trial, kept));
+    await applyCluster(run, 'etcd', { size: 3 });
+    await saysRetained(run, kept);
+    await expectStays('the absence of new Pods and claims', 4, () => nothingNew(run, kept));
 
-    await removeClaims(trial, kept);
-    const second = await waitUntilSettled(trial, 'etcd');
-    await checkMembers(trial, 'etcd', { size: 3 });
+    await removeClaims(run, kept);
+    const second = await waitUntilSettled(run, 'etcd');
+    await checkMembers(run, 'etcd', { size: 3 });
     assertInvariant(first.status?.clusterID !== second.status?.clusterID, 'the new cluster has the ID of the old one');
-    const reused = (await claimNames(trial)).filter((name) => kept.includes(name));
+    const reused = (await claimNames(run)).filter((name) => kept.includes(name));
     assertInvariant(reused.length === 0, `member names were used again: ${reused.join()}`);
   },
 };
 
-async function claimNames(trial: ScenarioRun): Promise<string[]> {
-  return (await memberClaims(trial, 'etcd')).map(({ metadata }) => metadata.name).sort();
+async function claimNames(run: ScenarioRun): Promise<string[]> {
+  return (await memberClaims(run, 'etcd')).map(({ metadata }) => metadata.name).sort();
 }
 
 async function onlyClaimsLeft({ api, namespace }: ScenarioRun) {
@@ -49,8 +49,8 @@ async function onlyClaimsLeft({ api, namespace }: ScenarioRun) {
   return left.length === 0 ? { is: true } : { seen: left.join(', ') };
 }
 
-async function saysRetained(trial: ScenarioRun, kept: readonly string[]): Promise<void> {
-  const { status } = await waitForPlan(trial, 'etcd', 'RetainedPVCs');
+async function saysRetained(run: ScenarioRun, kept: readonly string[]): Promise<void> {
+  const { status } = await waitForPlan(run, 'etcd', 'RetainedPVCs');
   assertInvariant(status?.plan?.kind === 'Stalled', `the plan is ${status?.plan?.kind}`);
   const unnamed = kept.filter((name) => !status.plan?.message.includes(name));
   assertInvariant(unnamed.length === 0, `"${status.plan.message}" does not name ${unnamed.join(', ')}`);
@@ -61,16 +61,16 @@ async function saysRetained(trial: ScenarioRun, kept: readonly string[]): Promis
   );
 }
 
-async function nothingNew(trial: ScenarioRun, kept: readonly string[]) {
-  const found = await memberPods(trial, 'etcd');
-  const names = await claimNames(trial);
+async function nothingNew(run: ScenarioRun, kept: readonly string[]) {
+  const found = await memberPods(run, 'etcd');
+  const names = await claimNames(run);
   const asBefore = found.length === 0 && names.join() === kept.join();
   return asBefore ? { is: true } : { seen: `${found.length} Pods, claims ${names.join()}` };
 }
 
-async function removeClaims(trial: ScenarioRun, names: readonly string[]): Promise<void> {
-  for (const name of names) await trial.api.delete(claimKind, { namespace: trial.namespace, name });
-  trial.logProgress(`deleted the claims ${names.join(', ')}`);
+async function removeClaims(run: ScenarioRun, names: readonly string[]): Promise<void> {
+  for (const name of names) await run.api.delete(claimKind, { namespace: run.namespace, name });
+  run.logProgress(`deleted the claims ${names.join(', ')}`);
 }
 
 /** The namespace of a cluster with TLS and a finalizer. */
@@ -79,22 +79,22 @@ export const namespaceDeleted: Scenario = {
   level: 'full',
   lane: 'calm',
   run: async (outer) => {
-    const trial = { ...outer, namespace: `${outer.namespace}-going` };
-    const { api, namespace } = trial;
-    await trial.kubectl(['create', 'namespace', namespace]);
-    await applyCluster(trial, 'etcd', { size: 3, tls: {}, storage: { retention: { whenDeleted: 'Delete' } } });
-    await waitUntilSettled(trial, 'etcd');
-    await trial.kubectl(['delete', 'namespace', namespace, '--wait=false']);
+    const run = { ...outer, namespace: `${outer.namespace}-going` };
+    const { api, namespace } = run;
+    await run.kubectl(['create', 'namespace', namespace]);
+    await applyCluster(run, 'etcd', { size: 3, tls: {}, storage: { retention: { whenDeleted: 'Delete' } } });
+    await waitUntilSettled(run, 'etcd');
+    await run.kubectl(['delete', 'namespace', namespace, '--wait=false']);
     const phases = new Set<string | undefined>();
     await until('the namespace to be gone', async () => {
-      const found = await trial.kubectl(['get', 'namespace', namespace, '--ignore-not-found']);
+      const found = await run.kubectl(['get', 'namespace', namespace, '--ignore-not-found']);
       for (const { status } of await api.list(etcdClusters, { namespace })) phases.add(status?.phase);
       return found.trim() === '' ? { is: true } : { seen: [...phases].join() };
     });
-    trial.logProgress(`phases: ${[...phases].join()}`);
+    run.logProgress(`phases: ${[...phases].join()}`);
     assertInvariant(!phases.has('ActionNeeded'), 'the cluster asked for a person');
     const selector = '--selector=app.kubernetes.io/name=etcd-operator';
-    const log = await trial.kubectl(['logs', '--namespace=etcd-operator-system', selector, '--tail=-1']);
+    const log = await run.kubectl(['logs', '--namespace=etcd-operator-system', selector, '--tail=-1']);
     const bad = log.split('\n').filter((line) => line.includes(namespace) && /"stack"|"Stalled"|Failed/.test(line));
     assertInvariant(bad.length === 0, `the log has ${bad.join('\n')}`);
   },

@@ -14,14 +14,14 @@ export const drained: Scenario = {
   name: 'drain',
   level: 'core',
   lane: 'nodes',
-  run: async (trial) => {
-    await Promise.all([applyCluster(trial, 'single', { size: 1 }), applyCluster(trial, 'etcd', { size: 3 })]);
-    await waitUntilSettled(trial, 'etcd');
-    await moved(trial);
-    const writer = await startWriter(trial, 'etcd');
-    for (const node of await nodeNames(trial)) await drainAndBack(trial, node);
-    await waitUntilSettled(trial, 'etcd');
-    await checkMembers(trial, 'etcd', { size: 3 });
+  run: async (run) => {
+    await Promise.all([applyCluster(run, 'single', { size: 1 }), applyCluster(run, 'etcd', { size: 3 })]);
+    await waitUntilSettled(run, 'etcd');
+    await moved(run);
+    const writer = await startWriter(run, 'etcd');
+    for (const node of await nodeNames(run)) await drainAndBack(run, node);
+    await waitUntilSettled(run, 'etcd');
+    await checkMembers(run, 'etcd', { size: 3 });
     await expectServedThroughout(writer, 3);
   },
 };
@@ -30,41 +30,41 @@ export const drainedAmidGrowth: Scenario = {
   name: 'drain-amid-growth',
   level: 'full',
   lane: 'nodes',
-  run: async (trial) => {
-    const { writer } = await createClusterWithWriter(trial, 'etcd', { size: 3 });
-    const [first = '', ...others] = await nodeNames(trial);
-    await applyCluster(trial, 'etcd', { size: 5 });
-    await drainAndBack(trial, first);
-    await waitUntilSettled(trial, 'etcd');
-    await checkMembers(trial, 'etcd', { size: 5 });
-    for (const node of [...others, first]) await drainAndBack(trial, node);
-    await waitUntilSettled(trial, 'etcd');
-    await checkMembers(trial, 'etcd', { size: 5 });
+  run: async (run) => {
+    const { writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });
+    const [first = '', ...others] = await nodeNames(run);
+    await applyCluster(run, 'etcd', { size: 5 });
+    await drainAndBack(run, first);
+    await waitUntilSettled(run, 'etcd');
+    await checkMembers(run, 'etcd', { size: 5 });
+    for (const node of [...others, first]) await drainAndBack(run, node);
+    await waitUntilSettled(run, 'etcd');
+    await checkMembers(run, 'etcd', { size: 5 });
     await expectServedThroughout(writer, 5);
   },
 };
 
-async function drainAndBack(trial: ScenarioRun, node: string): Promise<void> {
-  await drain(trial, node);
-  await setCordoned(trial, false, node);
+async function drainAndBack(run: ScenarioRun, node: string): Promise<void> {
+  await drain(run, node);
+  await setCordoned(run, false, node);
 }
 
-async function moved(trial: ScenarioRun): Promise<void> {
-  await waitUntilSettled(trial, 'single');
-  const writer = await startWriter(trial, 'single');
-  const [before] = await memberPods(trial, 'single');
+async function moved(run: ScenarioRun): Promise<void> {
+  await waitUntilSettled(run, 'single');
+  const writer = await startWriter(run, 'single');
+  const [before] = await memberPods(run, 'single');
   const node = before?.spec?.nodeName;
   assertInvariant(before !== undefined && node !== undefined, 'the single member is on no node');
-  trial.atEnd(() => setCordoned(trial, false, node));
-  await setCordoned(trial, true, node);
+  run.atEnd(() => setCordoned(run, false, node));
+  await setCordoned(run, true, node);
   await until(`${before.metadata.name} to be replaced`, async () => {
-    const names = (await memberPods(trial, 'single')).map(({ metadata }) => metadata.name);
+    const names = (await memberPods(run, 'single')).map(({ metadata }) => metadata.name);
     return names.length > 0 && !names.includes(before.metadata.name) ? { is: true } : { seen: names.join() };
   });
-  await waitUntilSettled(trial, 'single');
-  await checkMembers(trial, 'single', { size: 1 });
-  const [after] = await memberPods(trial, 'single');
+  await waitUntilSettled(run, 'single');
+  await checkMembers(run, 'single', { size: 1 });
+  const [after] = await memberPods(run, 'single');
   assertInvariant(after?.spec?.nodeName !== node, `it is on ${node} again, which is cordoned`);
-  await setCordoned(trial, false, node);
+  await setCordoned(run, false, node);
   expectNoOutage(await writer.verify(1));
 }

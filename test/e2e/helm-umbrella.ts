@@ -22,40 +22,40 @@ export const helmUmbrella: Scenario = {
   builds: ['helm'],
   lane: 'operator',
   onlyLocal: true,
-  run: async (trial) => {
+  run: async (run) => {
     const chart = await umbrellaChart();
-    trial.atEnd(async () => {
+    run.atEnd(async () => {
       await rm(chart, { recursive: true });
-      await helm(trial, 'uninstall', 'shop', '--ignore-not-found', '--cascade=foreground', '--wait');
-      await installOperatorVersion(trial);
+      await helm(run, 'uninstall', 'shop', '--ignore-not-found', '--cascade=foreground', '--wait');
+      await installOperatorVersion(run);
     });
-    await trial.kubectl(['delete', ...crds]);
-    await uninstallOperator((args, options) => trial.local?.kubectl(args, options) ?? Promise.resolve(''));
+    await run.kubectl(['delete', ...crds]);
+    await uninstallOperator((args, options) => run.local?.kubectl(args, options) ?? Promise.resolve(''));
     const [repository, tag] = (await imageReference('operator')).split(':');
     const values = [
       `--set-json=etcd-operator.image=${JSON.stringify({ repository, tag })}`,
-      `--set=etcd-operator.replicas=1,cluster.namespace=${trial.namespace},cluster.spec.storage.size=1Gi`,
+      `--set=etcd-operator.replicas=1,cluster.namespace=${run.namespace},cluster.spec.storage.size=1Gi`,
     ];
-    await helm(trial, 'install', 'shop', chart, ...values);
-    await etcdctl(trial, await member(trial), 'put', 'saved', 'by-the-first-release');
+    await helm(run, 'install', 'shop', chart, ...values);
+    await etcdctl(run, await member(run), 'put', 'saved', 'by-the-first-release');
 
     await withShortName(chart, 'later');
-    await helm(trial, 'upgrade', 'shop', chart, ...values);
-    const names = await trial.kubectl(['get', `crd/etcdclusters.${group}`, '--output=jsonpath={.spec.names}']);
+    await helm(run, 'upgrade', 'shop', chart, ...values);
+    const names = await run.kubectl(['get', `crd/etcdclusters.${group}`, '--output=jsonpath={.spec.names}']);
     assertInvariant(names.includes('later'), `the CRD still has ${names}`);
 
-    await helm(trial, 'uninstall', 'shop', '--wait');
+    await helm(run, 'uninstall', 'shop', '--wait');
     await until('the member to end', async () => {
-      const left = namesOf(await memberPods(trial, 'etcd'));
+      const left = namesOf(await memberPods(run, 'etcd'));
       return left.length === 0 ? { is: true } : { seen: left.join() };
     });
-    await helm(trial, 'install', 'shop', chart, ...values, '--set=cluster.spec.bootstrap.retainedClaims=Adopt');
-    const found = await etcdctl(trial, await member(trial), 'get', 'saved');
+    await helm(run, 'install', 'shop', chart, ...values, '--set=cluster.spec.bootstrap.retainedClaims=Adopt');
+    const found = await etcdctl(run, await member(run), 'get', 'saved');
     assertInvariant(found.includes('by-the-first-release'), `the cluster of the second release has ${found}`);
   },
 };
 
-async function member(trial: ScenarioRun): Promise<string> {
-  await waitUntilSettled(trial, 'etcd');
-  return namesOf(await memberPods(trial, 'etcd'))[0] ?? '';
+async function member(run: ScenarioRun): Promise<string> {
+  await waitUntilSettled(run, 'etcd');
+  return namesOf(await memberPods(run, 'etcd'))[0] ?? '';
 }

@@ -53,105 +53,105 @@ const common = {
 } as const;
 
 export const helmUpgrades: readonly Scenario[] = [
-  ...Object.entries(ways).map(([name, way]) => ({ ...common, name, run: (trial: ScenarioRun) => upgrade(trial, way) })),
+  ...Object.entries(ways).map(([name, way]) => ({ ...common, name, run: (run: ScenarioRun) => upgrade(run, way) })),
   { ...common, name: 'helm-upgrade-unread-crds', builds: ['helm', 'etcd-3.7'], run: upgradeOnUnreadCRDs },
 ];
 
-async function upgrade(trial: ScenarioRun, way: Way): Promise<void> {
-  await installEarlier(trial, way);
-  const { writer } = await createClusterWithWriter(trial, 'etcd', { size: 3 });
-  const old = await operatorPodNames(trial);
+async function upgrade(run: ScenarioRun, way: Way): Promise<void> {
+  await installEarlier(run, way);
+  const { writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });
+  const old = await operatorPodNames(run);
 
-  await helmUpgrade(trial);
+  await helmUpgrade(run);
   if (!way.crds) {
-    await waitsForCRDs(trial, old, way);
-    await trial.kubectl(['apply', '--server-side', '--force-conflicts', '-k', join(checkout, 'manifests/crd')]);
-    trial.logProgress('applied the CRDs');
+    await waitsForCRDs(run, old, way);
+    await run.kubectl(['apply', '--server-side', '--force-conflicts', '-k', join(checkout, 'manifests/crd')]);
+    run.logProgress('applied the CRDs');
   }
-  await newOperatorLeads(trial, old);
-  await until('the new operator to look at the cluster', async () => ({ is: await lastDump(trial, 'etcd') }));
-  await waitUntilSettled(trial, 'etcd');
+  await newOperatorLeads(run, old);
+  await until('the new operator to look at the cluster', async () => ({ is: await lastDump(run, 'etcd') }));
+  await waitUntilSettled(run, 'etcd');
   await expectServedThroughout(writer, 3);
 }
 
 /** Without a ClusterRole the operator cannot know that its CRDs are old. It works on them, also through a change of version. */
-async function upgradeOnUnreadCRDs(trial: ScenarioRun): Promise<void> {
-  await installEarlier(trial, { recreate: false, crds: false }, `--set=watchNamespaces={${trial.namespace}}`);
-  const { writer } = await createClusterWithWriter(trial, 'etcd', { size: 3 });
-  const old = await operatorPodNames(trial);
-  await helmUpgrade(trial);
-  await newOperatorLeads(trial, old);
-  await changeVersion(trial, 'etcd', { size: 3, version: v37 });
+async function upgradeOnUnreadCRDs(run: ScenarioRun): Promise<void> {
+  await installEarlier(run, { recreate: false, crds: false }, `--set=watchNamespaces={${run.namespace}}`);
+  const { writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });
+  const old = await operatorPodNames(run);
+  await helmUpgrade(run);
+  await newOperatorLeads(run, old);
+  await changeVersion(run, 'etcd', { size: 3, version: v37 });
   await expectServedThroughout(writer, 3);
 }
 
-async function helmUpgrade(trial: ScenarioRun): Promise<void> {
+async function helmUpgrade(run: ScenarioRun): Promise<void> {
   const image = imageValues(await imageReference('operator'));
-  await helm(trial, 'upgrade', release, join(checkout, 'charts/etcd-operator'), '--reset-then-reuse-values', image);
+  await helm(run, 'upgrade', release, join(checkout, 'charts/etcd-operator'), '--reset-then-reuse-values', image);
 }
 
-async function newOperatorLeads(trial: ScenarioRun, old: readonly string[]): Promise<void> {
+async function newOperatorLeads(run: ScenarioRun, old: readonly string[]): Promise<void> {
   await until('only new replicas to be left, and one to lead', async () => {
-    const now = await operatorPodNames(trial);
-    const leading = await leadingPod(trial);
+    const now = await operatorPodNames(run);
+    const leading = await leadingPod(run);
     const isNew = now.includes(leading) && !now.some((name) => old.includes(name));
     return isNew ? { is: true } : { seen: `"${leading}" leads, of ${now.join(', ')}` };
   });
-  trial.logProgress('the new operator leads');
+  run.logProgress('the new operator leads');
 }
 
 /** The new replica names the command and leaves the Lease alone. With Recreate, no old replica is left to hold it. */
-async function waitsForCRDs(trial: ScenarioRun, old: readonly string[], { recreate }: Way): Promise<void> {
+async function waitsForCRDs(run: ScenarioRun, old: readonly string[], { recreate }: Way): Promise<void> {
   const waiting = await until('a new replica to name the command in its log', async () => {
-    const name = (await operatorPodNames(trial)).find((each) => !old.includes(each));
+    const name = (await operatorPodNames(run)).find((each) => !old.includes(each));
     if (name === undefined) return { seen: 'no new replica' };
-    const last = await trial.kubectl(['logs', name, '--tail=1', '--namespace', operatorNamespace]);
+    const last = await run.kubectl(['logs', name, '--tail=1', '--namespace', operatorNamespace]);
     return last.includes(command) ? { is: name } : { seen: last };
   });
-  const readiness = await fetchDebugPage(trial, waiting, '/readyz', healthPort).then(() => 'ready', String);
+  const readiness = await fetchDebugPage(run, waiting, '/readyz', healthPort).then(() => 'ready', String);
   assertInvariant(readiness.includes(command), `/readyz says: ${readiness}`);
-  const metrics = await fetchDebugPage(trial, waiting, '/metrics', metricsPort);
+  const metrics = await fetchDebugPage(run, waiting, '/metrics', metricsPort);
   assertInvariant(/^etcd_operator_outdated_crds [1-5]$/m.test(metrics), 'the metric counts no old CRD');
   // A replica tries a free Lease every two seconds.
   await expectStays('the holder of the Lease', 6, async () => {
-    const leading = await leadingPod(trial);
+    const leading = await leadingPod(run);
     return old.includes(leading) || (recreate && leading === '') ? { is: true } : { seen: `"${leading}" leads` };
   });
 }
 
 /** Replaces the operator that kubectl has installed, until the end of the scenario. */
-async function installEarlier(trial: ScenarioRun, { recreate, crds }: Way, ...more: readonly string[]): Promise<void> {
-  const { local } = trial;
+async function installEarlier(run: ScenarioRun, { recreate, crds }: Way, ...more: readonly string[]): Promise<void> {
+  const { local } = run;
   assertInvariant(local !== undefined, 'the nodes are not ours');
-  const earlier = await prepareEarlierRelease((line) => trial.logProgress(line));
+  const earlier = await prepareEarlierRelease((line) => run.logProgress(line));
   await Promise.all(earlier.archives.map((archive) => local.loadImage(archive)));
   const folder = await mkdtemp(join(tmpdir(), 'earlier-chart-'));
-  trial.atEnd(async () => {
+  run.atEnd(async () => {
     await rm(folder, { recursive: true });
-    await helm(trial, 'uninstall', release, '--ignore-not-found', '--cascade=foreground', '--wait');
-    await installOperatorVersion(trial);
+    await helm(run, 'uninstall', release, '--ignore-not-found', '--cascade=foreground', '--wait');
+    await installOperatorVersion(run);
   });
   await uninstallOperator((args, options) => local.kubectl(args, options));
   const manager = `--field-manager=${crds ? 'kubectl' : 'another-tool'}`;
-  await trial.kubectl(['apply', '--server-side', '--force-conflicts', manager, '-k', join(earlier.manifests, 'crd')]);
-  if (crds) await giveCRDsToHelm(trial);
+  await run.kubectl(['apply', '--server-side', '--force-conflicts', manager, '-k', join(earlier.manifests, 'crd')]);
+  if (crds) await giveCRDsToHelm(run);
   const values = [imageValues(earlier.image), `--set=crds.enabled=${String(crds)}`, ...more];
   if (recreate) values.push('--set=updateStrategy.type=Recreate');
-  await helm(trial, 'install', release, await earlierChart(folder), '--wait', ...values);
+  await helm(run, 'install', release, await earlierChart(folder), '--wait', ...values);
 }
 
 /** As the notes of the chart say. */
-async function giveCRDsToHelm(trial: ScenarioRun): Promise<void> {
+async function giveCRDsToHelm(run: ScenarioRun): Promise<void> {
   const crds = ourPlurals.map((plural) => `crd/${plural}.${group}`);
   const owner = [`meta.helm.sh/release-name=${release}`, `meta.helm.sh/release-namespace=${operatorNamespace}`];
-  await trial.kubectl(['label', '--overwrite', ...crds, 'app.kubernetes.io/managed-by=Helm']);
-  await trial.kubectl(['annotate', '--overwrite', ...crds, ...owner]);
+  await run.kubectl(['label', '--overwrite', ...crds, 'app.kubernetes.io/managed-by=Helm']);
+  await run.kubectl(['annotate', '--overwrite', ...crds, ...owner]);
 }
 
 const imageValues = (image: string): string => `--set-string=image.repository=${image.replace(':', ',image.tag=')}`;
 
-export async function helm(trial: ScenarioRun, ...args: readonly string[]): Promise<void> {
-  const program = (await ensureBinaries(['helm'], (line) => trial.logProgress(line)))('helm', 'helm');
-  await exec(program, [...args, '--namespace', operatorNamespace, '--kubeconfig', trial.kubeconfig], { seconds: 320 });
-  trial.logProgress(`helm ${args[0] ?? ''} has ended`);
+export async function helm(run: ScenarioRun, ...args: readonly string[]): Promise<void> {
+  const program = (await ensureBinaries(['helm'], (line) => run.logProgress(line)))('helm', 'helm');
+  await exec(program, [...args, '--namespace', operatorNamespace, '--kubeconfig', run.kubeconfig], { seconds: 320 });
+  run.logProgress(`helm ${args[0] ?? ''} has ended`);
 }

@@ -12,50 +12,50 @@ export const hibernate: Scenario = {
   name: 'hibernate',
   level: 'core',
   lane: 'calm',
-  run: (trial) => sleepAndWake(trial, 'same', { before: 3, after: 3 }),
+  run: (run) => sleepAndWake(run, 'same', { before: 3, after: 3 }),
 };
 
 export const hibernateAndResize: Scenario = {
   name: 'hibernate-and-resize',
   level: 'full',
   lane: 'calm',
-  run: (trial) =>
+  run: (run) =>
     Promise.all([
-      sleepAndWake(trial, 'larger', { before: 1, after: 3 }),
-      sleepAndWake(trial, 'smaller', { before: 3, after: 1 }),
+      sleepAndWake(run, 'larger', { before: 1, after: 3 }),
+      sleepAndWake(run, 'smaller', { before: 3, after: 1 }),
     ]).then(() => undefined),
 };
 
-async function sleepAndWake(trial: ScenarioRun, name: string, { before, after }: { before: number; after: number }) {
-  await applyCluster(trial, name, { size: before });
-  const { status } = await waitUntilSettled(trial, name);
-  const writer = await startWriter(trial, name);
+async function sleepAndWake(run: ScenarioRun, name: string, { before, after }: { before: number; after: number }) {
+  await applyCluster(run, name, { size: before });
+  const { status } = await waitUntilSettled(run, name);
+  const writer = await startWriter(run, name);
   await writer.waitForWrites(100);
-  const claims = uidsOf(await memberClaims(trial, name));
-  const names = namesOf(await memberPods(trial, name));
+  const claims = uidsOf(await memberClaims(run, name));
+  const names = namesOf(await memberPods(run, name));
 
-  await applyCluster(trial, name, { size: 0 });
-  await asleep(trial, name, claims);
+  await applyCluster(run, name, { size: 0 });
+  await asleep(run, name, claims);
 
-  await applyCluster(trial, name, { size: after });
-  await waitUntilSettled(trial, name);
-  const now = await checkMembers(trial, name, { size: after });
+  await applyCluster(run, name, { size: after });
+  await waitUntilSettled(run, name);
+  const now = await checkMembers(run, name, { size: after });
   const stayed = names.filter((one) => now.includes(one)).length;
   assertInvariant(stayed === Math.min(before, after), `of ${names.join()} only ${stayed} are among ${now.join()}`);
-  const woken = await getCluster(trial, name);
+  const woken = await getCluster(run, name);
   assertInvariant(woken.status?.clusterID === status?.clusterID, `${name} woke as another etcd cluster`);
   await writer.waitForWrites(50);
   await writer.verify(after);
 }
 
-async function asleep(trial: ScenarioRun, name: string, claims: readonly string[]): Promise<void> {
-  const { status } = await waitForPlan(trial, name, 'Hibernated');
+async function asleep(run: ScenarioRun, name: string, claims: readonly string[]): Promise<void> {
+  const { status } = await waitForPlan(run, name, 'Hibernated');
   const said = ['Ready', 'Available', 'Stalled'].map((type) => conditionOf({ status }, type)?.status);
   assertInvariant(said.join() === 'True,False,False', `hibernated: Ready, Available, Stalled are ${said.join()}`);
   await until(`the Pods of ${name} to be gone`, async () => {
-    const left = await memberPods(trial, name);
+    const left = await memberPods(run, name);
     return left.length === 0 ? { is: true } : { seen: namesOf(left).join() };
   });
-  const kept = uidsOf(await memberClaims(trial, name));
+  const kept = uidsOf(await memberClaims(run, name));
   assertInvariant(kept.join() === claims.join(), `asleep, ${name} has other claims than before`);
 }

@@ -34,106 +34,106 @@ export const historyLost: Scenario = {
   level: 'full',
   lane: 'operator',
   onlyLocal: true,
-  run: async (trial) => {
+  run: async (run) => {
     const key = await generateX25519Identity();
-    await createSecret(trial, 'age', { key });
-    await Promise.all([createS3Credentials(trial), createSecret(trial, 'login', { password: 'the-password' })]);
-    const destination = await startS3(trial);
+    await createSecret(run, 'age', { key });
+    await Promise.all([createS3Credentials(run), createSecret(run, 'login', { password: 'the-password' })]);
+    const destination = await startS3(run);
     const encryption = { recipients: [await identityToRecipient(key)] };
     const backup = { destination, encryption, history: { interval: '1s' } };
-    const wish: ClusterSpecInput = { ...secureSpec, backup, storage: { retention: { whenDeleted: 'Delete' } } };
-    await applyCluster(trial, 'etcd', wish);
-    await waitUntilSettled(trial, 'etcd');
-    const writer = await startWriter(trial, 'etcd');
-    await waitUntilRecorded(trial);
-    await changeByHand(trial);
-    await killDuringUpload(trial, writer);
+    const spec: ClusterSpecInput = { ...secureSpec, backup, storage: { retention: { whenDeleted: 'Delete' } } };
+    await applyCluster(run, 'etcd', spec);
+    await waitUntilSettled(run, 'etcd');
+    const writer = await startWriter(run, 'etcd');
+    await waitUntilRecorded(run);
+    await changeByHand(run);
+    await killDuringUpload(run, writer);
 
-    const revision = await putAsAdmin(trial, '/shop/price', '1');
-    const read = async () => `${await hashOf(trial, 'etcd', revision)}\n${await readLeasesAndAuth(trial, 'etcd')}`;
+    const revision = await putAsAdmin(run, '/shop/price', '1');
+    const read = async () => `${await hashOf(run, 'etcd', revision)}\n${await readLeasesAndAuth(run, 'etcd')}`;
     const original = await read();
     await writer.waitForWrites(100);
-    await loseEverything(trial);
+    await loseEverything(run);
     const writes = await writer.stopUnverified();
 
-    const location = { destination, cluster: { namespace: trial.namespace, name: 'etcd' } };
+    const location = { destination, cluster: { namespace: run.namespace, name: 'etcd' } };
     const source = { source: 'Location', location, decryptionSecret: 'age' } as const;
     // The jump would compact the revision of the hash.
     const restore = { ...source, target: 'Newest', revisionJump: 0 } as const;
-    await applyCluster(trial, 'etcd', { ...wish, bootstrap: { restore } });
-    await killDuringReplay(trial);
-    await waitUntilSettled(trial, 'etcd');
-    await expectLossWithinRPO(trial, writes);
+    await applyCluster(run, 'etcd', { ...spec, bootstrap: { restore } });
+    await killDuringReplay(run);
+    await waitUntilSettled(run, 'etcd');
+    await expectLossWithinRPO(run, writes);
     const restored = await read();
     assertInvariant(restored === original, `the restored cluster has ${restored}\ninstead of ${original}`);
 
-    await waitUntilRecorded(trial);
-    await etcdctlAsAdmin(trial, 'etcd', 'user', 'add', 'late:its-password');
-    await etcdctlAsAdmin(trial, 'etcd', 'user', 'grant-role', 'late', 'shop');
-    await putAsAdmin(trial, '/shop/price', '2');
-    const second = await readLeasesAndAuth(trial, 'etcd');
+    await waitUntilRecorded(run);
+    await etcdctlAsAdmin(run, 'etcd', 'user', 'add', 'late:its-password');
+    await etcdctlAsAdmin(run, 'etcd', 'user', 'grant-role', 'late', 'shop');
+    await putAsAdmin(run, '/shop/price', '2');
+    const second = await readLeasesAndAuth(run, 'etcd');
     const time = new Date().toISOString();
-    await etcdctlAsAdmin(trial, 'etcd', 'del', '/shop/', '--prefix');
-    await createSnapshot(trial, 'after', { destination });
-    await waitForSnapshot(trial, 'after');
-    await restoreInPlace(trial, { ...source, target: 'Time', time });
-    const again = await readLeasesAndAuth(trial, 'etcd');
+    await etcdctlAsAdmin(run, 'etcd', 'del', '/shop/', '--prefix');
+    await createSnapshot(run, 'after', { destination });
+    await waitForSnapshot(run, 'after');
+    await restoreInPlace(run, { ...source, target: 'Time', time });
+    const again = await readLeasesAndAuth(run, 'etcd');
     assertInvariant(again === second, `the second restore has ${again}\ninstead of ${second}`);
-    await etcdctl(trial, 'svc/etcd-client', '--user=late:its-password', '--dial-timeout=60s', 'get', '/shop/price');
+    await etcdctl(run, 'svc/etcd-client', '--user=late:its-password', '--dial-timeout=60s', 'get', '/shop/price');
   },
 };
 
 /** Resolves to what lets the store go on. */
-async function freezeStore(trial: ScenarioRun): Promise<() => void> {
-  const send = await containerSignaller(trial, 's3', 's3');
+async function freezeStore(run: ScenarioRun): Promise<() => void> {
+  const send = await containerSignaller(run, 's3', 's3');
   send('SIGSTOP');
-  trial.atEnd(async () => send('SIGCONT'));
+  run.atEnd(async () => send('SIGCONT'));
   return () => send('SIGCONT');
 }
 
 /** The store gets the request of a recorder that is dead by then. */
-async function killDuringUpload(trial: ScenarioRun, writer: Writer): Promise<void> {
-  const send = await containerSignaller(trial, 'etcd-recorder', agentContainer);
-  const thaw = await freezeStore(trial);
+async function killDuringUpload(run: ScenarioRun, writer: Writer): Promise<void> {
+  const send = await containerSignaller(run, 'etcd-recorder', agentContainer);
+  const thaw = await freezeStore(run);
   // The writes of more than one interval.
   await writer.waitForWrites(40);
   send('SIGKILL');
-  await killOperator(trial);
+  await killOperator(run);
   thaw();
-  const { interruptions } = await waitUntilRecorded(trial);
+  const { interruptions } = await waitUntilRecorded(run);
   assertInvariant(interruptions.length === 0, `the history has ${JSON.stringify(interruptions)}`);
 }
 
 /** No process stores a last write. */
-async function loseEverything(trial: ScenarioRun): Promise<void> {
-  const members = namesOf(await memberPods(trial, 'etcd')).map((name) => containerSignaller(trial, name, 'etcd'));
-  const all = await Promise.all([containerSignaller(trial, 'etcd-recorder', agentContainer), ...members]);
+async function loseEverything(run: ScenarioRun): Promise<void> {
+  const members = namesOf(await memberPods(run, 'etcd')).map((name) => containerSignaller(run, name, 'etcd'));
+  const all = await Promise.all([containerSignaller(run, 'etcd-recorder', agentContainer), ...members]);
   for (const send of all) send('SIGSTOP');
-  await deleteCluster(trial, 'etcd');
+  await deleteCluster(run, 'etcd');
   for (const send of all) send('SIGKILL');
   await until('the volumes to be deleted', async () => {
-    const left = namesOf(await memberClaims(trial, 'etcd'));
+    const left = namesOf(await memberClaims(run, 'etcd'));
     return left.length === 0 ? { is: true } : { seen: left.join() };
   });
 }
 
 /** The agent leads the etcd that replays, and waits for segments. */
-async function killDuringReplay(trial: ScenarioRun): Promise<void> {
-  const { api, namespace } = trial;
+async function killDuringReplay(run: ScenarioRun): Promise<void> {
+  const { api, namespace } = run;
   const name = await until('the base to be downloaded', async () => {
     const [pod] = await api.list(podKind, { namespace, labels: labels.restores });
     const [fetch] = pod?.status?.initContainerStatuses ?? [];
     const isFetched = pod !== undefined && fetch?.state?.terminated?.exitCode === 0;
     return isFetched ? { is: pod.metadata.name } : { seen: JSON.stringify(fetch) };
   });
-  const thaw = await freezeStore(trial);
-  const send = await containerSignaller(trial, name, 'replay');
+  const thaw = await freezeStore(run);
+  const send = await containerSignaller(run, name, 'replay');
   await until('the replay to report', async () => {
-    const log = await trial.kubectl(['logs', '--namespace', namespace, name, '--container=replay']);
+    const log = await run.kubectl(['logs', '--namespace', namespace, name, '--container=replay']);
     return log.includes('Revisions') ? { is: true } : { seen: log };
   });
   send('SIGKILL');
-  trial.logProgress('killed the agent that replays');
-  await killOperator(trial);
+  run.logProgress('killed the agent that replays');
+  await killOperator(run);
   thaw();
 }

@@ -33,103 +33,103 @@ export const historyNodes: Scenario = {
   name: 'history-nodes',
   level: 'full',
   lane: 'nodes',
-  run: async (trial) => {
-    const node = await expendableNode(trial);
-    trial.atEnd(() => setCordoned(trial, false));
-    await setCordoned(trial, true, node);
-    await Promise.all([createS3Credentials(trial), createSecret(trial, 'login', { password: 'the-password' })]);
-    const destination = await startS3(trial);
-    await applyCluster(trial, 'etcd', { ...secureSpec, recovery });
-    await waitUntilSettled(trial, 'etcd');
-    const [member] = await memberPods(trial, 'etcd');
+  run: async (run) => {
+    const node = await expendableNode(run);
+    run.atEnd(() => setCordoned(run, false));
+    await setCordoned(run, true, node);
+    await Promise.all([createS3Credentials(run), createSecret(run, 'login', { password: 'the-password' })]);
+    const destination = await startS3(run);
+    await applyCluster(run, 'etcd', { ...secureSpec, recovery });
+    await waitUntilSettled(run, 'etcd');
+    const [member] = await memberPods(run, 'etcd');
     assertInvariant(member !== undefined, 'the cluster has no member');
-    await setCordoned(trial, false, node);
-    await allowAgents(trial, node);
+    await setCordoned(run, false, node);
+    await allowAgents(run, node);
     const backup = { destination, history: { interval: '1s' }, agent: { nodeSelector: { [forAgents]: 'yes' } } };
-    await applyCluster(trial, 'etcd', { ...secureSpec, recovery, backup });
-    await waitForBackedUp(trial, 'True HistoryOnTime');
-    await backInTime(trial, member);
+    await applyCluster(run, 'etcd', { ...secureSpec, recovery, backup });
+    await waitForBackedUp(run, 'True HistoryOnTime');
+    await backInTime(run, member);
 
-    await allowAgents(trial, infrastructureNode);
-    const writer = await startWriter(trial, 'etcd', { node: infrastructureNode });
-    await partitionNode(trial, node);
-    await changeByHand(trial);
-    await containerSignaller(trial, successor, agentContainer);
-    await renewCertificate(trial, member);
-    const { interruptions } = await waitUntilRecorded(trial, successor);
+    await allowAgents(run, infrastructureNode);
+    const writer = await startWriter(run, 'etcd', { node: infrastructureNode });
+    await partitionNode(run, node);
+    await changeByHand(run);
+    await containerSignaller(run, successor, agentContainer);
+    await renewCertificate(run, member);
+    const { interruptions } = await waitUntilRecorded(run, successor);
     assertInvariant(interruptions.length === 1, `the history has ${JSON.stringify(interruptions)}`);
 
-    const original = await readLeasesAndAuth(trial, 'etcd');
-    const { status: before } = await getCluster(trial, 'etcd');
+    const original = await readLeasesAndAuth(run, 'etcd');
+    const { status: before } = await getCluster(run, 'etcd');
     await writer.waitForWrites(100);
     const all = [
-      await containerSignaller(trial, successor, agentContainer),
-      await containerSignaller(trial, member.metadata.name, 'etcd'),
+      await containerSignaller(run, successor, agentContainer),
+      await containerSignaller(run, member.metadata.name, 'etcd'),
     ];
     for (const send of all) send('SIGSTOP');
-    await trial.api.delete(podKind, { namespace: trial.namespace, name: successor }, { gracePeriodSeconds: 1 });
-    await loseClaim(trial, member);
+    await run.api.delete(podKind, { namespace: run.namespace, name: successor }, { gracePeriodSeconds: 1 });
+    await loseClaim(run, member);
     for (const send of all) send('SIGKILL');
     const writes = await writer.stopUnverified();
-    await untilCluster(trial, 'etcd', 'to have other data', ({ status }) =>
+    await untilCluster(run, 'etcd', 'to have other data', ({ status }) =>
       [undefined, before?.clusterID].includes(status?.clusterID) ? { seen: status?.plan?.message ?? '' } : { is: true },
     );
-    await waitUntilSettled(trial, 'etcd');
-    await expectLossWithinRPO(trial, writes);
-    const restored = await readLeasesAndAuth(trial, 'etcd');
+    await waitUntilSettled(run, 'etcd');
+    await expectLossWithinRPO(run, writes);
+    const restored = await readLeasesAndAuth(run, 'etcd');
     assertInvariant(restored === original, `the restored cluster has ${restored}\ninstead of ${original}`);
   },
 };
 
 const forAgents = 'etcdoperator.dev/e2e-agents';
 
-async function allowAgents(trial: ScenarioRun, node: string): Promise<void> {
-  trial.atEnd(async () => void (await trial.kubectl(['label', 'node', node, `${forAgents}-`])));
-  await trial.kubectl(['label', 'node', node, `${forAgents}=yes`]);
+async function allowAgents(run: ScenarioRun, node: string): Promise<void> {
+  run.atEnd(async () => void (await run.kubectl(['label', 'node', node, `${forAgents}-`])));
+  await run.kubectl(['label', 'node', node, `${forAgents}=yes`]);
 }
 
 /** The member then counts the same revisions again, with other writes. The recorder sees nothing until it has passed the old ones. */
-async function backInTime(trial: ScenarioRun, member: MemberPod): Promise<void> {
-  const folder = await volumeFolderOf(trial, member);
+async function backInTime(run: ScenarioRun, member: MemberPod): Promise<void> {
+  const folder = await volumeFolderOf(run, member);
   const data = join(folder, 'data');
   const old = join(folder, 'old');
-  const send = await containerSignaller(trial, member.metadata.name, 'etcd');
+  const send = await containerSignaller(run, member.metadata.name, 'etcd');
   send('SIGSTOP');
   await cp(data, old, { recursive: true });
   send('SIGCONT');
-  const revision = await putAsAdmin(trial, '/shop/forgotten', 'of the first history');
-  const recorder = await containerSignaller(trial, 'etcd-recorder', agentContainer);
-  await waitUntilRecorded(trial);
+  const revision = await putAsAdmin(run, '/shop/forgotten', 'of the first history');
+  const recorder = await containerSignaller(run, 'etcd-recorder', agentContainer);
+  await waitUntilRecorded(run);
   for (const each of [recorder, send]) each('SIGSTOP');
   // Onto the files that exist, so that their owner stays.
   await cp(old, data, { recursive: true });
   await rm(old, { recursive: true });
   send('SIGKILL');
   const again = await until('a write', async () => ({
-    is: await putAsAdmin(trial, '/shop/kept', 'of the second one'),
+    is: await putAsAdmin(run, '/shop/kept', 'of the second one'),
   }));
   assertInvariant(again === revision, `the volume did not go back: revision ${again} follows ${revision}`);
   recorder('SIGCONT');
-  await untilCluster(trial, 'etcd', 'to have the interruption Diverged behind it', ({ status }) => {
+  await untilCluster(run, 'etcd', 'to have the interruption Diverged behind it', ({ status }) => {
     const [first] = status?.backup?.interruptions ?? [];
     return first?.cause === 'Diverged' && first.until !== undefined
       ? { is: true }
       : { seen: JSON.stringify(status?.backup) };
   });
-  trial.logProgress('the history has the interruption Diverged, and a new base');
+  run.logProgress('the history has the interruption Diverged, and a new base');
 }
 
 /** The same process connects again, when it has only the new certificate. */
-async function renewCertificate(trial: ScenarioRun, member: MemberPod): Promise<void> {
-  const { api, namespace } = trial;
+async function renewCertificate(run: ScenarioRun, member: MemberPod): Promise<void> {
+  const { api, namespace } = run;
   const secret = { namespace, name: tlsNames('etcd').operator };
   const old = secretFieldText((await api.get(secretKind, secret)).data, 'tls.crt');
   await api.delete(secretKind, secret);
   const print = `process.stdout.write(fs.readFileSync('${memberCertificateFolder}/tls.crt'))`;
   await until('the recorder to have another certificate', async () => {
     // The kubelet renews the files when the Pod changes, and otherwise after a minute.
-    await trial.kubectl(['annotate', '--namespace', namespace, '--overwrite', 'pod', successor, `at=${Date.now()}`]);
-    const mounted = await trial.kubectl([
+    await run.kubectl(['annotate', '--namespace', namespace, '--overwrite', 'pod', successor, `at=${Date.now()}`]);
+    const mounted = await run.kubectl([
       'exec',
       '--namespace',
       namespace,
@@ -141,9 +141,9 @@ async function renewCertificate(trial: ScenarioRun, member: MemberPod): Promise<
     ]);
     return mounted.includes('CERTIFICATE') && mounted !== old ? { is: true } : { seen: 'the old one' };
   });
-  (await containerSignaller(trial, member.metadata.name, 'etcd'))('SIGKILL');
-  await until('a write', async () => ({ is: await putAsAdmin(trial, '/shop/renewed', 'yes') }));
+  (await containerSignaller(run, member.metadata.name, 'etcd'))('SIGKILL');
+  await until('a write', async () => ({ is: await putAsAdmin(run, '/shop/renewed', 'yes') }));
   const { status } = await api.get(podKind, { namespace, name: successor });
   assertInvariant(status?.containerStatuses?.[0]?.restartCount === 0, 'the recorder has restarted');
-  trial.logProgress('the recorder has a new certificate');
+  run.logProgress('the recorder has a new certificate');
 }

@@ -12,18 +12,18 @@ export const historyPasswords: Scenario = {
   name: 'history-passwords',
   level: 'full',
   lane: 'calm',
-  run: async (trial) => {
-    await Promise.all([createBackupClaim(trial), createSecret(trial, 'login', { password: 'the-password' })]);
-    await applyCluster(trial, 'etcd', { ...secureSpec, tls, backup: { destination, history: {} } });
-    await waitUntilSettled(trial, 'etcd');
-    await waitForBackedUp(trial, 'True HistoryOnTime');
-    const revision = Number(await putAsAdmin(trial, 'key', 'wanted'));
-    await putAsAdmin(trial, 'key', 'too-late');
-    const location = { destination, cluster: { namespace: trial.namespace, name: 'etcd' } };
-    await restoreInPlace(trial, { source: 'Location', location, target: 'Revision', revision });
-    await waitUntilSettled(trial, 'etcd');
-    const value = await etcdctlAsAdmin(trial, 'etcd', 'get', 'key', '--print-value-only');
+  run: async (run) => {
+    await Promise.all([createBackupClaim(run), createSecret(run, 'login', { password: 'the-password' })]);
+    await applyCluster(run, 'etcd', { ...secureSpec, tls, backup: { destination, history: {} } });
+    await waitUntilSettled(run, 'etcd');
+    await waitForBackedUp(run, 'True HistoryOnTime');
+    const revision = Number(await putAsAdmin(run, 'key', 'wanted'));
+    await putAsAdmin(run, 'key', 'too-late');
+    const location = { destination, cluster: { namespace: run.namespace, name: 'etcd' } };
+    await restoreInPlace(run, { source: 'Location', location, target: 'Revision', revision });
+    await waitUntilSettled(run, 'etcd');
+    const value = await etcdctlAsAdmin(run, 'etcd', 'get', 'key', '--print-value-only');
     assertInvariant(value === 'wanted', `the key has "${value}"`);
-    await waitForBackedUp(trial, 'True HistoryOnTime', Date.now());
+    await waitForBackedUp(run, 'True HistoryOnTime', Date.now());
   },
 };

@@ -24,62 +24,62 @@ export const historyRestore: Scenario = {
   name: 'history-restore',
   level: 'full',
   lane: 'calm',
-  run: async (trial) => {
+  run: async (run) => {
     const identity = await generateX25519Identity();
-    await createSecret(trial, 'identity', { 'key.txt': identity });
-    await Promise.all([createBackupClaim(trial), createSecret(trial, 'login', { password: 'the-password' })]);
+    await createSecret(run, 'identity', { 'key.txt': identity });
+    await Promise.all([createBackupClaim(run), createSecret(run, 'login', { password: 'the-password' })]);
     const encryption = { recipients: [await identityToRecipient(identity)] };
     const backup = { destination, encryption, history: { interval: '1s' } };
-    await applyCluster(trial, 'etcd', { ...secureSpec, backup });
-    await waitUntilSettled(trial, 'etcd');
-    const writer = await startWriter(trial, 'etcd');
-    await untilCluster(trial, 'etcd', 'to have a history', ({ status }) =>
+    await applyCluster(run, 'etcd', { ...secureSpec, backup });
+    await waitUntilSettled(run, 'etcd');
+    const writer = await startWriter(run, 'etcd');
+    await untilCluster(run, 'etcd', 'to have a history', ({ status }) =>
       status?.backup?.from === undefined ? { seen: 'no status.backup.from' } : { is: true },
     );
-    await toTheMiddle(trial, writer);
-    await fromPlainFile(trial, writer);
-    await newestInPlace(trial, writer);
-    await expectNoSecretLeaks(trial);
+    await toTheMiddle(run, writer);
+    await fromPlainFile(run, writer);
+    await newestInPlace(run, writer);
+    await expectNoSecretLeaks(run);
   },
 };
 
-async function toTheMiddle(trial: ScenarioRun, writer: Writer): Promise<void> {
-  const lease = await changeByHand(trial);
+async function toTheMiddle(run: ScenarioRun, writer: Writer): Promise<void> {
+  const lease = await changeByHand(run);
   const written = await writer.acknowledged();
-  const then = await readLeasesAndAuth(trial, 'etcd');
+  const then = await readLeasesAndAuth(run, 'etcd');
   await writer.waitForWrites(100);
   const time = new Date().toISOString();
   await writer.waitForWrites(20);
   for (const mistake of [`lease revoke ${lease}`, 'user delete by-hand'])
-    await etcdctlAsAdmin(trial, 'etcd', ...mistake.split(' '));
+    await etcdctlAsAdmin(run, 'etcd', ...mistake.split(' '));
 
-  const location = { destination, cluster: { namespace: trial.namespace, name: 'etcd' } };
+  const location = { destination, cluster: { namespace: run.namespace, name: 'etcd' } };
   const restore = { ...fromStore, location, target: 'Time', time, revisionJump: 0 } as const;
-  await applyCluster(trial, 'middle', { ...secureSpec, bootstrap: { restore } });
-  const { reached } = (await waitUntilSettled(trial, 'middle')).status?.bootstrap ?? {};
-  trial.logProgress(`middle: reached ${JSON.stringify(reached)}`);
-  const original = await hashOf(trial, 'etcd', reached?.revision);
-  const restored = await hashOf(trial, 'middle');
+  await applyCluster(run, 'middle', { ...secureSpec, bootstrap: { restore } });
+  const { reached } = (await waitUntilSettled(run, 'middle')).status?.bootstrap ?? {};
+  run.logProgress(`middle: reached ${JSON.stringify(reached)}`);
+  const original = await hashOf(run, 'etcd', reached?.revision);
+  const restored = await hashOf(run, 'middle');
   assertInvariant(original === restored, `the restored cluster has the hash ${restored} instead of ${original}`);
-  const now = await readLeasesAndAuth(trial, 'middle');
+  const now = await readLeasesAndAuth(run, 'middle');
   assertInvariant(now === then, `leases, users or roles differ: ${now}\ninstead of ${then}`);
-  await expectAllWrites(trial, 'middle', written, adminUserFlag);
+  await expectAllWrites(run, 'middle', written, adminUserFlag);
 }
 
 /** The data of a snapshot is what `etcdctl snapshot save` writes, compressed and encrypted. */
-async function fromPlainFile(trial: ScenarioRun, writer: Writer): Promise<void> {
+async function fromPlainFile(run: ScenarioRun, writer: Writer): Promise<void> {
   const written = await writer.acknowledged();
-  await createSnapshot(trial, 'first');
-  const file = (await waitForSnapshot(trial, 'first')).status?.location?.manifest?.replace(/json$/, 'db.zst.age') ?? '';
+  await createSnapshot(run, 'first');
+  const file = (await waitForSnapshot(run, 'first')).status?.location?.manifest?.replace(/json$/, 'db.zst.age') ?? '';
   const restore = { ...fromStore, location: { destination, file } };
-  await applyCluster(trial, 'plain', { ...secureSpec, bootstrap: { restore } });
-  await waitUntilSettled(trial, 'plain');
-  await expectAllWrites(trial, 'plain', written, adminUserFlag);
+  await applyCluster(run, 'plain', { ...secureSpec, bootstrap: { restore } });
+  await waitUntilSettled(run, 'plain');
+  await expectAllWrites(run, 'plain', written, adminUserFlag);
 }
 
 /** The writer goes on through the restore. */
-async function newestInPlace(trial: ScenarioRun, writer: Writer): Promise<void> {
-  await restoreInPlace(trial, {
+async function newestInPlace(run: ScenarioRun, writer: Writer): Promise<void> {
+  await restoreInPlace(run, {
     source: 'Snapshot',
     snapshotName: 'first',
     decryptionSecret: 'identity',

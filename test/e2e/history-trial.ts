@@ -17,34 +17,34 @@ export const historyTrial: Scenario = {
   name: 'history-trial',
   level: 'full',
   lane: 'calm',
-  run: async (trial) => {
+  run: async (run) => {
     const key = await generateX25519Identity();
-    await Promise.all([createS3Credentials(trial), createSecret(trial, 'age', { key })]);
+    await Promise.all([createS3Credentials(run), createSecret(run, 'age', { key })]);
     const encryption = { recipients: [await identityToRecipient(key)] };
-    await applyCluster(trial, 'etcd', {
+    await applyCluster(run, 'etcd', {
       size: 1,
-      backup: { destination: await startS3(trial), encryption, history: {} },
+      backup: { destination: await startS3(run), encryption, history: {} },
     });
-    await untilCluster(trial, 'etcd', 'to have a history', ({ status }) =>
+    await untilCluster(run, 'etcd', 'to have a history', ({ status }) =>
       status?.backup?.from === undefined ? { seen: JSON.stringify(status?.backup) } : { is: true },
     );
-    await put(trial, 'right');
+    await put(run, 'right');
     const moment = new Date().toISOString();
-    await applySchedule(trial, {});
-    says((await tried(trial, 'CannotVerify')).message, 'decryptionSecret');
-    await put(trial, 'wrong');
-    await applySchedule(trial, { decryptionSecret: 'age' });
-    const { comparedRevision = '0' } = await tried(trial, 'SameHash');
+    await applySchedule(run, {});
+    says((await tried(run, 'CannotVerify')).message, 'decryptionSecret');
+    await put(run, 'wrong');
+    await applySchedule(run, { decryptionSecret: 'age' });
+    const { comparedRevision = '0' } = await tried(run, 'SameHash');
     assertInvariant(Number(comparedRevision) > 1, 'the trial has compared no replayed write');
-    await usePlugin(trial, moment);
-    await damageSegment(trial);
-    const { lastSuccessTime } = await tried(trial, 'SnapshotDamaged');
+    await usePlugin(run, moment);
+    await damageSegment(run);
+    const { lastSuccessTime } = await tried(run, 'SnapshotDamaged');
     assertInvariant(lastSuccessTime !== undefined, 'the status has forgotten when a trial last worked');
-    await snapshotsAreGood(trial);
+    await snapshotsAreGood(run);
   },
 };
 
-const put = (trial: ScenarioRun, value: string) => etcdctl(trial, 'svc/etcd-client', 'put', 'key', value);
+const put = (run: ScenarioRun, value: string) => etcdctl(run, 'svc/etcd-client', 'put', 'key', value);
 
 async function applySchedule({ api, namespace }: ScenarioRun, more: object): Promise<void> {
   const template = { spec: { verify: 'Restore', ...more } };
@@ -53,39 +53,39 @@ async function applySchedule({ api, namespace }: ScenarioRun, more: object): Pro
   await api.apply(etcdSnapshotSchedules, object);
 }
 
-async function tried(trial: ScenarioRun, reason: string): Promise<TrialStatus> {
-  const found = await untilCluster(trial, 'etcd', `to have a trial with ${reason}`, ({ status }) => {
+async function tried(run: ScenarioRun, reason: string): Promise<TrialStatus> {
+  const found = await untilCluster(run, 'etcd', `to have a trial with ${reason}`, ({ status }) => {
     const last = status?.backup?.trial;
     return last?.reason === reason ? { is: last } : { seen: JSON.stringify(last ?? 'no trial') };
   });
-  trial.logProgress(`${reason}: ${found.message}`);
+  run.logProgress(`${reason}: ${found.message}`);
   return found;
 }
 
-async function usePlugin(trial: ScenarioRun, moment: string): Promise<void> {
+async function usePlugin(run: ScenarioRun, moment: string): Promise<void> {
   const folder = await mkdtemp(join(tmpdir(), 'etcdc-'));
-  trial.atEnd(() => rm(folder, { recursive: true }));
+  run.atEnd(() => rm(folder, { recursive: true }));
   await fromSources(folder);
-  const etcdc = pluginIn(trial, folder);
+  const etcdc = pluginIn(run, folder);
   says(await etcdc('history'), 'FROM', 'UNTIL', 'SIZE', 'RESTORE TEST  Worked');
   says(await etcdc('restore', 'etcd', 'before', `--at=${moment}`, '--decryption-secret=age'), 'Recovery target: ');
   says(await etcdc('logs', 'etcd'), 'etcd-recorder  info  stores all writes', '* info');
   const said = await etcdc('report', 'etcd');
   assertInvariant(!said.includes('Missing'), `the report is not complete: ${said}`);
-  await waitUntilSettled(trial, 'before');
+  await waitUntilSettled(run, 'before');
   says(await etcdc('ctl', 'before', '--', 'get', 'key'), 'right');
-  trial.logProgress(`the plugin has restored ${moment}`);
+  run.logProgress(`the plugin has restored ${moment}`);
 }
 
 /** The newest segment gets the bytes of the oldest one of its hour. */
-async function damageSegment(trial: ScenarioRun): Promise<void> {
-  const inside = async (folder: string) => (await listStoredObjects(trial, folder)).filter((name) => name !== 'index');
-  let folder = `${trial.namespace}/etcd_history`;
+async function damageSegment(run: ScenarioRun): Promise<void> {
+  const inside = async (folder: string) => (await listStoredObjects(run, folder)).filter((name) => name !== 'index');
+  let folder = `${run.namespace}/etcd_history`;
   // The cluster ID, the part, and the hour.
   for (let depth = 0; depth < 3; depth += 1) folder = `${folder}/${(await inside(folder)).at(0) ?? ''}`;
   const paths = (await inside(folder)).map((name) => `/data/backups/${folder}/${name}`);
   const copy = ['/bin/cp', paths.at(0) ?? '', paths.at(-1) ?? ''];
-  await trial.kubectl(['exec', 's3', '--container=files', '--namespace', trial.namespace, '--', ...copy]);
+  await run.kubectl(['exec', 's3', '--container=files', '--namespace', run.namespace, '--', ...copy]);
 }
 
 async function snapshotsAreGood({ api, namespace }: ScenarioRun): Promise<void> {

@@ -23,45 +23,45 @@ export const history: Scenario = {
   name: 'history',
   level: 'full',
   lane: 'operator',
-  run: async (trial) => {
-    await Promise.all([createS3Credentials(trial), createSecret(trial, 'login', { password: 'the-password' })]);
+  run: async (run) => {
+    await Promise.all([createS3Credentials(run), createSecret(run, 'login', { password: 'the-password' })]);
     const key = await generateX25519Identity();
-    await createSecret(trial, 'age', { key });
+    await createSecret(run, 'age', { key });
     const encryption = { recipients: [await identityToRecipient(key)] };
-    const backup = { destination: await startS3(trial), encryption, history: {} };
-    await applyCluster(trial, 'etcd', { ...secureSpec, backup });
-    await waitUntilSettled(trial, 'etcd');
-    const writer = await startWriter(trial, 'etcd');
-    const { from } = await waitForBackedUp(trial, 'True HistoryOnTime');
-    await trial.api.delete(podKind, { namespace: trial.namespace, name: 'etcd-recorder' });
-    await waitForOtherOwner(trial, await killOperator(trial));
-    await storeAway(trial);
+    const backup = { destination: await startS3(run), encryption, history: {} };
+    await applyCluster(run, 'etcd', { ...secureSpec, backup });
+    await waitUntilSettled(run, 'etcd');
+    const writer = await startWriter(run, 'etcd');
+    const { from } = await waitForBackedUp(run, 'True HistoryOnTime');
+    await run.api.delete(podKind, { namespace: run.namespace, name: 'etcd-recorder' });
+    await waitForOtherOwner(run, await killOperator(run));
+    await storeAway(run);
     const written = await writer.acknowledged();
-    const whole = await waitForBackedUp(trial, 'True HistoryOnTime', Date.now());
+    const whole = await waitForBackedUp(run, 'True HistoryOnTime', Date.now());
     assertInvariant(
       whole.from === from && whole.interruptions === undefined,
       `the history is ${JSON.stringify(whole)}`,
     );
-    const location = { destination: backup.destination, cluster: { namespace: trial.namespace, name: 'etcd' } };
+    const location = { destination: backup.destination, cluster: { namespace: run.namespace, name: 'etcd' } };
     const moment = { target: 'Time', time: whole.until ?? '', decryptionSecret: 'age' } as const;
-    await applyCluster(trial, 'again', {
+    await applyCluster(run, 'again', {
       ...secureSpec,
       bootstrap: { restore: { source: 'Location', location, ...moment } },
     });
-    await applyCluster(trial, 'etcd', {
+    await applyCluster(run, 'etcd', {
       ...secureSpec,
       backup: { ...backup, agent: { nodeSelector: { no: 'node' } } },
     });
-    await waitForBackedUp(trial, 'False AgentNotStarted');
+    await waitForBackedUp(run, 'False AgentNotStarted');
     const { header }: { header: { revision: number } } = JSON.parse(
-      await etcdctlAsAdmin(trial, 'etcd', 'put', 'a', 'b', '-wjson'),
+      await etcdctlAsAdmin(run, 'etcd', 'put', 'a', 'b', '-wjson'),
     );
-    await etcdctlAsAdmin(trial, 'etcd', 'compact', String(header.revision));
-    await applyCluster(trial, 'etcd', { ...secureSpec, backup });
-    await interrupted(trial, 'Compacted');
+    await etcdctlAsAdmin(run, 'etcd', 'compact', String(header.revision));
+    await applyCluster(run, 'etcd', { ...secureSpec, backup });
+    await interrupted(run, 'Compacted');
     await writer.verify(1);
-    await waitUntilSettled(trial, 'again');
-    await expectAllWrites(trial, 'again', written, adminUserFlag);
+    await waitUntilSettled(run, 'again');
+    await expectAllWrites(run, 'again', written, adminUserFlag);
   },
 };
 
@@ -70,54 +70,51 @@ export const historyOnVolume: Scenario = {
   name: 'history-on-volume',
   level: 'full',
   lane: 'calm',
-  run: async (trial) => {
-    await createBackupClaim(trial);
+  run: async (run) => {
+    await createBackupClaim(run);
     const backup = { destination: volumeDestination, history: {} };
-    await applyCluster(trial, 'etcd', { size: 1, backup });
-    await waitForBackedUp(trial, 'True HistoryOnTime');
-    await createSnapshot(trial, 'first');
-    await waitForSnapshot(trial, 'first');
-    const { clusterID = '' } = (await getCluster(trial, 'etcd')).status ?? {};
-    assertInvariant(
-      (await restoreFirstSnapshot(trial, 'back', clusterID)) === 'Succeeded',
-      'the data was not replaced',
-    );
-    await interrupted(trial, 'NewCluster');
-    await applyCluster(trial, 'etcd', { size: 0, backup });
-    await waitForBackedUp(trial, 'True Hibernated');
-    await noRecorder(trial);
-    await applyCluster(trial, 'etcd', { size: 1, backup });
-    const { interruptions = [] } = await waitForBackedUp(trial, 'True HistoryOnTime', Date.now());
+    await applyCluster(run, 'etcd', { size: 1, backup });
+    await waitForBackedUp(run, 'True HistoryOnTime');
+    await createSnapshot(run, 'first');
+    await waitForSnapshot(run, 'first');
+    const { clusterID = '' } = (await getCluster(run, 'etcd')).status ?? {};
+    assertInvariant((await restoreFirstSnapshot(run, 'back', clusterID)) === 'Succeeded', 'the data was not replaced');
+    await interrupted(run, 'NewCluster');
+    await applyCluster(run, 'etcd', { size: 0, backup });
+    await waitForBackedUp(run, 'True Hibernated');
+    await noRecorder(run);
+    await applyCluster(run, 'etcd', { size: 1, backup });
+    const { interruptions = [] } = await waitForBackedUp(run, 'True HistoryOnTime', Date.now());
     assertInvariant(
       interruptions.length === 1,
       `after the hibernation, the history has ${JSON.stringify(interruptions)}`,
     );
-    await applyCluster(trial, 'etcd', { size: 1, backup: { destination: volumeDestination } });
-    await noRecorder(trial);
-    await hasTwoBases(trial);
+    await applyCluster(run, 'etcd', { size: 1, backup: { destination: volumeDestination } });
+    await noRecorder(run);
+    await hasTwoBases(run);
   },
 };
 
-async function storeAway(trial: ScenarioRun): Promise<void> {
+async function storeAway(run: ScenarioRun): Promise<void> {
   const move = (from: string, to: string) =>
-    trial.kubectl(['exec', 's3', '--container=files', '--namespace', trial.namespace, '--', '/bin/mv', from, to]);
+    run.kubectl(['exec', 's3', '--container=files', '--namespace', run.namespace, '--', '/bin/mv', from, to]);
   await move('/data/backups', '/data/away');
-  await waitForBackedUp(trial, 'False StoreRefused');
+  await waitForBackedUp(run, 'False StoreRefused');
   await move('/data/away', '/data/backups');
 }
 
 /** One interruption, which a new base has ended. */
-async function interrupted(trial: ScenarioRun, cause: string): Promise<void> {
-  await untilCluster(trial, 'etcd', `to have the interruption ${cause} behind it`, ({ status }) => {
+async function interrupted(run: ScenarioRun, cause: string): Promise<void> {
+  await untilCluster(run, 'etcd', `to have the interruption ${cause} behind it`, ({ status }) => {
     const [first, ...more] = status?.backup?.interruptions ?? [];
     const isOver = first?.cause === cause && first.until !== undefined && more.length === 0;
     return isOver ? { is: true } : { seen: JSON.stringify(status?.backup) };
   });
-  await waitForBackedUp(trial, 'True HistoryOnTime');
-  await hasTwoBases(trial);
-  const events = ['get', 'events', '--namespace', trial.namespace, '--field-selector=reason=HistoryInterrupted'];
+  await waitForBackedUp(run, 'True HistoryOnTime');
+  await hasTwoBases(run);
+  const events = ['get', 'events', '--namespace', run.namespace, '--field-selector=reason=HistoryInterrupted'];
   await until('an Event about the interruption', async () =>
-    (await trial.kubectl(events)).includes('Warning') ? { is: true } : { seen: 'none' },
+    (await run.kubectl(events)).includes('Warning') ? { is: true } : { seen: 'none' },
   );
 }
 

@@ -14,19 +14,19 @@ export const manyUsers: Scenario = {
   level: 'full',
   lane: 'calm',
   onlyLocal: true,
-  run: async (trial) => {
-    await applyCluster(trial, 'etcd', { size: 3, tls: requireTLS, auth: authDelegatingTo(`${trial.namespace}-*`) });
-    await waitUntilSettled(trial, 'etcd');
-    const writer = await startWriter(trial, 'etcd');
-    const { namespace, ms, users } = await createManyUsers(trial, 'crowd');
-    trial.logProgress(`${String(users.length)} EtcdUsers were ready after ${(ms / 1000).toFixed(1)} s`);
+  run: async (run) => {
+    await applyCluster(run, 'etcd', { size: 3, tls: requireTLS, auth: authDelegatingTo(`${run.namespace}-*`) });
+    await waitUntilSettled(run, 'etcd');
+    const writer = await startWriter(run, 'etcd');
+    const { namespace, ms, users } = await createManyUsers(run, 'crowd');
+    run.logProgress(`${String(users.length)} EtcdUsers were ready after ${(ms / 1000).toFixed(1)} s`);
 
-    const root = await asRoot(trial);
+    const root = await asRoot(run);
     const inEtcd = async () => (await root(['user', 'list'])).split('\n').filter((name) => name.startsWith(namespace));
     assertInvariant((await inEtcd()).length === users.length, 'etcd lacks users that are ready');
-    for (const at of users.filter((_, n) => n % 20 === 19)) await expectCanWrite(await tenantClientOf(trial, at));
+    for (const at of users.filter((_, n) => n % 20 === 19)) await expectCanWrite(await tenantClientOf(run, at));
 
-    await trial.api.delete(namespaces, { name: namespace });
+    await run.api.delete(namespaces, { name: namespace });
     await until('all users to leave etcd', async () => {
       const seen = await root(['user', 'list']);
       return seen === 'client\nroot' ? { is: true } : { seen: `${String(seen.split('\n').length)} users` };

@@ -14,38 +14,38 @@ export const medium: Scenario = {
   name: 'medium',
   level: 'full',
   lane: 'calm',
-  run: async (trial) => {
-    const { writer } = await createClusterWithWriter(trial, 'etcd', { size: 3 });
-    await refusedWithoutReplace(trial);
-    await move(trial, 'Memory');
-    await move(trial, 'Disk');
+  run: async (run) => {
+    const { writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });
+    await refusedWithoutReplace(run);
+    await move(run, 'Memory');
+    await move(run, 'Disk');
     await expectServedThroughout(writer, 3);
   },
 };
 
-async function refusedWithoutReplace(trial: ScenarioRun): Promise<void> {
-  const words = await applyCluster(trial, 'etcd', { size: 3, storage: { medium: 'Memory' } }).then(
+async function refusedWithoutReplace(run: ScenarioRun): Promise<void> {
+  const words = await applyCluster(run, 'etcd', { size: 3, storage: { medium: 'Memory' } }).then(
     () => 'it was taken',
     (error: unknown) => String(error),
   );
   assertInvariant(words.includes(messages.storageMedium), `another medium without Replace: ${words}`);
 }
 
-async function move(trial: ScenarioRun, to: Medium): Promise<void> {
-  const before = (await memberPods(trial, 'etcd')).map(({ metadata }) => metadata.name);
+async function move(run: ScenarioRun, to: Medium): Promise<void> {
+  const before = (await memberPods(run, 'etcd')).map(({ metadata }) => metadata.name);
   const startedAt = performance.now();
-  await applyCluster(trial, 'etcd', { size: 3, storage: { medium: to, updatePolicy: 'Replace' } });
-  await waitUntilSettled(trial, 'etcd');
-  trial.logProgress(`the move took ${((performance.now() - startedAt) / 1000).toFixed(1)} s`);
-  const now = await checkMembers(trial, 'etcd', { size: 3, inMemory: to === 'Memory' });
+  await applyCluster(run, 'etcd', { size: 3, storage: { medium: to, updatePolicy: 'Replace' } });
+  await waitUntilSettled(run, 'etcd');
+  run.logProgress(`the move took ${((performance.now() - startedAt) / 1000).toFixed(1)} s`);
+  const now = await checkMembers(run, 'etcd', { size: 3, inMemory: to === 'Memory' });
   assertInvariant(!now.some((name) => before.includes(name)), `of ${before.join()} some are still among ${now.join()}`);
-  const media = (await memberPods(trial, 'etcd')).map(({ spec }) =>
+  const media = (await memberPods(run, 'etcd')).map(({ spec }) =>
     spec?.volumes?.some(({ emptyDir }) => emptyDir?.medium === 'Memory') === true ? 'Memory' : 'Disk',
   );
   assertInvariant(
     media.every((each) => each === to),
     `the members are on ${media.join()}`,
   );
-  const { status } = await getCluster(trial, 'etcd');
-  trial.logProgress(status?.history?.find(({ reason }) => reason === 'RemovingVoter')?.message ?? '');
+  const { status } = await getCluster(run, 'etcd');
+  run.logProgress(status?.history?.find(({ reason }) => reason === 'RemovingVoter')?.message ?? '');
 }

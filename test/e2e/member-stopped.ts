@@ -14,29 +14,29 @@ export const memberStopped: Scenario = {
   level: 'full',
   lane: 'calm',
   onlyLocal: true,
-  run: async (trial) => {
-    const { writer } = await createClusterWithWriter(trial, 'etcd', { size: 3 });
-    const leader = await leaderOf(trial, 'etcd');
+  run: async (run) => {
+    const { writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });
+    const leader = await leaderOf(run, 'etcd');
     const { name } = leader.metadata;
-    const before = uidsOf(await memberPods(trial, 'etcd'));
-    const goOn = await freezeMember(trial, leader);
-    await told(trial, name);
+    const before = uidsOf(await memberPods(run, 'etcd'));
+    const goOn = await freezeMember(run, leader);
+    await told(run, name);
     await writer.waitForWrites(100);
     goOn();
-    await waitUntilSettled(trial, 'etcd');
-    await checkMembers(trial, 'etcd', { size: 3 });
-    assertInvariant(uidsOf(await memberPods(trial, 'etcd')).join() === before.join(), 'a Pod was made anew');
+    await waitUntilSettled(run, 'etcd');
+    await checkMembers(run, 'etcd', { size: 3 });
+    assertInvariant(uidsOf(await memberPods(run, 'etcd')).join() === before.join(), 'a Pod was made anew');
     expectNoOutage(await writer.verify(3));
   },
 };
 
-async function told(trial: ScenarioRun, name: string): Promise<void> {
+async function told(run: ScenarioRun, name: string): Promise<void> {
   const startedAt = performance.now();
-  const message = await untilCluster(trial, 'etcd', `to tell of ${name}`, ({ status }) => {
+  const message = await untilCluster(run, 'etcd', `to tell of ${name}`, ({ status }) => {
     const member = status?.members?.find((one) => one.name === name);
     const degraded = conditionOf({ status }, 'Degraded')?.status;
     const isTold = member?.healthy === false && degraded === 'True' && status?.failuresTolerated === 0;
     return isTold ? { is: member.message ?? '' } : { seen: `${JSON.stringify(member)}, Degraded=${degraded}` };
   });
-  trial.logProgress(`told after ${((performance.now() - startedAt) / 1000).toFixed(1)} s: ${message}`);
+  run.logProgress(`told after ${((performance.now() - startedAt) / 1000).toFixed(1)} s: ${message}`);
 }

@@ -12,7 +12,7 @@ import { until } from '../support/e2e/wait.ts';
 import { startWriter } from '../support/e2e/writer.ts';
 
 /** A cluster that has everything that a dashboard shows. */
-const wish = {
+const wanted = {
   size: 3,
   tls: { client: { mode: 'Require' }, peer: { mode: 'Require' } },
   etcd: { metrics: 'Extensive' },
@@ -25,14 +25,14 @@ export const monitoring: Scenario = {
   level: 'full',
   lane: 'calm',
   onlyLocal: true,
-  run: async (trial) => {
-    await createBackupClaim(trial);
-    await applyCluster(trial, 'etcd', wish);
-    await waitUntilSettled(trial, 'etcd');
-    await startWriter(trial, 'etcd');
-    const prometheus = await startPrometheus(trial);
-    await scheduleSnapshots(trial);
-    for (const [panel, expr] of queries(trial)) {
+  run: async (run) => {
+    await createBackupClaim(run);
+    await applyCluster(run, 'etcd', wanted);
+    await waitUntilSettled(run, 'etcd');
+    await startWriter(run, 'etcd');
+    const prometheus = await startPrometheus(run);
+    await scheduleSnapshots(run);
+    for (const [panel, expr] of queries(run)) {
       await until(`an answer for "${panel}"`, async () => {
         const found = (await prometheus.query(expr)).filter(({ value: [, number] }) => number !== 'NaN');
         // Prometheus must accept the queries about a copy, and this cluster is none.
@@ -40,14 +40,14 @@ export const monitoring: Scenario = {
       });
     }
     await until('no alert', async () => {
-      const firing = await alertsOf(trial, prometheus);
+      const firing = await alertsOf(run, prometheus);
       return firing.length === 0 ? { is: true } : { seen: firing.join() };
     });
-    const [member] = await memberPods(trial, 'etcd');
+    const [member] = await memberPods(run, 'etcd');
     assertInvariant(member !== undefined, 'the cluster has no Pod');
-    await freezeMember(trial, member);
+    await freezeMember(run, member);
     await until('an alert about the member that is down', async () => {
-      const firing = await alertsOf(trial, prometheus);
+      const firing = await alertsOf(run, prometheus);
       return firing.includes('EtcdMemberDown etcd') ? { is: true } : { seen: firing.join() };
     });
   },

@@ -28,74 +28,74 @@ import {
 type Kill = () => Promise<void>;
 
 /** Finds the processes beforehand: some phases last a fraction of a second. */
-async function aim(trial: ScenarioRun, name: string, namespace = trial.namespace): Promise<Kill> {
-  const send = await trial.local?.preparePodSignal({ namespace, name });
+async function aim(run: ScenarioRun, name: string, namespace = run.namespace): Promise<Kill> {
+  const send = await run.local?.preparePodSignal({ namespace, name });
   return async () => {
     send?.('SIGKILL');
     // A container that was killed often is started late, and a new Pod at once.
-    await trial.api.delete(podKind, { namespace, name }, { gracePeriodSeconds: 1 });
+    await run.api.delete(podKind, { namespace, name }, { gracePeriodSeconds: 1 });
   };
 }
 
-const aimAtFirst = (trial: ScenarioRun, labels: string): Promise<Kill> =>
+const aimAtFirst = (run: ScenarioRun, labels: string): Promise<Kill> =>
   until(
     `a Pod with ${labels} that runs`,
     async () => {
-      const found = await trial.api.list(podKind, { namespace: trial.namespace, labels });
+      const found = await run.api.list(podKind, { namespace: run.namespace, labels });
       const pod = found.find(
         ({ metadata, status }) => metadata.deletionTimestamp === undefined && status?.phase === 'Running',
       );
-      return pod === undefined ? { seen: 'none' } : { is: await aim(trial, pod.metadata.name) };
+      return pod === undefined ? { seen: 'none' } : { is: await aim(run, pod.metadata.name) };
     },
     120,
   );
 
 const victims = {
-  operator: (trial: ScenarioRun) =>
+  operator: (run: ScenarioRun) =>
     until(
       'an operator that works here',
-      async () => ({ is: await aim(trial, await ownerPod(trial), operatorNamespace) }),
+      async () => ({ is: await aim(run, await ownerPod(run), operatorNamespace) }),
       120,
     ),
-  feeder: (trial: ScenarioRun) => aimAtFirst(trial, `etcdoperator.dev/feeds=${standbyName}`),
-  'leader of the source': async (trial: ScenarioRun): Promise<Kill> => {
-    const kill = await prepareSourceLeaderKill(trial);
+  feeder: (run: ScenarioRun) => aimAtFirst(run, `etcdoperator.dev/feeds=${standbyName}`),
+  'leader of the source': async (run: ScenarioRun): Promise<Kill> => {
+    const kill = await prepareSourceLeaderKill(run);
     return () => Promise.resolve(kill());
   },
-  'member of the copy': (trial: ScenarioRun) =>
-    aimAtFirst(trial, `etcdoperator.dev/cluster=${standbyName},etcdoperator.dev/member`),
+  'member of the copy': (run: ScenarioRun) =>
+    aimAtFirst(run, `etcdoperator.dev/cluster=${standbyName},etcdoperator.dev/member`),
 };
 
 /** Resolves to a function that kills all four as soon as the status has this phase. */
-async function aimAtAll(trial: ScenarioRun): Promise<(phase: StandbyPhase) => Promise<void>> {
-  const kills = await Promise.all(Object.values(victims).map((victim) => victim(trial)));
+async function aimAtAll(run: ScenarioRun): Promise<(phase: StandbyPhase) => Promise<void>> {
+  const kills = await Promise.all(Object.values(victims).map((victim) => victim(run)));
   return async (phase) => {
-    await phaseCome(trial, phase);
+    await phaseCome(run, phase);
     await Promise.all(kills.map((kill) => kill()));
-    trial.logProgress(`killed all four in the phase ${phase}`);
+    run.logProgress(`killed all four in the phase ${phase}`);
   };
 }
 
-const phaseCome = (trial: ScenarioRun, phase: StandbyPhase): Promise<unknown> =>
-  untilCluster(trial, standbyName, `to be ${phase}`, (seen) =>
+const phaseCome = (run: ScenarioRun, phase: StandbyPhase): Promise<unknown> =>
+  untilCluster(run, standbyName, `to be ${phase}`, (seen) =>
     phaseOf(seen) === phase ? { is: true } : { seen: String(phaseOf(seen)) },
   );
 
 /** A member that stands still gets none of the last writes. It stops when the phase is Fencing: earlier, no switch would begin. */
-async function failingSwitch(trial: ScenarioRun, name: string, meanwhile?: () => Promise<void>): Promise<void> {
-  const member = (await memberPods(trial, standbyName)).at(-1);
+async function failingSwitch(run: ScenarioRun, name: string, meanwhile?: () => Promise<void>): Promise<void> {
+  const member = (await memberPods(run, standbyName)).at(-1);
   assertInvariant(member !== undefined, 'no member runs');
-  const clusterID = (await getCluster(trial, standbyName)).status?.clusterID ?? '';
+  const clusterID = (await getCluster(run, standbyName)).status?.clusterID ?? '';
   const spec = { clusterName: standbyName, type: 'Switch', clusterID, ignoreWindow: false } as const;
-  const send = await trial.local?.preparePodSignal({
-    namespace: trial.namespace,
+  const send = await run.local?.preparePodSignal({
+    namespace: run.namespace,
     name: member.metadata.name,
     container: 'etcd',
   });
-  trial.atEnd(() => Promise.resolve(send?.('SIGCONT')));
-  const stopped = phaseCome(trial, 'Fencing').then(() => send?.('SIGSTOP'));
+  run.atEnd(() => Promise.resolve(send?.('SIGCONT')));
+  const stopped = phaseCome(run, 'Fencing').then(() => send?.('SIGSTOP'));
   const ended = untilMigration(
-    trial,
+    run,
     'the end of the failed switch',
     ({ status }) => status?.switch?.operation === name && status.switch.completionTime !== undefined,
   );
@@ -103,17 +103,17 @@ async function failingSwitch(trial: ScenarioRun, name: string, meanwhile?: () =>
     meanwhile?.(),
     stopped,
     ended,
-    trial.api.create(etcdOperations, { metadata: { name, namespace: trial.namespace }, spec }),
+    run.api.create(etcdOperations, { metadata: { name, namespace: run.namespace }, spec }),
   ]);
-  const result = await resultOf(trial, name);
+  const result = await resultOf(run, name);
   assertInvariant(result === 'TakenBack', `the operation ends with ${result}`);
   send?.('SIGCONT');
 }
 
-async function readyCopy(trial: ScenarioRun): Promise<Clients> {
-  const clients = await startClients(trial, await installLikeBitnami(trial));
-  await applyManifest(trial);
-  await waitUntilReadyToSwitch(trial);
+async function readyCopy(run: ScenarioRun): Promise<Clients> {
+  const clients = await startClients(run, await installLikeBitnami(run));
+  await applyManifest(run);
+  await waitUntilReadyToSwitch(run);
   return clients;
 }
 
@@ -123,14 +123,14 @@ const takenBack: Scenario = {
   builds: ['etcd-3.5'],
   lane: 'calm',
   onlyLocal: true,
-  async run(trial) {
-    const clients = await readyCopy(trial);
-    await failingSwitch(trial, 'first');
+  async run(run) {
+    const clients = await readyCopy(run);
+    await failingSwitch(run, 'first');
     await keepWriting(clients);
-    await waitUntilReadyToSwitch(trial);
-    trial.logProgress(await etcdc(trial, 'status', standbyName));
-    await waitForSwitch(trial, await requestSwitch(trial));
-    await expectNothingLost(trial, clients);
+    await waitUntilReadyToSwitch(run);
+    run.logProgress(await etcdc(run, 'status', standbyName));
+    await waitForSwitch(run, await requestSwitch(run));
+    await expectNothingLost(run, clients);
   },
 };
 
@@ -140,35 +140,35 @@ const whileFollowing: Scenario = {
   builds: ['etcd-3.5'],
   lane: 'operator',
   onlyLocal: true,
-  async run(trial) {
-    const clients = await startClients(trial, await installLikeBitnami(trial));
-    await applyManifest(trial);
+  async run(run) {
+    const clients = await startClients(run, await installLikeBitnami(run));
+    await applyManifest(run);
     await (
-      await aimAtAll(trial)
+      await aimAtAll(run)
     )('Copying');
-    await waitUntilReadyToSwitch(trial);
+    await waitUntilReadyToSwitch(run);
     for (const [name, victim] of Object.entries(victims)) {
       await (
-        await victim(trial)
+        await victim(run)
       )();
-      trial.logProgress(`killed the ${name}`);
-      await followsAgain(trial);
+      run.logProgress(`killed the ${name}`);
+      await followsAgain(run);
     }
-    await switchKilledIn(trial, 'TakenOver');
-    await expectNothingLost(trial, clients);
+    await switchKilledIn(run, 'TakenOver');
+    await expectNothingLost(run, clients);
   },
 };
 
-async function switchKilledIn(trial: ScenarioRun, phase: StandbyPhase): Promise<void> {
-  const killIn = await aimAtAll(trial);
-  await Promise.all([killIn(phase), requestSwitch(trial).then((operation) => waitForSwitch(trial, operation))]);
+async function switchKilledIn(run: ScenarioRun, phase: StandbyPhase): Promise<void> {
+  const killIn = await aimAtAll(run);
+  await Promise.all([killIn(phase), requestSwitch(run).then((operation) => waitForSwitch(run, operation))]);
 }
 
 /** The status from before a kill does not count: the members must have a later write. */
-async function followsAgain(trial: ScenarioRun): Promise<void> {
+async function followsAgain(run: ScenarioRun): Promise<void> {
   const later = Date.now() + 5_000;
-  await untilMigration(trial, 'later writes', ({ status }) => Date.parse(status?.standby?.currentTime ?? '') > later);
-  await waitUntilReadyToSwitch(trial);
+  await untilMigration(run, 'later writes', ({ status }) => Date.parse(status?.standby?.currentTime ?? '') > later);
+  await waitUntilReadyToSwitch(run);
 }
 
 const whileSwitching: Scenario = {
@@ -177,16 +177,16 @@ const whileSwitching: Scenario = {
   builds: ['etcd-3.5'],
   lane: 'operator',
   onlyLocal: true,
-  async run(trial) {
-    const clients = await readyCopy(trial);
+  async run(run) {
+    const clients = await readyCopy(run);
     for (const phase of ['Fencing', 'TakingBack'] as const) {
-      const killIn = await aimAtAll(trial);
-      await failingSwitch(trial, phase.toLowerCase(), () => killIn(phase));
+      const killIn = await aimAtAll(run);
+      await failingSwitch(run, phase.toLowerCase(), () => killIn(phase));
       await keepWriting(clients);
-      await followsAgain(trial);
+      await followsAgain(run);
     }
-    await switchKilledIn(trial, 'TakingOver');
-    await expectNothingLost(trial, clients);
+    await switchKilledIn(run, 'TakingOver');
+    await expectNothingLost(run, clients);
   },
 };
 

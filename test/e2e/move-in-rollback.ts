@@ -18,37 +18,41 @@ export const moveInRollback: Scenario = {
   level: 'full',
   lane: 'calm',
   onlyLocal: true,
-  async run(trial) {
+  async run(scenarioRun) {
     const folder = await mkdtemp(join(tmpdir(), 'rollback-'));
-    trial.atEnd(() => rm(folder, { recursive: true }));
-    const { endpoint, urls } = await installWithPreStopHook(trial);
+    scenarioRun.atEnd(() => rm(folder, { recursive: true }));
+    const { endpoint, urls } = await installWithPreStopHook(scenarioRun);
     const oldPods = await Promise.all(
-      members.map((name) => trial.api.get(podKind, { namespace: trial.namespace, name })),
+      members.map((name) => scenarioRun.api.get(podKind, { namespace: scenarioRun.namespace, name })),
     );
-    const writer = await startWriter(trial, standbyName, { endpoint, members: () => Promise.resolve(urls), rate: 12 });
-    const wish = { size: 3, storage: { size: '5Gi' }, standby: { endpoints: { urls }, services: ['etcd'] } };
-    await applyCluster(trial, standbyName, wish);
-    await runDocumented(trial, folder, /^kubectl .* > old\.yaml\n.*/m);
-    await waitUntilReadyToSwitch(trial);
-    const { message = '' } = conditionOf(await getCluster(trial, standbyName), 'ReadyToSwitch') ?? {};
+    const writer = await startWriter(scenarioRun, standbyName, {
+      endpoint,
+      members: () => Promise.resolve(urls),
+      rate: 12,
+    });
+    const spec = { size: 3, storage: { size: '5Gi' }, standby: { endpoints: { urls }, services: ['etcd'] } };
+    await applyCluster(scenarioRun, standbyName, spec);
+    await runDocumented(scenarioRun, folder, /^kubectl .* > old\.yaml\n.*/m);
+    await waitUntilReadyToSwitch(scenarioRun);
+    const { message = '' } = conditionOf(await getCluster(scenarioRun, standbyName), 'ReadyToSwitch') ?? {};
     assertInvariant(message.includes('preStop'), `ReadyToSwitch does not name the hook: ${message}`);
-    await waitForSwitch(trial, await requestSwitch(trial));
-    const last = (await getCluster(trial, standbyName)).status?.switch?.revision ?? 0;
+    await waitForSwitch(scenarioRun, await requestSwitch(scenarioRun));
+    const last = (await getCluster(scenarioRun, standbyName)).status?.switch?.revision ?? 0;
     const writes = (await writer.stopUnverified()).filter(({ revision }) => revision <= last);
 
-    await restoreOldVolumes(trial, oldPods, last);
-    await runDocumented(trial, folder, /^kubectl -n prod patch etcdcluster[^`]*/m);
+    await restoreOldVolumes(scenarioRun, oldPods, last);
+    await runDocumented(scenarioRun, folder, /^kubectl -n prod patch etcdcluster[^`]*/m);
     await retry('a write through the Service', () =>
-      runInPod(trial, 'etcd-0', `etcdctl --endpoints=${endpoint} put back 1`),
+      runInPod(scenarioRun, 'etcd-0', `etcdctl --endpoints=${endpoint} put back 1`),
     );
     for (const pod of members) {
       const listed = await retry(`the keys of ${pod}`, () =>
-        runInPod(trial, pod, 'etcdctl get "" --prefix --keys-only'),
+        runInPod(scenarioRun, pod, 'etcdctl get "" --prefix --keys-only'),
       );
       const lost = ['back', ...writes.map(({ key }) => key)].filter((key) => !listed.includes(`${key}\n`));
       assertInvariant(lost.length === 0, `${pod} lacks ${lost.join()}`);
     }
-    trial.logProgress(`each old member has all ${writes.length} writes from before the cutover`);
+    scenarioRun.logProgress(`each old member has all ${writes.length} writes from before the cutover`);
   },
 };
 
@@ -61,28 +65,28 @@ const retry = (what: string, work: () => Promise<string>): Promise<string> =>
   );
 
 /** Runs these lines of the page, each until it works. */
-async function runDocumented(trial: ScenarioRun, folder: string, lines: RegExp): Promise<void> {
+async function runDocumented(scenarioRun: ScenarioRun, folder: string, lines: RegExp): Promise<void> {
   const [block] = lines.exec(await readFile(`${checkout}docs/move-in.md`, 'utf8')) ?? [];
   assertInvariant(block !== undefined, `docs/move-in.md has no ${String(lines)}`);
-  const { clusterID = '' } = (await getCluster(trial, standbyName)).status ?? {};
+  const { clusterID = '' } = (await getCluster(scenarioRun, standbyName)).status ?? {};
   for (const line of block.trim().split('\n')) {
     const command = line
       .replace('shop', standbyName)
-      .replace('-n prod', `-n ${trial.namespace}`)
+      .replace('-n prod', `-n ${scenarioRun.namespace}`)
       .replace(/ID$/, clusterID);
-    await retry(command, () => run(trial, 'bash', ['-c', `cd ${folder} && ${command}`]));
-    trial.logProgress(`ran ${command}`);
+    await retry(command, () => run(scenarioRun, 'bash', ['-c', `cd ${folder} && ${command}`]));
+    scenarioRun.logProgress(`ran ${command}`);
   }
 }
 
 /** Restores one database with the last revision on all old volumes. */
-async function restoreOldVolumes(trial: ScenarioRun, oldPods: readonly Pod[], last: number): Promise<void> {
-  const { api, namespace } = trial;
-  for (const pod of oldPods) await api.create(podKind, volumePod(trial, pod));
+async function restoreOldVolumes(scenarioRun: ScenarioRun, oldPods: readonly Pod[], last: number): Promise<void> {
+  const { api, namespace } = scenarioRun;
+  for (const pod of oldPods) await api.create(podKind, volumePod(scenarioRun, pod));
   const onEach = (script: (member: string) => string) =>
     Promise.all(
       members.map((member) =>
-        retry(script(member), () => runInPod(trial, `volume-${member}`, `cd /bitnami/etcd; ${script(member)}`)),
+        retry(script(member), () => runInPod(scenarioRun, `volume-${member}`, `cd /bitnami/etcd; ${script(member)}`)),
       ),
     );
   const removals = await onEach(() => `$B grep '"removed member"' log || true`);
@@ -95,7 +99,7 @@ async function restoreOldVolumes(trial: ScenarioRun, oldPods: readonly Pod[], la
   await onEach(() => `$B wget -O /tools/db http://${status.podIP}:8080/data/member/snap/db`);
   await onEach(
     (member) =>
-      `$B rm -rf data; etcdutl snapshot restore /tools/db --skip-hash-check --data-dir=data --name=${member} --initial-cluster=${peersOf(trial)} --initial-advertise-peer-urls=http://${hostOf(trial, member)}:2380`,
+      `$B rm -rf data; etcdutl snapshot restore /tools/db --skip-hash-check --data-dir=data --name=${member} --initial-cluster=${peersOf(scenarioRun)} --initial-advertise-peer-urls=http://${hostOf(scenarioRun, member)}:2380`,
   );
   for (const member of members)
     await api.delete(podKind, { namespace, name: `volume-${member}` }, { gracePeriodSeconds: 1 });

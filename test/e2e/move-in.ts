@@ -24,18 +24,18 @@ import {
 } from '../support/move-in/steps.ts';
 
 async function move(
-  trial: ScenarioRun,
+  run: ScenarioRun,
   source: Source,
   createCopy: () => Promise<void>,
   stopSource?: () => Promise<unknown>,
 ) {
-  const clients = await startClients(trial, source);
+  const clients = await startClients(run, source);
   await createCopy();
-  await waitUntilReadyToSwitch(trial);
-  trial.logProgress(await etcdc(trial, 'status', standbyName));
-  await waitForSwitch(trial, await requestSwitch(trial), stopSource);
-  await leaveStandby(trial);
-  await expectNothingLost(trial, clients);
+  await waitUntilReadyToSwitch(run);
+  run.logProgress(await etcdc(run, 'status', standbyName));
+  await waitForSwitch(run, await requestSwitch(run), stopSource);
+  await leaveStandby(run);
+  await expectNothingLost(run, clients);
 }
 
 const following = (urls: readonly string[], service: string) => ({
@@ -48,7 +48,7 @@ const fromBitnami: Scenario = {
   builds: ['etcd-3.5'],
   lane: 'calm',
   onlyLocal: true,
-  run: async (trial) => move(trial, await installLikeBitnami(trial), () => applyManifest(trial)),
+  run: async (run) => move(run, await installLikeBitnami(run), () => applyManifest(run)),
 };
 
 const fromTLS: Scenario = {
@@ -56,18 +56,18 @@ const fromTLS: Scenario = {
   level: 'full',
   lane: 'calm',
   onlyLocal: true,
-  async run(trial) {
-    const source = await installWithTLS(trial);
-    await move(trial, source, async () => {
-      const manifest = await etcdc(trial, 'move-in', 'etcd', `--name=${standbyName}`);
-      await runCommandsIn(trial, manifest);
+  async run(run) {
+    const source = await installWithTLS(run);
+    await move(run, source, async () => {
+      const manifest = await etcdc(run, 'move-in', 'etcd', `--name=${standbyName}`);
+      await runCommandsIn(run, manifest);
       const asked = /server certificate for (.*)\. Put it into the Secret (\S+)/.exec(
         manifest.replaceAll(/\n# +/g, ' '),
       );
       const [, names = '', secret = ''] = asked ?? [];
       // The writer looks for its writes at each member.
-      await source.issue(secret, [...names.split(/, | and /), `*.${standbyName}-peers.${trial.namespace}.svc`]);
-      await applyManifest(trial);
+      await source.issue(secret, [...names.split(/, | and /), `*.${standbyName}-peers.${run.namespace}.svc`]);
+      await applyManifest(run);
     });
   },
 };
@@ -78,13 +78,13 @@ const fromOutside: Scenario = {
   builds: ['etcd-3.4'],
   lane: 'calm',
   onlyLocal: true,
-  async run(trial) {
-    const source = await startExternalEtcd(trial);
-    const wish = { size: 3, storage: { size: '5Gi' }, ...following(source.urls, 'etcd') };
+  async run(run) {
+    const source = await startExternalEtcd(run);
+    const spec = { size: 3, storage: { size: '5Gi' }, ...following(source.urls, 'etcd') };
     await move(
-      trial,
+      run,
       source,
-      () => applyCluster(trial, standbyName, wish),
+      () => applyCluster(run, standbyName, spec),
       () => source.stop(),
     );
   },
@@ -96,22 +96,22 @@ const fromOurs: Scenario = {
   level: 'full',
   lane: 'calm',
   onlyLocal: true,
-  async run(trial) {
-    await applyCluster(trial, 'old', { size: 3 });
-    const endpoint = (await waitUntilSettled(trial, 'old')).status?.endpoint ?? '';
-    const source = { endpoint, urls: await memberURLs(trial, 'old'), client: {} };
-    await using site = siteOf(trial);
+  async run(run) {
+    await applyCluster(run, 'old', { size: 3 });
+    const endpoint = (await waitUntilSettled(run, 'old')).status?.endpoint ?? '';
+    const source = { endpoint, urls: await memberURLs(run, 'old'), client: {} };
+    await using site = siteOf(run);
     await using ended = new AsyncDisposableStack();
     const server = await startApiserverOver([`--etcd-servers=http://${await site.address('old-client:2379')}`]);
     ended.defer(() => server.stop());
-    const wish = { size: 3, ...following([endpoint], 'old-client') };
-    await underWatch(trial, server.kubeconfig, () => move(trial, source, () => applyCluster(trial, standbyName, wish)));
+    const spec = { size: 3, ...following([endpoint], 'old-client') };
+    await underWatch(run, server.kubeconfig, () => move(run, source, () => applyCluster(run, standbyName, spec)));
   },
 };
 
 /** One watch stays open during the work, and gets each object that the kube-apiserver has acknowledged, in their order. */
-async function underWatch(trial: ScenarioRun, kubeconfig: string, work: () => Promise<void>): Promise<void> {
-  await using api = await openApi(trial.local?.kubectlPath ?? 'kubectl', kubeconfig);
+async function underWatch(run: ScenarioRun, kubeconfig: string, work: () => Promise<void>): Promise<void> {
+  await using api = await openApi(run.local?.kubectlPath ?? 'kubectl', kubeconfig);
   const created: string[] = [];
   const seen: string[] = [];
   const end = new AbortController();
@@ -143,7 +143,7 @@ async function underWatch(trial: ScenarioRun, kubeconfig: string, work: () => Pr
     got.join() === created.join(),
     `the watch has ${got.length} of ${created.length} objects, or another order`,
   );
-  trial.logProgress(`the watch has all ${created.length} objects`);
+  run.logProgress(`the watch has all ${created.length} objects`);
 }
 
 export const moveIn = [fromBitnami, fromTLS, fromOutside, fromOurs];

@@ -27,51 +27,51 @@ export const networkPolicy: Scenario = {
   level: 'full',
   lane: 'calm',
   onlyLocal: true,
-  async run(trial) {
-    const connections = await recordConnections(trial);
-    await backupsAndTenant(trial);
-    await migration(trial);
-    judge(trial, await connections());
-    await repairAndRemoval(trial);
+  async run(run) {
+    const connections = await recordConnections(run);
+    await backupsAndTenant(run);
+    await migration(run);
+    judge(run, await connections());
+    await repairAndRemoval(run);
   },
 };
 
-async function backupsAndTenant(trial: ScenarioRun): Promise<void> {
-  const user = { namespace: await tenantNamespace(trial, 'shop'), name: 'app' };
-  await createBackupClaim(trial);
-  await applyCluster(trial, 'etcd', {
+async function backupsAndTenant(run: ScenarioRun): Promise<void> {
+  const user = { namespace: await tenantNamespace(run, 'shop'), name: 'app' };
+  await createBackupClaim(run);
+  await applyCluster(run, 'etcd', {
     size: 1,
     tls: requireTLS,
-    auth: authDelegatingTo(`${trial.namespace}-*`),
+    auth: authDelegatingTo(`${run.namespace}-*`),
     backup: { destination: volumeDestination, history: {} },
     networkPolicy: { enabled: true },
   });
-  await waitForBackedUp(trial, 'True HistoryOnTime');
-  await createSnapshot(trial, 'first', { deletionPolicy: 'Retain' });
-  await waitForSnapshot(trial, 'first');
-  await applyUser(trial, user);
-  await untilUser(trial, user);
-  const { endpoints = '' } = await secretOfUser(trial, user);
+  await waitForBackedUp(run, 'True HistoryOnTime');
+  await createSnapshot(run, 'first', { deletionPolicy: 'Retain' });
+  await waitForSnapshot(run, 'first');
+  await applyUser(run, user);
+  await untilUser(run, user);
+  const { endpoints = '' } = await secretOfUser(run, user);
   const files = ['--cacert=/login/ca.crt', '--cert=/login/tls.crt', '--key=/login/tls.key'];
   const put = [`--endpoints=${endpoints}`, ...files, 'put', `/apps/${user.namespace}/a`, 'b'];
-  await runClient(trial, { namespace: user.namespace, name: 'tenant', secret: 'app-etcd' }, put);
+  await runClient(run, { namespace: user.namespace, name: 'tenant', secret: 'app-etcd' }, put);
 }
 
 /** The source admits the feeder of the copy as a client. The application knows only the old Service. */
-async function migration(trial: ScenarioRun): Promise<void> {
-  const { namespace } = trial;
+async function migration(run: ScenarioRun): Promise<void> {
+  const { namespace } = run;
   const clients = [app('application')];
-  await applyCluster(trial, 'old', {
+  await applyCluster(run, 'old', {
     size: 1,
     networkPolicy: { enabled: true, clients: [...clients, app('etcd-feeder')] },
   });
-  const endpoint = (await waitUntilSettled(trial, 'old')).status?.endpoint ?? '';
+  const endpoint = (await waitUntilSettled(run, 'old')).status?.endpoint ?? '';
   const standby = { endpoints: { urls: [endpoint] }, services: ['old-client'] };
-  await applyCluster(trial, standbyName, { size: 3, standby, networkPolicy: { enabled: true, clients } });
-  await waitUntilReadyToSwitch(trial);
-  await waitForSwitch(trial, await requestSwitch(trial));
+  await applyCluster(run, standbyName, { size: 3, standby, networkPolicy: { enabled: true, clients } });
+  await waitUntilReadyToSwitch(run);
+  await waitForSwitch(run, await requestSwitch(run));
   for (const name of ['application', 'unlisted'])
-    await runClient(trial, { namespace, name }, [`--endpoints=${endpoint}`, 'put', name, 'b']);
+    await runClient(run, { namespace, name }, [`--endpoints=${endpoint}`, 'put', name, 'b']);
 }
 
 interface Client {
@@ -83,11 +83,11 @@ interface Client {
 
 /** Runs etcdctl in a Pod of its own, until it has succeeded. */
 async function runClient(
-  trial: ScenarioRun,
+  run: ScenarioRun,
   { namespace, name, secret }: Client,
   args: readonly string[],
 ): Promise<void> {
-  const [member] = await memberPods(trial, 'etcd');
+  const [member] = await memberPods(run, 'etcd');
   const securityContext = {
     runAsNonRoot: true,
     runAsUser: 65532,
@@ -105,12 +105,12 @@ async function runClient(
   const volumes = [
     { name: 'login', ...(secret === undefined ? { emptyDir: {} } : { secret: { secretName: secret } }) },
   ];
-  await trial.api.create(podKind, {
+  await run.api.create(podKind, {
     metadata: { namespace, name, labels: { [labels.name]: name } },
     spec: { restartPolicy: 'OnFailure', enableServiceLinks: false, containers: [container], volumes },
   });
   await until(`the client ${name} to succeed`, async () => {
-    const { status } = await trial.api.get(podKind, { namespace, name });
+    const { status } = await run.api.get(podKind, { namespace, name });
     return status?.phase === 'Succeeded' ? { is: true } : { seen: JSON.stringify(status?.containerStatuses) };
   });
 }
@@ -141,10 +141,10 @@ const expected = [
   'application > etcd(store):2379',
 ];
 
-function judge(trial: ScenarioRun, all: readonly RecordedConnection[]): void {
+function judge(run: ScenarioRun, all: readonly RecordedConnection[]): void {
   const kindsOf = (some: readonly RecordedConnection[]) => [...new Set(some.map(kindOf))].sort();
   const kinds = kindsOf(all);
-  trial.logProgress(`${String(all.length)} connections: ${kinds.join(', ')}`);
+  run.logProgress(`${String(all.length)} connections: ${kinds.join(', ')}`);
   const missing = expected.filter((kind) => !kinds.includes(kind));
   assertInvariant(missing.length === 0, `these connections were not seen: ${missing.join(', ')}`);
   const open = kindsOf(all.filter(({ policies, to }) => isolatingPolicies(policies, to).length === 0));
@@ -153,8 +153,8 @@ function judge(trial: ScenarioRun, all: readonly RecordedConnection[]): void {
   assertInvariant(denied.join() === 'unlisted > etcd(store):2379', `the policies deny: ${denied.join(', ')}`);
 }
 
-async function repairAndRemoval(trial: ScenarioRun): Promise<void> {
-  const { api, namespace } = trial;
+async function repairAndRemoval(run: ScenarioRun): Promise<void> {
+  const { api, namespace } = run;
   const at = { namespace, name: 'etcd-members' };
   const rules = async () => JSON.stringify((await api.get(networkPolicyKind, at)).spec);
   const before = await rules();
@@ -163,7 +163,7 @@ async function repairAndRemoval(trial: ScenarioRun): Promise<void> {
   await until('the edited policy to be repaired', isRepaired);
   await api.delete(networkPolicyKind, at);
   await until('the deleted policy to be back', isRepaired);
-  await applyCluster(trial, 'etcd', { size: 1, tls: requireTLS, auth: authDelegatingTo(`${namespace}-*`) });
+  await applyCluster(run, 'etcd', { size: 1, tls: requireTLS, auth: authDelegatingTo(`${namespace}-*`) });
   await until('the policy to be deleted', async () => {
     const names = (await api.list(networkPolicyKind, { namespace })).map(({ metadata }) => metadata.name);
     return names.includes(at.name) ? { seen: names.join() } : { is: true };

@@ -17,24 +17,24 @@ export const nodeCut: Scenario = {
   name: 'node-cut',
   level: 'full',
   lane: 'nodes',
-  run: async (trial) => {
-    const node = await expendableNode(trial);
-    await Promise.all(names.map((name) => applyCluster(trial, name, name === 'replaced' ? impatient : { size: 3 })));
-    const started = await Promise.all(names.map((name) => start(trial, name, node)));
+  run: async (run) => {
+    const node = await expendableNode(run);
+    await Promise.all(names.map((name) => applyCluster(run, name, name === 'replaced' ? impatient : { size: 3 })));
+    const started = await Promise.all(names.map((name) => start(run, name, node)));
     const victims = Object.fromEntries(started.map(({ name, victim }) => [name, victim]));
-    const before = uidsOf((await Promise.all([memberPods(trial, 'follower'), memberPods(trial, 'leader')])).flat());
+    const before = uidsOf((await Promise.all([memberPods(run, 'follower'), memberPods(run, 'leader')])).flat());
 
-    const putBack = await partitionNode(trial, node);
-    await applyCluster(trial, 'scaled', { size: 5 });
-    await Promise.all(names.map((name) => told(trial, name, victims[name] ?? '')));
+    const putBack = await partitionNode(run, node);
+    await applyCluster(run, 'scaled', { size: 5 });
+    await Promise.all(names.map((name) => told(run, name, victims[name] ?? '')));
     await Promise.all(started.map(({ writer }) => writer.waitForWrites(50)));
-    await gone(trial, 'replaced', victims['replaced'] ?? '');
+    await gone(run, 'replaced', victims['replaced'] ?? '');
 
     await putBack();
-    for (const name of names) await atRest(trial, name);
-    const after = uidsOf((await Promise.all([memberPods(trial, 'follower'), memberPods(trial, 'leader')])).flat());
+    for (const name of names) await atRest(run, name);
+    const after = uidsOf((await Promise.all([memberPods(run, 'follower'), memberPods(run, 'leader')])).flat());
     assertInvariant(after.join() === before.join(), 'a Pod was made anew although its node came back');
-    const now = (await memberPods(trial, 'replaced')).map(({ metadata }) => metadata.name);
+    const now = (await memberPods(run, 'replaced')).map(({ metadata }) => metadata.name);
     assertInvariant(!now.includes(victims['replaced'] ?? ''), 'the member that was replaced is back');
     for (const { name, writer } of started) expectNoOutage(await writer.verify(sizeOf(name)));
   },
@@ -44,40 +44,40 @@ const sizeOf = (name: Name): number => (name === 'scaled' ? 5 : 3);
 
 /** Writes to it, and has it led on the node, or not; resolves to the member there. */
 async function start(
-  trial: ScenarioRun,
+  run: ScenarioRun,
   name: Name,
   node: string,
 ): Promise<{ name: Name; victim: string; writer: Writer }> {
-  await waitUntilSettled(trial, name);
-  const pods = await memberPods(trial, name);
+  await waitUntilSettled(run, name);
+  const pods = await memberPods(run, name);
   const there = pods.find(({ spec }) => spec?.nodeName === node);
   const elsewhere = pods.find(({ spec }) => spec?.nodeName !== node);
   assertInvariant(
     there !== undefined && elsewhere !== undefined,
     `the members of ${name} are not spread over the nodes`,
   );
-  await moveLeader(trial, name, (name === 'leader' ? there : elsewhere).metadata.name);
-  const writer = await startWriter(trial, name, { node: infrastructureNode });
+  await moveLeader(run, name, (name === 'leader' ? there : elsewhere).metadata.name);
+  const writer = await startWriter(run, name, { node: infrastructureNode });
   return { name, victim: there.metadata.name, writer };
 }
 
-async function told(trial: ScenarioRun, name: Name, victim: string): Promise<void> {
-  await untilCluster(trial, name, `to tell of ${victim}`, ({ status }) => {
+async function told(run: ScenarioRun, name: Name, victim: string): Promise<void> {
+  await untilCluster(run, name, `to tell of ${victim}`, ({ status }) => {
     const member = status?.members?.find((one) => one.name === victim);
     return member?.healthy === false ? { is: true } : { seen: JSON.stringify(member) };
   });
 }
 
-async function gone(trial: ScenarioRun, name: Name, victim: string): Promise<void> {
-  await untilCluster(trial, name, `to replace ${victim}`, ({ status }) => {
+async function gone(run: ScenarioRun, name: Name, victim: string): Promise<void> {
+  await untilCluster(run, name, `to replace ${victim}`, ({ status }) => {
     const listed = status?.members?.find((one) => one.name === victim && one.role === 'voter');
     const enough = status?.readyMembers === 3;
     return enough && listed === undefined ? { is: true } : { seen: `${status?.plan?.message}` };
   });
-  trial.logProgress(`${victim} was replaced while its node was away`);
+  run.logProgress(`${victim} was replaced while its node was away`);
 }
 
-async function atRest(trial: ScenarioRun, name: Name): Promise<void> {
-  await waitUntilSettled(trial, name);
-  await checkMembers(trial, name, { size: sizeOf(name) });
+async function atRest(run: ScenarioRun, name: Name): Promise<void> {
+  await waitUntilSettled(run, name);
+  await checkMembers(run, name, { size: sizeOf(name) });
 }

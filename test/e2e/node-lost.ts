@@ -16,13 +16,13 @@ export const nodeLost: Scenario = {
   name: 'node-lost',
   level: 'full',
   lane: 'nodes',
-  run: async (trial) => {
-    const node = await expendableNode(trial);
-    const cluster = await bornOn(trial, 'etcd', node);
-    await loseNode(trial, node);
-    await without(trial, cluster);
-    await waitUntilSettled(trial, 'etcd');
-    await whole(cluster, await checkMembers(trial, 'etcd', { size: 3 }));
+  run: async (run) => {
+    const node = await expendableNode(run);
+    const cluster = await bornOn(run, 'etcd', node);
+    await loseNode(run, node);
+    await without(run, cluster);
+    await waitUntilSettled(run, 'etcd');
+    await whole(cluster, await checkMembers(run, 'etcd', { size: 3 }));
   },
 };
 
@@ -31,14 +31,14 @@ export const nodeLostAmidUpgrade: Scenario = {
   level: 'full',
   builds: ['etcd-3.7'],
   lane: 'nodes',
-  run: async (trial) => {
-    const node = await expendableNode(trial);
-    const cluster = await bornOn(trial, 'etcd', node, v36);
-    await applyCluster(trial, 'etcd', { ...impatient, version: v37 });
-    await waitForPartialRollout(trial, 'etcd');
-    await loseNode(trial, node);
-    await without(trial, cluster);
-    await whole(cluster, await waitForVersion(trial, 'etcd', { size: 3, version: v37 }));
+  run: async (run) => {
+    const node = await expendableNode(run);
+    const cluster = await bornOn(run, 'etcd', node, v36);
+    await applyCluster(run, 'etcd', { ...impatient, version: v37 });
+    await waitForPartialRollout(run, 'etcd');
+    await loseNode(run, node);
+    await without(run, cluster);
+    await whole(cluster, await waitForVersion(run, 'etcd', { size: 3, version: v37 }));
   },
 };
 
@@ -49,22 +49,22 @@ interface Bereft {
   readonly writer: Writer;
 }
 
-async function bornOn(trial: ScenarioRun, name: string, node: string, version?: string): Promise<Bereft> {
-  const wish = { ...impatient, ...(version === undefined ? {} : { version }) };
-  const { writer } = await createClusterWithWriter(trial, name, wish, { node: infrastructureNode });
-  const victim = (await memberPods(trial, name)).find(({ spec }) => spec?.nodeName === node)?.metadata.name;
+async function bornOn(run: ScenarioRun, name: string, node: string, version?: string): Promise<Bereft> {
+  const wanted = { ...impatient, ...(version === undefined ? {} : { version }) };
+  const { writer } = await createClusterWithWriter(run, name, wanted, { node: infrastructureNode });
+  const victim = (await memberPods(run, name)).find(({ spec }) => spec?.nodeName === node)?.metadata.name;
   assertInvariant(victim !== undefined, `no member of ${name} is on ${node}`);
   return { name, victim, writer };
 }
 
 /** Waits until its member on the lost node is no member any more. */
-async function without(trial: ScenarioRun, { name, victim }: Bereft): Promise<void> {
+async function without(run: ScenarioRun, { name, victim }: Bereft): Promise<void> {
   const startedAt = performance.now();
-  await untilCluster(trial, name, `to replace ${victim}`, ({ status }) => {
+  await untilCluster(run, name, `to replace ${victim}`, ({ status }) => {
     const told = status?.members?.find((member) => member.name === victim);
     return told === undefined ? { is: true } : { seen: `${told.message ?? ''} ${status?.plan?.message ?? ''}` };
   });
-  trial.logProgress(`replaced ${victim} after ${((performance.now() - startedAt) / 1000).toFixed(1)} s`);
+  run.logProgress(`replaced ${victim} after ${((performance.now() - startedAt) / 1000).toFixed(1)} s`);
 }
 
 async function whole({ victim, writer }: Bereft, now: readonly string[]): Promise<void> {

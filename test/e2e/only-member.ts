@@ -23,30 +23,30 @@ export const onlyMember: Scenario = {
   name: 'only-member',
   level: 'full',
   lane: 'calm',
-  run: async (trial) => {
-    const [node = ''] = await nodeNames(trial);
-    const wish: ClusterSpecInput = { size: 1, pod: { nodeSelector: { [hostname]: node }, affinity: alone } };
-    await applyCluster(trial, 'etcd', wish);
-    const names = (await waitUntilSettled(trial, 'etcd')).status?.members?.map(({ name }) => name) ?? [];
-    const changed: ClusterSpecInput = { ...wish, etcd: { snapshotCount: 20_000 } };
-    await applyCluster(trial, 'etcd', changed);
-    await waitForPlan(trial, 'etcd', 'WaitingForReplacement');
+  run: async (run) => {
+    const [node = ''] = await nodeNames(run);
+    const spec: ClusterSpecInput = { size: 1, pod: { nodeSelector: { [hostname]: node }, affinity: alone } };
+    await applyCluster(run, 'etcd', spec);
+    const names = (await waitUntilSettled(run, 'etcd')).status?.members?.map(({ name }) => name) ?? [];
+    const changed: ClusterSpecInput = { ...spec, etcd: { snapshotCount: 20_000 } };
+    await applyCluster(run, 'etcd', changed);
+    await waitForPlan(run, 'etcd', 'WaitingForReplacement');
 
-    const before = (await memberPods(trial, 'etcd')).find(({ metadata }) => names.includes(metadata.name));
+    const before = (await memberPods(run, 'etcd')).find(({ metadata }) => names.includes(metadata.name));
     assertInvariant(before !== undefined, 'the only member has no Pod');
-    await deletePods(trial, [before]);
-    await returned(trial, before);
+    await deletePods(run, [before]);
+    await returned(run, before);
 
-    await applyCluster(trial, 'etcd', { ...changed, rollout: { onlyMember: 'Restart' } });
-    await waitUntilSettled(trial, 'etcd');
-    await checkSameMembers(trial, 'etcd', names);
+    await applyCluster(run, 'etcd', { ...changed, rollout: { onlyMember: 'Restart' } });
+    await waitUntilSettled(run, 'etcd');
+    await checkSameMembers(run, 'etcd', names);
   },
 };
 
 /** The same member, in another Pod. */
-async function returned(trial: ScenarioRun, { metadata: { name, uid } }: MemberPod): Promise<void> {
+async function returned(run: ScenarioRun, { metadata: { name, uid } }: MemberPod): Promise<void> {
   await until(`${name} to be back`, async () => {
-    const pod = (await memberPods(trial, 'etcd')).find(({ metadata }) => metadata.name === name);
+    const pod = (await memberPods(run, 'etcd')).find(({ metadata }) => metadata.name === name);
     const isBack = pod !== undefined && pod.metadata.uid !== uid && isReady(pod);
     return isBack ? { is: true } : { seen: pod?.status?.phase ?? 'no Pod' };
   });

@@ -26,22 +26,22 @@ export const operatorFrozen: Scenario = {
   level: 'full',
   lane: 'operator',
   onlyLocal: true,
-  run: async (trial) => {
+  run: async (run) => {
     const old = clusters.filter(({ before }) => before !== undefined);
-    await Promise.all(old.map(({ name, before = 3 }) => applyCluster(trial, name, { size: before })));
+    await Promise.all(old.map(({ name, before = 3 }) => applyCluster(run, name, { size: before })));
     const writers = await Promise.all(
       old.map(async ({ name, after }) => {
-        await waitUntilSettled(trial, name);
-        return { writer: await startWriter(trial, name), after };
+        await waitUntilSettled(run, name);
+        return { writer: await startWriter(run, name), after };
       }),
     );
-    const births = clusters.map(({ name, ever }) => ({ seen: countCreations(trial, name), ever }));
-    const lost = await freezeAmid(trial, () => changeAll(trial));
-    await waitUntilUnlisted(trial, 'repaired', lost);
+    const births = clusters.map(({ name, ever }) => ({ seen: countCreations(run, name), ever }));
+    const lost = await freezeAmid(run, () => changeAll(run));
+    await waitUntilUnlisted(run, 'repaired', lost);
     await Promise.all(
       clusters.map(async ({ name, after }) => {
-        await waitUntilSettled(trial, name);
-        await checkMembers(trial, name, { size: after });
+        await waitUntilSettled(run, name);
+        await checkMembers(run, name, { size: after });
       }),
     );
     for (const { seen, ever } of births) seen.check({ claims: ever, pods: ever, memberIDs: ever });
@@ -50,24 +50,24 @@ export const operatorFrozen: Scenario = {
 };
 
 /** Resolves to the name of the member whose volume is lost by it. */
-async function changeAll(trial: ScenarioRun): Promise<string> {
-  const follower = await followerOf(trial, 'repaired');
+async function changeAll(run: ScenarioRun): Promise<string> {
+  const follower = await followerOf(run, 'repaired');
   await Promise.all([
-    ...clusters.map(({ name, after }) => applyCluster(trial, name, { size: after })),
-    loseClaim(trial, follower),
+    ...clusters.map(({ name, after }) => applyCluster(run, name, { size: after })),
+    loseClaim(run, follower),
   ]);
   return follower.metadata.name;
 }
 
-async function freezeAmid<T>(trial: ScenarioRun, change: () => Promise<T>): Promise<T> {
-  const first = await prepareOwnerFreeze(trial);
-  const begun = waitForAct(trial, touchy);
+async function freezeAmid<T>(run: ScenarioRun, change: () => Promise<T>): Promise<T> {
+  const first = await prepareOwnerFreeze(run);
+  const begun = waitForAct(run, touchy);
   begun.catch(() => undefined);
   const changed = await change();
   const reason = await begun;
   first.freeze();
-  trial.logProgress(`it was about to do: ${reason}`);
-  await waitForOtherOwner(trial, first.name);
+  run.logProgress(`it was about to do: ${reason}`);
+  await waitForOtherOwner(run, first.name);
   first.thaw();
   return changed;
 }

@@ -9,31 +9,31 @@ import { runResizeStorm, runResizeSequence } from '../support/e2e/sizes.ts';
 import { waitForAct } from '../support/e2e/steps.ts';
 
 /** Resolves when the operator is to be killed. */
-type Moment = (trial: ScenarioRun) => Promise<void>;
+type Moment = (run: ScenarioRun) => Promise<void>;
 
 /** By chance. A birth takes 6–8 s; a short time falls upon an operator that has just taken over. */
 const within =
   (atMostMs: number): Moment =>
-  async (trial) => {
+  async (run) => {
     const ms = Math.round(Math.random() * atMostMs);
-    trial.logProgress(`the operator has ${ms} ms`);
+    run.logProgress(`the operator has ${ms} ms`);
     await sleep(ms);
   };
 
 /** After a kill, no operator works for about 15 s. So by chance, all kills would fall upon births. */
-const amidScaling: Moment = async (trial) => {
-  const reason = await waitForAct(trial, ['AddingLearner', 'StartingLearner', 'PromotingLearner', 'RemovingVoter']);
-  trial.logProgress(`the operator is about to do: ${reason}`);
-  await within(3000)(trial);
+const amidScaling: Moment = async (run) => {
+  const reason = await waitForAct(run, ['AddingLearner', 'StartingLearner', 'PromotingLearner', 'RemovingVoter']);
+  run.logProgress(`the operator is about to do: ${reason}`);
+  await within(3000)(run);
 };
 
 export const operatorKilled: Scenario = {
   name: 'operator-killed',
   level: 'core',
   lane: 'operator',
-  run: async (trial) => {
-    const work = Promise.all([born(trial, 'born'), runResizeSequence(trial, 'walked', { sizes: [1, 3, 1] })]);
-    await Promise.all([work, killAt(trial, [within(6000), within(2000), amidScaling], work)]);
+  run: async (run) => {
+    const work = Promise.all([born(run, 'born'), runResizeSequence(run, 'walked', { sizes: [1, 3, 1] })]);
+    await Promise.all([work, killAt(run, [within(6000), within(2000), amidScaling], work)]);
   },
 };
 
@@ -41,32 +41,32 @@ export const operatorKilledOften: Scenario = {
   name: 'operator-killed-often',
   level: 'full',
   lane: 'operator',
-  run: async (trial) => {
+  run: async (run) => {
     const work = Promise.all([
-      born(trial, 'born-1').then(() => born(trial, 'born-2')),
-      runResizeSequence(trial, 'from-one', { sizes: [1, 3, 5, 3, 1] }),
-      runResizeSequence(trial, 'again', { sizes: [3, 5, 3, 5] }),
-      runResizeStorm(trial, 'restless', { changes: 20, everyMs: 2000, last: 3 }),
+      born(run, 'born-1').then(() => born(run, 'born-2')),
+      runResizeSequence(run, 'from-one', { sizes: [1, 3, 5, 3, 1] }),
+      runResizeSequence(run, 'again', { sizes: [3, 5, 3, 5] }),
+      runResizeStorm(run, 'restless', { changes: 20, everyMs: 2000, last: 3 }),
     ]);
     const births = [within(6000), within(2000), within(6000)];
-    await Promise.all([work, killAt(trial, [...births, amidScaling, amidScaling, amidScaling], work)]);
+    await Promise.all([work, killAt(run, [...births, amidScaling, amidScaling, amidScaling], work)]);
   },
 };
 
-async function born(trial: ScenarioRun, name: string): Promise<void> {
-  await applyCluster(trial, name, { size: 3 });
-  await waitUntilSettled(trial, name);
-  await checkMembers(trial, name, { size: 3 });
+async function born(run: ScenarioRun, name: string): Promise<void> {
+  await applyCluster(run, name, { size: 3 });
+  await waitUntilSettled(run, name);
+  await checkMembers(run, name, { size: 3 });
 }
 
 /** Until the work is done, or has failed. */
-async function killAt(trial: ScenarioRun, moments: readonly Moment[], work: Promise<unknown>): Promise<void> {
+async function killAt(run: ScenarioRun, moments: readonly Moment[], work: Promise<unknown>): Promise<void> {
   const ended = work.then(
     () => true,
     () => true,
   );
   for (const moment of moments) {
-    if (await Promise.race([ended, moment(trial).then(() => false)])) return;
-    await waitForOtherOwner(trial, await killOperator(trial));
+    if (await Promise.race([ended, moment(run).then(() => false)])) return;
+    await waitForOtherOwner(run, await killOperator(run));
   }
 }

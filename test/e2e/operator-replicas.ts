@@ -26,11 +26,11 @@ export const operatorReplicas: Scenario = {
   name: 'operator-replicas',
   level: 'full',
   lane: 'nodes',
-  run: async (trial) => {
-    const teams = await createTeams(trial, await threeReplicas(trial));
+  run: async (run) => {
+    const teams = await createTeams(run, await threeReplicas(run));
     const over = new AbortController();
-    trial.atEnd(() => Promise.resolve(over.abort()));
-    const tables = followLease(trial, over.signal);
+    run.atEnd(() => Promise.resolve(over.abort()));
+    const tables = followLease(run, over.signal);
     const edited = Promise.all(teams.map((team) => editAlways(team, over.signal)));
     for (const each of [tables, edited]) each.catch(() => undefined);
     const logs: Logs = new Map();
@@ -38,36 +38,36 @@ export const operatorReplicas: Scenario = {
     over.abort();
     await edited;
     for (const team of teams) await waitUntilSettled(team, 'etcd');
-    for (const pod of await operatorPodNames(trial)) await saveLog(trial, pod, logs);
+    for (const pod of await operatorPodNames(run)) await saveLog(run, pod, logs);
     checkTurns(teams, logs, await tables);
   },
 };
 
-async function threeReplicas(trial: ScenarioRun): Promise<Lease> {
-  const scale = (n: number) => trial.kubectl(['scale', 'deployment/etcd-operator', `--replicas=${n}`, ...ofOperator]);
-  trial.atEnd(async () => void (await scale(2)));
+async function threeReplicas(run: ScenarioRun): Promise<Lease> {
+  const scale = (n: number) => run.kubectl(['scale', 'deployment/etcd-operator', `--replicas=${n}`, ...ofOperator]);
+  run.atEnd(async () => void (await scale(2)));
   await scale(3);
-  return shared(trial);
+  return shared(run);
 }
 
-const shared = (trial: ScenarioRun): Promise<Lease> =>
+const shared = (run: ScenarioRun): Promise<Lease> =>
   until('three replicas to have a third of the namespaces each', async () => {
-    const lease = await operatorLease(trial);
+    const lease = await operatorLease(run);
     const counts = [...Map.groupBy(parseShardTable(lease)?.owners ?? [], String).values()].map(({ length }) => length);
     return counts.length === 3 && Math.min(...counts) > 60 ? { is: lease } : { seen: counts.join(', ') };
   });
 
 /** Two namespaces for each replica. Their members are on a node that nothing happens to. */
-async function createTeams(trial: ScenarioRun, lease: Lease): Promise<readonly ScenarioRun[]> {
-  const names = Array.from({ length: 100 }, (_, n) => `${trial.namespace}-${n}`);
+async function createTeams(run: ScenarioRun, lease: Lease): Promise<readonly ScenarioRun[]> {
+  const names = Array.from({ length: 100 }, (_, n) => `${run.namespace}-${n}`);
   const chosen = [...Map.groupBy(names, (name) => replicaOwning(lease, name)).values()].flatMap((its) =>
     its.slice(0, 2),
   );
-  trial.atEnd(async () => void (await Promise.all(chosen.map((name) => removeNamespace(trial.api, name)))));
+  run.atEnd(async () => void (await Promise.all(chosen.map((name) => removeNamespace(run.api, name)))));
   return Promise.all(
     chosen.map(async (namespace) => {
-      const team = { ...trial, namespace };
-      await createNamespace(trial.api, namespace);
+      const team = { ...run, namespace };
+      await createNamespace(run.api, namespace);
       await applyCluster(team, 'etcd', {
         size: 1,
         pod: { nodeSelector: { 'kubernetes.io/hostname': infrastructureNode } },
@@ -111,8 +111,8 @@ function keep(log: string, logs: Logs): void {
   logs.set(identity, log);
 }
 
-async function saveLog(trial: ScenarioRun, pod: string, logs: Logs): Promise<void> {
-  keep(await until(`the log of ${pod}`, async () => ({ is: await trial.kubectl(['logs', pod, ...ofOperator]) })), logs);
+async function saveLog(run: ScenarioRun, pod: string, logs: Logs): Promise<void> {
+  keep(await until(`the log of ${pod}`, async () => ({ is: await run.kubectl(['logs', pod, ...ofOperator]) })), logs);
 }
 
 /** Resolves when the process has ended. */

@@ -16,45 +16,41 @@ export const operatorSettings: Scenario = {
   name: 'operator-settings',
   level: 'full',
   lane: 'operator',
-  run: async (trial) => {
-    const { names, writer } = await createClusterWithWriter(trial, 'etcd', { size: 3 });
-    for (const change of changes(trial)) {
-      const before = await memberPods(trial, 'etcd');
-      const mostAway = watchMaxUnavailable(trial, 'etcd', 3);
+  run: async (run) => {
+    const { names, writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });
+    for (const change of changes(run)) {
+      const before = await memberPods(run, 'etcd');
+      const mostAway = watchMaxUnavailable(run, 'etcd', 3);
       await change();
-      await waitUntilPodsGone(trial, 'etcd', before);
-      await waitUntilSettled(trial, 'etcd');
+      await waitUntilPodsGone(run, 'etcd', before);
+      await waitUntilSettled(run, 'etcd');
       const away = await mostAway();
       assertInvariant(away === 1, `${away} members were away at once`);
-      await checkSameMembers(trial, 'etcd', names);
+      await checkSameMembers(run, 'etcd', names);
     }
     await expectServedThroughout(writer, 3);
   },
 };
 
 /** There and back; in any case back at the end. */
-function changes(trial: ScenarioRun): readonly (() => Promise<void>)[] {
+function changes(run: ScenarioRun): readonly (() => Promise<void>)[] {
   let isChanged = false;
   const change = async () => {
-    await changed(trial);
+    await changed(run);
     isChanged = true;
   };
   const takeBack = async () => {
-    if (isChanged) await trial.kubectl(['rollout', 'undo', ...deployment]);
+    if (isChanged) await run.kubectl(['rollout', 'undo', ...deployment]);
     isChanged = false;
   };
-  trial.atEnd(takeBack);
+  run.atEnd(takeBack);
   return [change, takeBack];
 }
 
-async function changed(trial: ScenarioRun): Promise<void> {
-  const found = await trial.kubectl([
-    'get',
-    ...deployment,
-    '--output=jsonpath={.spec.template.spec.containers[0].args}',
-  ]);
+async function changed(run: ScenarioRun): Promise<void> {
+  const found = await run.kubectl(['get', ...deployment, '--output=jsonpath={.spec.template.spec.containers[0].args}']);
   const args: readonly string[] = found.trim() === '' ? [] : JSON.parse(found);
   const patch = [{ op: 'add', path: '/spec/template/spec/containers/0/args', value: [...args, setting] }];
-  await trial.kubectl(['patch', ...deployment, '--type=json', `--patch=${JSON.stringify(patch)}`]);
-  trial.logProgress(`the operator runs with ${setting}`);
+  await run.kubectl(['patch', ...deployment, '--type=json', `--patch=${JSON.stringify(patch)}`]);
+  run.logProgress(`the operator runs with ${setting}`);
 }

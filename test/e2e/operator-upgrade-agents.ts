@@ -54,20 +54,20 @@ export const upgradeWithAgents: Scenario = {
   ...common,
   name: 'operator-upgrade-with-agents',
   level: 'core',
-  run: async (trial) => {
-    const oldImage = await installEarlierRelease(trial, 'previous-release');
-    const [backup, migration] = await Promise.all([beginBackup(trial), beginMigration(trial)]);
-    const starts = await restartFingerprints(trial, clusters);
-    await expectOldAgents(trial, oldImage);
+  run: async (run) => {
+    const oldImage = await installEarlierRelease(run, 'previous-release');
+    const [backup, migration] = await Promise.all([beginBackup(run), beginMigration(run)]);
+    const starts = await restartFingerprints(run, clusters);
+    await expectOldAgents(run, oldImage);
 
-    await replaceOperator(trial);
-    await waitUntilObserved(trial, clusters);
+    await replaceOperator(run);
+    await waitUntilObserved(run, clusters);
     await until('the new operator to replace the old agents', async () => {
-      const left = await agentsWith(trial, oldImage);
+      const left = await agentsWith(run, oldImage);
       return left.length === 0 ? { is: true } : { seen: left.join(', ') };
     });
     await Promise.all([backup.continues(), migration.follows()]);
-    await expectNoRestarts(starts, await restartFingerprints(trial, clusters));
+    await expectNoRestarts(starts, await restartFingerprints(run, clusters));
     await Promise.all([backup.restores(), migration.switches()]);
   },
 };
@@ -77,14 +77,14 @@ export const upgradeWithOldAgents: Scenario = {
   ...common,
   name: 'operator-upgrade-old-agents',
   level: 'full',
-  run: async (trial) => {
-    const agentImage = await installEarlierRelease(trial, 'previous-release');
-    const [backup, migration] = await Promise.all([beginBackup(trial), beginMigration(trial)]);
-    await replaceOperator(trial, { agentImage });
-    await waitUntilObserved(trial, clusters);
+  run: async (run) => {
+    const agentImage = await installEarlierRelease(run, 'previous-release');
+    const [backup, migration] = await Promise.all([beginBackup(run), beginMigration(run)]);
+    await replaceOperator(run, { agentImage });
+    await waitUntilObserved(run, clusters);
     await Promise.all([backup.continues(), migration.follows()]);
-    await waitForBackedUp(trial, 'True HistoryOnTime', Date.now());
-    await expectOldAgents(trial, agentImage);
+    await waitForBackedUp(run, 'True HistoryOnTime', Date.now());
+    await expectOldAgents(run, agentImage);
     await migration.switches();
   },
 };
@@ -93,58 +93,58 @@ export const upgradeDuringRestore: Scenario = {
   ...common,
   name: 'operator-upgrade-during-restore',
   level: 'full',
-  run: async (trial) => {
-    const { api, namespace } = trial;
-    await installEarlierRelease(trial, 'previous-release');
-    await createWithBackup(trial, 3);
-    const writer = await startWriter(trial, 'etcd');
-    const { time, written } = await timeBeforeMistake(trial, writer);
+  run: async (run) => {
+    const { api, namespace } = run;
+    await installEarlierRelease(run, 'previous-release');
+    await createWithBackup(run, 3);
+    const writer = await startWriter(run, 'etcd');
+    const { time, written } = await timeBeforeMistake(run, writer);
     await writer.verify(3);
-    const name = await requestRestore(trial, pointInTime(trial, time));
+    const name = await requestRestore(run, pointInTime(run, time));
     await until('the Pod of the restore', async () => {
       const found = await api.list(podKind, { namespace, labels: labels.restores });
       return found.length > 0 ? { is: true } : { seen: 'none' };
     });
     // During a rolling update, the old operator could finish the restore by itself.
-    await stopOperator(trial);
+    await stopOperator(run);
     const { status } = await api.get(etcdOperations, { namespace, name });
     assertInvariant(status?.result === undefined, 'the old operator has finished the restore');
-    trial.logProgress(`the old operator has stopped at: ${status?.message ?? ''}`);
+    run.logProgress(`the old operator has stopped at: ${status?.message ?? ''}`);
 
-    await replaceOperator(trial);
-    await waitForRestore(trial, name);
-    await waitUntilSettled(trial, 'etcd');
-    await expectBeforeMistake(trial, 'etcd', written);
-    await waitForBackedUp(trial, 'True HistoryOnTime');
+    await replaceOperator(run);
+    await waitForRestore(run, name);
+    await waitUntilSettled(run, 'etcd');
+    await expectBeforeMistake(run, 'etcd', written);
+    await waitForBackedUp(run, 'True HistoryOnTime');
   },
 };
 
-async function createWithBackup(trial: ScenarioRun, size: number): Promise<void> {
-  await Promise.all([createBackupClaim(trial), createSecret(trial, 'login', { password: 'the-password' })]);
-  await applyCluster(trial, 'etcd', { ...secureSpec, size, backup: { destination: volumeDestination, history: {} } });
-  await waitUntilSettled(trial, 'etcd');
+async function createWithBackup(run: ScenarioRun, size: number): Promise<void> {
+  await Promise.all([createBackupClaim(run), createSecret(run, 'login', { password: 'the-password' })]);
+  await applyCluster(run, 'etcd', { ...secureSpec, size, backup: { destination: volumeDestination, history: {} } });
+  await waitUntilSettled(run, 'etcd');
 }
 
 /** Resolves to the checks for the time after the upgrade. */
-async function beginBackup(trial: ScenarioRun) {
-  await createWithBackup(trial, 1);
-  const writer = await startPasswordWriter(trial);
-  const user = await tenantClientOf(trial, { namespace: trial.namespace, name: 'shop' });
-  const { from } = await waitForBackedUp(trial, 'True HistoryOnTime');
-  const { time, written } = await timeBeforeMistake(trial, writer);
+async function beginBackup(run: ScenarioRun) {
+  await createWithBackup(run, 1);
+  const writer = await startPasswordWriter(run);
+  const user = await tenantClientOf(run, { namespace: run.namespace, name: 'shop' });
+  const { from } = await waitForBackedUp(run, 'True HistoryOnTime');
+  const { time, written } = await timeBeforeMistake(run, writer);
   return {
     async continues() {
       const said = await tryWrite({ ...user, prefix: '/writer/' });
       assertInvariant(said === 'OK', `the password from before the upgrade does not work: ${said}`);
-      const state = await waitUntilRecorded(trial);
+      const state = await waitUntilRecorded(run);
       assertInvariant(state.interruptions.length === 0, `the recorder says ${JSON.stringify(state)}`);
     },
     async restores() {
-      await applyCluster(trial, 'before', { ...secureSpec, bootstrap: { restore: pointInTime(trial, time) } });
-      await restoresAcrossUpgrade(trial, writer);
-      await waitUntilSettled(trial, 'before');
-      await expectBeforeMistake(trial, 'before', written);
-      const now = await waitForBackedUp(trial, 'True HistoryOnTime');
+      await applyCluster(run, 'before', { ...secureSpec, bootstrap: { restore: pointInTime(run, time) } });
+      await restoresAcrossUpgrade(run, writer);
+      await waitUntilSettled(run, 'before');
+      await expectBeforeMistake(run, 'before', written);
+      const now = await waitForBackedUp(run, 'True HistoryOnTime');
       // The previous release counted a base from the second in which it ended, which is one too early.
       const startsAlike = Date.parse(now.from ?? '') - Date.parse(from ?? '') <= 1_000;
       assertInvariant(startsAlike && now.interruptions === undefined, `the backup is ${JSON.stringify(now)}`);
@@ -153,42 +153,42 @@ async function beginBackup(trial: ScenarioRun) {
 }
 
 /** The only base snapshot is older than the upgrade, so this restore replays all writes during the upgrade. */
-async function restoresAcrossUpgrade(trial: ScenarioRun, writer: Writer): Promise<void> {
+async function restoresAcrossUpgrade(run: ScenarioRun, writer: Writer): Promise<void> {
   await expectServedThroughout(writer, 1);
   // The last segment can have writes behind its own time. So the time to restore is one at which the store had them all.
-  await waitUntilRecorded(trial);
+  await waitUntilRecorded(run);
   const time = Date.now();
-  await putAsAdmin(trial, 'later', 'made');
-  await applyCluster(trial, 'after', { ...secureSpec, bootstrap: { restore: pointInTime(trial, time) } });
-  await waitUntilSettled(trial, 'after');
-  await expectAllWrites(trial, 'after', await writer.acknowledged(), adminUserFlag);
+  await putAsAdmin(run, 'later', 'made');
+  await applyCluster(run, 'after', { ...secureSpec, bootstrap: { restore: pointInTime(run, time) } });
+  await waitUntilSettled(run, 'after');
+  await expectAllWrites(run, 'after', await writer.acknowledged(), adminUserFlag);
 }
 
 /** Resolves to the checks for the time after the upgrade. */
-async function beginMigration(trial: ScenarioRun) {
-  await applyCluster(trial, 'old', { size: 1 });
-  const endpoint = (await waitUntilSettled(trial, 'old')).status?.endpoint ?? '';
-  await applyCluster(trial, standbyName, {
+async function beginMigration(run: ScenarioRun) {
+  await applyCluster(run, 'old', { size: 1 });
+  const endpoint = (await waitUntilSettled(run, 'old')).status?.endpoint ?? '';
+  await applyCluster(run, standbyName, {
     size: 3,
     standby: { endpoints: { urls: [endpoint] }, services: ['old-client'] },
   });
-  const clients = await startClients(trial, { endpoint, urls: await memberURLs(trial, 'old'), client: {} });
-  await waitUntilReadyToSwitch(trial);
-  const { clusterID } = (await getCluster(trial, standbyName)).status ?? {};
+  const clients = await startClients(run, { endpoint, urls: await memberURLs(run, 'old'), client: {} });
+  await waitUntilReadyToSwitch(run);
+  const { clusterID } = (await getCluster(run, standbyName)).status ?? {};
   return {
     async follows() {
       await clients.open.waitForWrites(20);
       const revision = (await clients.open.acknowledged()).at(-1)?.revision ?? Infinity;
       await until('the standby to have a write from after the upgrade', async () => {
-        const { status } = await getCluster(trial, standbyName);
+        const { status } = await getCluster(run, standbyName);
         // Each base snapshot gives the standby another cluster ID.
         assertInvariant(status?.clusterID === clusterID, 'the migration has restarted from a snapshot');
         return (status?.standby?.revision ?? 0) >= revision ? { is: true } : { seen: JSON.stringify(status?.plan) };
       });
     },
     async switches() {
-      await waitForSwitch(trial, await requestSwitch(trial));
-      await expectNothingLost(trial, clients);
+      await waitForSwitch(run, await requestSwitch(run));
+      await expectNothingLost(run, clients);
     },
   };
 }
@@ -201,18 +201,18 @@ async function agentsWith({ api, namespace }: ScenarioRun, image: string): Promi
     .map(({ metadata }) => metadata.name);
 }
 
-async function expectOldAgents(trial: ScenarioRun, image: string): Promise<void> {
-  const agents = await agentsWith(trial, image);
+async function expectOldAgents(run: ScenarioRun, image: string): Promise<void> {
+  const agents = await agentsWith(run, image);
   const missing = ['etcd-recorder', `${standbyName}-feeder`].filter(
     (name) => !agents.some((pod) => pod.startsWith(name)),
   );
   assertInvariant(missing.length === 0, `no Pod with the image ${image} runs as ${missing.join(', ')}`);
 }
 
-async function stopOperator(trial: ScenarioRun): Promise<void> {
-  await trial.kubectl(['scale', 'deployment/etcd-operator', '--replicas=0', '--namespace', operatorNamespace]);
+async function stopOperator(run: ScenarioRun): Promise<void> {
+  await run.kubectl(['scale', 'deployment/etcd-operator', '--replicas=0', '--namespace', operatorNamespace]);
   await until('the operator to end', async () => {
-    const left = await operatorPodNames(trial);
+    const left = await operatorPodNames(run);
     return left.length === 0 ? { is: true } : { seen: left.join(', ') };
   });
 }

@@ -51,86 +51,86 @@ export const operatorUpgrade: Scenario = {
   lane: 'operator',
   onlyLocal: true,
   prepare: buildEarlierRelease,
-  run: async (trial) => {
-    await installEarlierRelease(trial, 'first-release');
-    await createClusters(trial);
+  run: async (run) => {
+    await installEarlierRelease(run, 'first-release');
+    await createClusters(run);
     // Before the first snapshot: the Secret of an agent ends with its work.
-    const starts = await restartFingerprints(trial, names);
-    const stored = await storedOf(trial);
-    await createSchedule(trial);
-    const writer = await startWriter(trial, 'etcd', { secret: 'etcd-user-robot' });
-    const [written] = await Promise.all([snapshotUnderLoad(writer, trial), scheduleRuns(trial, [])]);
+    const starts = await restartFingerprints(run, names);
+    const stored = await storedOf(run);
+    await createSchedule(run);
+    const writer = await startWriter(run, 'etcd', { secret: 'etcd-user-robot' });
+    const [written] = await Promise.all([snapshotUnderLoad(writer, run), scheduleRuns(run, [])]);
 
-    await replaceOperator(trial);
-    const snapshots = namesOf(await scheduled(trial));
-    await waitUntilObserved(trial, names);
-    for (const name of names) await waitUntilSettled(trial, name);
-    await Promise.all([expectAllWrites(trial, 'etcd', written, login), snapshotOpens(trial, written)]);
-    await expectNoRestarts(starts, await restartFingerprints(trial, names));
-    await Promise.all([volumeOpens(trial), scheduleRuns(trial, snapshots), expectServedThroughout(writer, 3)]);
-    const others = changedNames(stored, await storedOf(trial));
+    await replaceOperator(run);
+    const snapshots = namesOf(await scheduled(run));
+    await waitUntilObserved(run, names);
+    for (const name of names) await waitUntilSettled(run, name);
+    await Promise.all([expectAllWrites(run, 'etcd', written, login), snapshotOpens(run, written)]);
+    await expectNoRestarts(starts, await restartFingerprints(run, names));
+    await Promise.all([volumeOpens(run), scheduleRuns(run, snapshots), expectServedThroughout(writer, 3)]);
+    const others = changedNames(stored, await storedOf(run));
     assertInvariant(others === '', `the new operator changed ${others}`);
   },
 };
 
-async function createClusters(trial: ScenarioRun): Promise<void> {
-  await createBackupClaim(trial);
-  await createSecret(trial, 'login', { password: 'first-password' });
-  for (const [name, wish] of Object.entries(clusters)) await applyCluster(trial, name, wish);
-  for (const name of names) await waitUntilSettled(trial, name);
-  await etcdctl(trial, 'svc/plain-client', 'put', 'greeting', 'hello');
+async function createClusters(run: ScenarioRun): Promise<void> {
+  await createBackupClaim(run);
+  await createSecret(run, 'login', { password: 'first-password' });
+  for (const [name, spec] of Object.entries(clusters)) await applyCluster(run, name, spec);
+  for (const name of names) await waitUntilSettled(run, name);
+  await etcdctl(run, 'svc/plain-client', 'put', 'greeting', 'hello');
 }
 
-async function createSchedule(trial: ScenarioRun): Promise<void> {
+async function createSchedule(run: ScenarioRun): Promise<void> {
   const schedule: object = {
-    metadata: { name: 'often', namespace: trial.namespace },
+    metadata: { name: 'often', namespace: run.namespace },
     spec: { clusterName: 'etcd', schedule: '* * * * *', immediate: true },
   };
-  await trial.api.create(etcdSnapshotSchedules, schedule);
+  await run.api.create(etcdSnapshotSchedules, schedule);
 }
 
 const scheduled = ({ api, namespace }: ScenarioRun) =>
   api.list(etcdSnapshots, { namespace, labels: `${labels.schedule}=often` });
 
 /** Waits until the schedule has a complete snapshot that is none of these. */
-async function scheduleRuns(trial: ScenarioRun, known: readonly string[]): Promise<void> {
+async function scheduleRuns(run: ScenarioRun, known: readonly string[]): Promise<void> {
   const name = await until('a new snapshot of the schedule', async () => {
-    const added = (await scheduled(trial)).filter(({ metadata }) => !known.includes(metadata.name));
+    const added = (await scheduled(run)).filter(({ metadata }) => !known.includes(metadata.name));
     const done = added.find(({ status }) => status?.result === 'Succeeded');
     return done === undefined ? { seen: added[0]?.status?.message ?? 'none' } : { is: done.metadata.name };
   });
-  trial.logProgress(`the schedule took ${name}`);
+  run.logProgress(`the schedule took ${name}`);
 }
 
-async function snapshotOpens(trial: ScenarioRun, written: readonly Write[]): Promise<void> {
+async function snapshotOpens(run: ScenarioRun, written: readonly Write[]): Promise<void> {
   const restore = { source: 'Snapshot', snapshotName: 'first' } as const;
-  await applyCluster(trial, 'again', { size: 1, tls, bootstrap: { restore } });
-  await waitUntilSettled(trial, 'again');
-  await expectAllWrites(trial, 'again', written, login);
+  await applyCluster(run, 'again', { size: 1, tls, bootstrap: { restore } });
+  await waitUntilSettled(run, 'again');
+  await expectAllWrites(run, 'again', written, login);
 }
 
 /** The only member gets a Pod of this version, so the key can only come from its volume. */
-async function volumeOpens(trial: ScenarioRun): Promise<void> {
-  const [old] = await memberPods(trial, 'plain');
+async function volumeOpens(run: ScenarioRun): Promise<void> {
+  const [old] = await memberPods(run, 'plain');
   assertInvariant(old !== undefined, 'plain has no member');
-  const place = { namespace: trial.namespace, name: old.metadata.name };
-  await trial.api.delete(podKind, place);
+  const place = { namespace: run.namespace, name: old.metadata.name };
+  await run.api.delete(podKind, place);
   const said = await until(`a new Pod ${place.name} to answer`, async () => {
-    if ((await trial.api.get(podKind, place)).metadata.uid === old.metadata.uid) return { seen: 'the old Pod' };
-    return { is: await etcdctl(trial, place.name, 'get', 'greeting', '--print-value-only') };
+    if ((await run.api.get(podKind, place)).metadata.uid === old.metadata.uid) return { seen: 'the old Pod' };
+    return { is: await etcdctl(run, place.name, 'get', 'greeting', '--print-value-only') };
   });
   assertInvariant(said === 'hello', `${place.name} has "${said}" instead of its data`);
-  await waitUntilSettled(trial, 'plain');
+  await waitUntilSettled(run, 'plain');
 }
 
 /** What stays the same even if members restart. */
-async function storedOf(trial: ScenarioRun): Promise<Fingerprints> {
+async function storedOf(run: ScenarioRun): Promise<Fingerprints> {
   const facts = new Map<string, string>();
-  for (const { metadata, data = {} } of await trial.api.list(secretKind, { namespace: trial.namespace })) {
+  for (const { metadata, data = {} } of await run.api.list(secretKind, { namespace: run.namespace })) {
     for (const [key, value] of Object.entries(data)) facts.set(`${key} of the Secret ${metadata.name}`, value);
   }
   for (const name of names) {
-    const { status } = await getCluster(trial, name);
+    const { status } = await getCluster(run, name);
     for (const field of ['clusterID', 'version', 'endpoint'] as const) {
       facts.set(`status.${field} of ${name}`, status?.[field] ?? '');
     }

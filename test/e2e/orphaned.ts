@@ -13,24 +13,24 @@ export const orphaned: Scenario = {
   name: 'orphaned',
   level: 'full',
   lane: 'calm',
-  run: async (trial) => {
+  run: async (run) => {
     // Delete: orphans keep their data all the same.
-    const wish = { size: 3, storage: { retention: { whenDeleted: 'Delete' } } } as const;
-    await applyCluster(trial, 'etcd', wish);
-    const before = await waitUntilSettled(trial, 'etcd');
-    const writer = await startWriter(trial, 'etcd');
-    const pods = uidsOf(await memberPods(trial, 'etcd'));
+    const spec = { size: 3, storage: { retention: { whenDeleted: 'Delete' } } } as const;
+    await applyCluster(run, 'etcd', spec);
+    const before = await waitUntilSettled(run, 'etcd');
+    const writer = await startWriter(run, 'etcd');
+    const pods = uidsOf(await memberPods(run, 'etcd'));
     const asBefore = async () => {
-      const found = await memberPods(trial, 'etcd');
+      const found = await memberPods(run, 'etcd');
       const restarts = found.flatMap(({ status }) => (status?.containerStatuses ?? []).map((one) => one.restartCount));
       const same = uidsOf(found).join() === pods.join() && restarts.every((count) => count === 0);
       return same ? { is: true } : { seen: `Pods ${uidsOf(found).join()}, restarts ${restarts.join()}` };
     };
-    await deleteCluster(trial, 'etcd', 'Orphan');
+    await deleteCluster(run, 'etcd', 'Orphan');
     await expectStays('the Pods', 3, asBefore);
-    await applyCluster(trial, 'etcd', wish);
-    const after = await waitUntilSettled(trial, 'etcd');
-    await checkMembers(trial, 'etcd', { size: 3 });
+    await applyCluster(run, 'etcd', spec);
+    const after = await waitUntilSettled(run, 'etcd');
+    await checkMembers(run, 'etcd', { size: 3 });
     await expectStays('the Pods', 1, asBefore);
     assertInvariant(after.status?.clusterID === before.status?.clusterID, 'it is taken for another etcd cluster');
     assertInvariant(after.metadata.uid !== before.metadata.uid, 'the object was not deleted at all');

@@ -19,7 +19,7 @@ import { expectServedThroughout } from '../support/e2e/under-writer.ts';
 import { until } from '../support/e2e/wait.ts';
 import { startWriter } from '../support/e2e/writer.ts';
 
-const wish = (requireCertificate: boolean): ClusterSpecInput => ({
+const wanted = (requireCertificate: boolean): ClusterSpecInput => ({
   size: 3,
   tls: { client: { mode: 'Require', requireCertificate }, peer: { mode: 'Require' } },
   auth: {
@@ -38,29 +38,29 @@ export const passwordOnly: Scenario = {
   name: 'password-only',
   level: 'full',
   lane: 'calm',
-  run: async (trial) => {
-    await createSecret(trial, 'login', { password: 'first-password' });
-    await applyCluster(trial, 'etcd', wish(false));
-    await waitUntilSettled(trial, 'etcd');
-    await expectClient(trial, 'etcd', [shop, 'put', '/shop/a', 'kept'], 'OK');
-    await expectClient(trial, 'etcd', ['get', '/shop/a'], 'user name is empty');
-    await createBackupClaim(trial);
-    await createSnapshot(trial, 'first');
-    await waitForSnapshot(trial, 'first');
-    await replaceMember(trial);
-    await applyCluster(trial, 'again', {
-      ...wish(false),
+  run: async (run) => {
+    await createSecret(run, 'login', { password: 'first-password' });
+    await applyCluster(run, 'etcd', wanted(false));
+    await waitUntilSettled(run, 'etcd');
+    await expectClient(run, 'etcd', [shop, 'put', '/shop/a', 'kept'], 'OK');
+    await expectClient(run, 'etcd', ['get', '/shop/a'], 'user name is empty');
+    await createBackupClaim(run);
+    await createSnapshot(run, 'first');
+    await waitForSnapshot(run, 'first');
+    await replaceMember(run);
+    await applyCluster(run, 'again', {
+      ...wanted(false),
       size: 1,
       bootstrap: { restore: { source: 'Snapshot', snapshotName: 'first' } },
     });
-    await waitUntilSettled(trial, 'again');
-    await expectClient(trial, 'again', [shop, 'get', '/shop/a'], 'kept');
+    await waitUntilSettled(run, 'again');
+    await expectClient(run, 'again', [shop, 'get', '/shop/a'], 'kept');
     await until('the Secret of the agent to be gone', async () => {
-      const all = await trial.api.list(secretKind, { namespace: trial.namespace });
+      const all = await run.api.list(secretKind, { namespace: run.namespace });
       const left = all.map(({ metadata }) => metadata.name).filter((name) => name.startsWith('first-'));
       return left.length === 0 ? { is: true } : { seen: left.join() };
     });
-    await expectNoSecretLeaks(trial);
+    await expectNoSecretLeaks(run);
   },
 };
 
@@ -69,20 +69,20 @@ export const passwordOnlyChange: Scenario = {
   name: 'password-only-change',
   level: 'full',
   lane: 'calm',
-  run: async (trial) => {
-    await createSecret(trial, 'login', { password: 'first-password' });
-    await applyCluster(trial, 'etcd', wish(true));
-    await waitUntilSettled(trial, 'etcd');
-    await expectMember(trial, [shop, 'put', '/shop/a', 'kept'], 'OK');
-    await applyCluster(trial, 'etcd', wish(false));
-    await waitUntilSettled(trial, 'etcd');
-    await expectClient(trial, 'etcd', [shop, 'get', '/shop/a'], 'kept');
-    await deleteUser(trial);
-    await expectClient(trial, 'etcd', [shop, 'get', '/shop/a'], 'kept');
-    await applyCluster(trial, 'etcd', wish(true));
-    await waitUntilSettled(trial, 'etcd');
-    await expectServedThroughout(await startWriter(trial, 'etcd'), 3);
-    const all = await trial.api.list(secretKind, { namespace: trial.namespace });
+  run: async (run) => {
+    await createSecret(run, 'login', { password: 'first-password' });
+    await applyCluster(run, 'etcd', wanted(true));
+    await waitUntilSettled(run, 'etcd');
+    await expectMember(run, [shop, 'put', '/shop/a', 'kept'], 'OK');
+    await applyCluster(run, 'etcd', wanted(false));
+    await waitUntilSettled(run, 'etcd');
+    await expectClient(run, 'etcd', [shop, 'get', '/shop/a'], 'kept');
+    await deleteUser(run);
+    await expectClient(run, 'etcd', [shop, 'get', '/shop/a'], 'kept');
+    await applyCluster(run, 'etcd', wanted(true));
+    await waitUntilSettled(run, 'etcd');
+    await expectServedThroughout(await startWriter(run, 'etcd'), 3);
+    const all = await run.api.list(secretKind, { namespace: run.namespace });
     assertInvariant(
       !all.some(({ metadata }) => metadata.name === 'etcd-operator-login'),
       'the operator keeps its password',
@@ -90,42 +90,42 @@ export const passwordOnlyChange: Scenario = {
   },
 };
 
-async function replaceMember(trial: ScenarioRun): Promise<void> {
+async function replaceMember(run: ScenarioRun): Promise<void> {
   const { clusterID = '', members: [{ name: member } = { name: '' }] = [] } =
-    (await getCluster(trial, 'etcd')).status ?? {};
+    (await getCluster(run, 'etcd')).status ?? {};
   const spec = { clusterName: 'etcd', type: 'ReplaceMember', clusterID, member, ignoreWindow: false } as const;
-  await trial.api.create(etcdOperations, { metadata: { name: 'replace', namespace: trial.namespace }, spec });
-  await waitUntilUnlisted(trial, 'etcd', member);
-  await waitUntilSettled(trial, 'etcd');
+  await run.api.create(etcdOperations, { metadata: { name: 'replace', namespace: run.namespace }, spec });
+  await waitUntilUnlisted(run, 'etcd', member);
+  await waitUntilSettled(run, 'etcd');
 }
 
-async function deleteUser(trial: ScenarioRun): Promise<void> {
-  const before = await memberPods(trial, 'etcd');
-  const { data = {} } = await trial.api.get(secretKind, { namespace: trial.namespace, name: 'etcd-operator-login' });
+async function deleteUser(run: ScenarioRun): Promise<void> {
+  const before = await memberPods(run, 'etcd');
+  const { data = {} } = await run.api.get(secretKind, { namespace: run.namespace, name: 'etcd-operator-login' });
   const operator = `--user=_operator:${atob(data['password'] ?? '')}`;
-  await expectMember(trial, [operator, 'user', 'delete', '_operator'], 'deleted');
+  await expectMember(run, [operator, 'user', 'delete', '_operator'], 'deleted');
   await until('a member to restart', async () =>
-    (await remainingPods(trial, 'etcd', before)).length < 3 ? { is: true } : { seen: 'the same Pods' },
+    (await remainingPods(run, 'etcd', before)).length < 3 ? { is: true } : { seen: 'the same Pods' },
   );
-  await waitUntilSettled(trial, 'etcd');
-  await expectMember(trial, [operator, 'user', 'get', '_operator'], 'root');
-  assertInvariant((await remainingPods(trial, 'etcd', before)).length === 2, 'more than one member has restarted');
+  await waitUntilSettled(run, 'etcd');
+  await expectMember(run, [operator, 'user', 'get', '_operator'], 'root');
+  assertInvariant((await remainingPods(run, 'etcd', before)).length === 2, 'more than one member has restarted');
 }
 
-async function expectMember(trial: ScenarioRun, args: readonly string[], expected: string): Promise<void> {
-  const said = await etcdctl(trial, 'svc/etcd-client', ...args).catch(String);
+async function expectMember(run: ScenarioRun, args: readonly string[], expected: string): Promise<void> {
+  const said = await etcdctl(run, 'svc/etcd-client', ...args).catch(String);
   assertInvariant(said.includes(expected), `etcdctl says ${said}, not ${expected}`);
 }
 
 /** Runs etcdctl in a Pod that has the CA, and no certificate. */
 async function expectClient(
-  trial: ScenarioRun,
+  run: ScenarioRun,
   cluster: string,
   args: readonly string[],
   expected: string,
 ): Promise<void> {
-  const { api, namespace } = trial;
-  const [member] = await memberPods(trial, cluster);
+  const { api, namespace } = run;
+  const [member] = await memberPods(run, cluster);
   const { image = '', securityContext = {} } = member?.spec?.containers[0] ?? {};
   const endpoint = `https://${cluster}-client.${namespace}.svc:2379`;
   const items = [{ key: 'ca.crt', path: 'ca.crt' }];
@@ -157,8 +157,8 @@ async function expectClient(
     const phase = (await api.get(podKind, { namespace, name })).status?.phase ?? '';
     return ['Succeeded', 'Failed'].includes(phase) ? { is: true } : { seen: phase };
   });
-  const said = await trial.kubectl(['logs', '--namespace', namespace, name]);
+  const said = await run.kubectl(['logs', '--namespace', namespace, name]);
   // Its command has the password.
-  await trial.kubectl(['delete', 'pod', '--namespace', namespace, name]);
+  await run.kubectl(['delete', 'pod', '--namespace', namespace, name]);
   assertInvariant(said.includes(expected), `etcdctl says ${said}, not ${expected}`);
 }

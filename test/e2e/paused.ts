@@ -10,36 +10,36 @@ export const paused: Scenario = {
   name: 'paused',
   level: 'full',
   lane: 'calm',
-  run: async (trial) => {
-    await applyCluster(trial, 'etcd', { size: 1, paused: true });
-    await saysPaused(trial);
-    await expectStays('the absence of members', 3, () => nothingThere(trial));
-    await applyCluster(trial, 'etcd', { size: 1, paused: false });
-    await waitUntilSettled(trial, 'etcd');
+  run: async (run) => {
+    await applyCluster(run, 'etcd', { size: 1, paused: true });
+    await saysPaused(run);
+    await expectStays('the absence of members', 3, () => nothingThere(run));
+    await applyCluster(run, 'etcd', { size: 1, paused: false });
+    await waitUntilSettled(run, 'etcd');
 
-    await applyCluster(trial, 'etcd', { size: 3, paused: true });
-    await saysPaused(trial);
-    await deletePods(trial, await memberPods(trial, 'etcd'));
-    await until('the Pod to be gone', async () => podsAre(trial, 0));
-    await expectStays('the absence of Pods', 3, () => podsAre(trial, 0));
-    await applyCluster(trial, 'etcd', { size: 3, paused: false });
-    await waitUntilSettled(trial, 'etcd');
-    await checkMembers(trial, 'etcd', { size: 3 });
+    await applyCluster(run, 'etcd', { size: 3, paused: true });
+    await saysPaused(run);
+    await deletePods(run, await memberPods(run, 'etcd'));
+    await until('the Pod to be gone', async () => podsAre(run, 0));
+    await expectStays('the absence of Pods', 3, () => podsAre(run, 0));
+    await applyCluster(run, 'etcd', { size: 3, paused: false });
+    await waitUntilSettled(run, 'etcd');
+    await checkMembers(run, 'etcd', { size: 3 });
   },
 };
 
-async function saysPaused(trial: ScenarioRun): Promise<void> {
-  const cluster = await waitForPlan(trial, 'etcd', 'Paused');
+async function saysPaused(run: ScenarioRun): Promise<void> {
+  const cluster = await waitForPlan(run, 'etcd', 'Paused');
   const reconciling = conditionOf(cluster, 'Reconciling')?.status;
   assertInvariant(reconciling === 'False', `it is paused and says Reconciling=${reconciling}`);
 }
 
-async function nothingThere(trial: ScenarioRun) {
-  const count = (await memberClaims(trial, 'etcd')).length + (await memberPods(trial, 'etcd')).length;
+async function nothingThere(run: ScenarioRun) {
+  const count = (await memberClaims(run, 'etcd')).length + (await memberPods(run, 'etcd')).length;
   return count === 0 ? { is: true } : { seen: `${count} claims and Pods` };
 }
 
-async function podsAre(trial: ScenarioRun, wanted: number) {
-  const { length } = await memberPods(trial, 'etcd');
+async function podsAre(run: ScenarioRun, wanted: number) {
+  const { length } = await memberPods(run, 'etcd');
   return length === wanted ? { is: true } : { seen: `${length} Pods` };
 }

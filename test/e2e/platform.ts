@@ -13,7 +13,7 @@ import { platformUser, refuseOtherUsersPolicy, assignUsersPolicy } from '../supp
 const pod = { securityProfile: 'Platform' } as const;
 const tls = { client: { mode: 'Require' }, peer: { mode: 'Require' } } as const;
 const byDefault: ClusterSpecInput = { size: 3, version: v36, tls, backup: { destination: volumeDestination } };
-const wish: ClusterSpecInput = { ...byDefault, pod };
+const wanted: ClusterSpecInput = { ...byDefault, pod };
 
 export const platform: Scenario = {
   name: 'platform',
@@ -21,56 +21,56 @@ export const platform: Scenario = {
   builds: ['etcd-3.7'],
   lane: 'calm',
   onlyLocal: true,
-  run: async (trial) => {
-    await applyCluster(trial, 'early', { size: 1, pod });
-    await says(trial, 'early', 'remove `pod.securityProfile`');
-    await applyCluster(trial, 'early', { size: 1 });
-    await waitUntilSettled(trial, 'early');
+  run: async (run) => {
+    await applyCluster(run, 'early', { size: 1, pod });
+    await says(run, 'early', 'remove `pod.securityProfile`');
+    await applyCluster(run, 'early', { size: 1 });
+    await waitUntilSettled(run, 'early');
 
-    await actAsOpenShift(trial);
-    await createBackupClaim(trial);
-    await applyCluster(trial, 'etcd', byDefault);
-    await says(trial, 'etcd', '`pod.securityProfile` to Platform');
-    await applyCluster(trial, 'etcd', wish);
-    await waitUntilSettled(trial, 'etcd');
-    const first = await membersWithUser(trial, 'etcd');
-    await createSnapshot(trial, 'first', { verify: 'Restore' });
+    await actAsOpenShift(run);
+    await createBackupClaim(run);
+    await applyCluster(run, 'etcd', byDefault);
+    await says(run, 'etcd', '`pod.securityProfile` to Platform');
+    await applyCluster(run, 'etcd', wanted);
+    await waitUntilSettled(run, 'etcd');
+    const first = await membersWithUser(run, 'etcd');
+    await createSnapshot(run, 'first', { verify: 'Restore' });
     assertInvariant(
-      (await waitForSnapshot(trial, 'first')).status?.verified === 'Restore',
+      (await waitForSnapshot(run, 'first')).status?.verified === 'Restore',
       'the snapshot was not restored',
     );
-    await restores(trial);
-    assertInvariant((await membersWithUser(trial, 'etcd')) === first, 'the operator has replaced a Pod');
+    await restores(run);
+    assertInvariant((await membersWithUser(run, 'etcd')) === first, 'the operator has replaced a Pod');
 
-    const { clusterID } = await loseFollowers(trial, 'etcd', wish);
-    await (await requestQuorumRecovery(trial, 'etcd', clusterID)).done();
-    await waitUntilSettled(trial, 'etcd');
+    const { clusterID } = await loseFollowers(run, 'etcd', wanted);
+    await (await requestQuorumRecovery(run, 'etcd', clusterID)).done();
+    await waitUntilSettled(run, 'etcd');
   },
 };
 
 /** Also with the check of the next image. */
-async function restores(trial: ScenarioRun): Promise<void> {
+async function restores(run: ScenarioRun): Promise<void> {
   const bootstrap = { restore: { source: 'Snapshot', snapshotName: 'first' } } as const;
-  await applyCluster(trial, 'again', { size: 1, version: v36, pod, bootstrap });
-  await waitUntilSettled(trial, 'again');
-  await applyCluster(trial, 'again', { size: 1, version: v37, pod, bootstrap });
-  await waitForVersion(trial, 'again', { size: 1, version: v37 });
+  await applyCluster(run, 'again', { size: 1, version: v36, pod, bootstrap });
+  await waitUntilSettled(run, 'again');
+  await applyCluster(run, 'again', { size: 1, version: v37, pod, bootstrap });
+  await waitForVersion(run, 'again', { size: 1, version: v37 });
 }
 
-async function actAsOpenShift(trial: ScenarioRun): Promise<void> {
-  await applyPolicy(trial, {
+async function actAsOpenShift(run: ScenarioRun): Promise<void> {
+  await applyPolicy(run, {
     kinds: validatingPolicyKinds,
     policy: refuseOtherUsersPolicy,
     binding: { validationActions: ['Deny'] },
     shows: 'security context constraint',
   });
   const shows = `"fsGroup":${String(platformUser)}`;
-  await applyPolicy(trial, { kinds: await mutatingPolicyKinds(trial), policy: assignUsersPolicy, binding: {}, shows });
+  await applyPolicy(run, { kinds: await mutatingPolicyKinds(run), policy: assignUsersPolicy, binding: {}, shows });
 }
 
 /** Resolves to the UIDs of the Pods. */
-async function membersWithUser(trial: ScenarioRun, name: string): Promise<string> {
-  const all = await memberPods(trial, name);
+async function membersWithUser(run: ScenarioRun, name: string): Promise<string> {
+  const all = await memberPods(run, name);
   const users = all.map(({ spec }) => spec?.containers[0]?.securityContext?.runAsUser);
   assertInvariant(
     users.every((user) => user === platformUser),
@@ -79,10 +79,10 @@ async function membersWithUser(trial: ScenarioRun, name: string): Promise<string
   return all.map(({ metadata }) => metadata.uid).join();
 }
 
-async function says(trial: ScenarioRun, name: string, words: string): Promise<void> {
-  const said = await untilCluster(trial, name, `to say "${words}"`, ({ status }) => {
+async function says(run: ScenarioRun, name: string, text: string): Promise<void> {
+  const said = await untilCluster(run, name, `to say "${text}"`, ({ status }) => {
     const all = `${status?.plan?.message ?? 'nothing'} ${status?.plan?.action ?? ''}`;
-    return all.includes(words) ? { is: all } : { seen: all };
+    return all.includes(text) ? { is: all } : { seen: all };
   });
-  trial.logProgress(said);
+  run.logProgress(said);
 }

@@ -19,65 +19,65 @@ export const pluginOperations: Scenario = {
   name: 'plugin-operations',
   level: 'full',
   lane: 'calm',
-  run: async (trial) => {
+  run: async (run) => {
     const folder = await mkdtemp(join(tmpdir(), 'etcdc-'));
-    trial.atEnd(() => rm(folder, { recursive: true }));
+    run.atEnd(() => rm(folder, { recursive: true }));
     await fromSources(folder);
-    const etcdc = pluginIn(trial, folder);
-    const kubectl = (...args: readonly string[]) => trial.kubectl([`--namespace=${trial.namespace}`, ...args]);
+    const etcdc = pluginIn(run, folder);
+    const kubectl = (...args: readonly string[]) => run.kubectl([`--namespace=${run.namespace}`, ...args]);
     const annotate = (change: string) =>
       kubectl('annotate', 'etcdclusters.etcdoperator.dev/etcd', `${annotations.holdCARotation}${change}`);
     const renew = () => etcdc('credentials', 'app', 'vm');
     const untilRenewed = (file: string) =>
       until(`a new ${file}`, async () => ((await renew()).includes(file) ? { is: true } : { seen: 'the old one' }));
 
-    await createClusterWithUser(trial);
+    await createClusterWithUser(run);
     await kubectl('wait', 'etcdusers.etcdoperator.dev/app', '--for=condition=Ready', '--timeout=5m');
     says(await renew(), 'ca.crt', 'tls.crt', 'tls.key');
     await etcdc('replace-login', 'app', '--wait');
     says(await renew(), 'tls.key');
 
     await etcdc('rotate-ca', 'etcd', '--yes');
-    await untilAnnounced(trial, 'CAReloadDue');
-    says(await etcdc('status', 'etcd'), 'ca.crt', `${trial.namespace}/app`, annotations.holdCARotation);
+    await untilAnnounced(run, 'CAReloadDue');
+    says(await etcdc('status', 'etcd'), 'ca.crt', `${run.namespace}/app`, annotations.holdCARotation);
     await annotate('=true');
-    await untilAnnounced(trial, 'CARotationHeld');
+    await untilAnnounced(run, 'CARotationHeld');
     await untilRenewed('ca.crt');
     const overdueAt = Date.now() + secretPropagationMs + 30_000;
     const bundle = await readFile(join(folder, 'vm/ca.crt'), 'utf8');
     assertInvariant(splitPEMCertificates(bundle).length === 2, 'ca.crt does not have the old and the new CA');
 
-    await maintain(trial, etcdc);
+    await maintain(run, etcdc);
     says(await kubectl('get', 'events', '--field-selector=reason=CAReloadDue'), 'ca.crt');
     says(await kubectl('get', 'etcdoperations.etcdoperator.dev', '--output=wide'), annotations.holdCARotation);
     await expectStays('the hold', Math.max(30, (overdueAt - Date.now()) / 1000), async () => {
-      const seen = JSON.stringify((await getCluster(trial, 'etcd')).status?.plan?.also ?? []);
+      const seen = JSON.stringify((await getCluster(run, 'etcd')).status?.plan?.also ?? []);
       return seen.includes('CARotationHeld') ? { is: true } : { seen };
     });
     assertInvariant((await renew()) === '', 'the files have changed during the hold');
     await annotate('-');
-    await untilAnnounced(trial, 'CertificateReloadDue');
+    await untilAnnounced(run, 'CertificateReloadDue');
     await untilRenewed('tls.crt');
   },
 };
 
-async function createClusterWithUser(trial: ScenarioRun): Promise<void> {
+async function createClusterWithUser(run: ScenarioRun): Promise<void> {
   const tls = { client: { mode: 'Require' }, peer: { mode: 'Require' } } as const;
-  await applyCluster(trial, 'etcd', { size: 3, tls, auth: { enabled: true, roles: [], users: [] } });
+  await applyCluster(run, 'etcd', { size: 3, tls, auth: { enabled: true, roles: [], users: [] } });
   const spec = { cluster: { name: 'etcd' }, permissions: [{ access: 'ReadWrite', prefix: '/app/' }] };
-  const user: object = { metadata: { namespace: trial.namespace, name: 'app' }, spec };
-  await trial.api.apply(etcdUsers, user);
-  await waitUntilSettled(trial, 'etcd');
+  const user: object = { metadata: { namespace: run.namespace, name: 'app' }, spec };
+  await run.api.apply(etcdUsers, user);
+  await waitUntilSettled(run, 'etcd');
 }
 
-const untilAnnounced = (trial: ScenarioRun, reason: string) =>
-  untilCluster(trial, 'etcd', `to announce ${reason}`, ({ status }) => {
+const untilAnnounced = (run: ScenarioRun, reason: string) =>
+  untilCluster(run, 'etcd', `to announce ${reason}`, ({ status }) => {
     const reasons = (status?.plan?.also ?? []).map((each) => each.reason);
     return reasons.includes(reason) ? { is: true } : { seen: reasons.join() };
   });
 
-async function maintain(trial: ScenarioRun, etcdc: Plugin): Promise<void> {
-  const leader = (await waitUntilSettled(trial, 'etcd')).status?.leader ?? '';
+async function maintain(run: ScenarioRun, etcdc: Plugin): Promise<void> {
+  const leader = (await waitUntilSettled(run, 'etcd')).status?.leader ?? '';
   says(await etcdc('move-leader', 'etcd', '--wait'), 'is the leader.');
   says(await etcdc('defragment', 'etcd', '--compact', '--wait'), '3 of 3 members defragmented.');
   says(await etcdc('replace-member', 'etcd', leader, '--wait'), `${leader} has left, and a new member votes.`);

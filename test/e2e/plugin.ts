@@ -17,7 +17,7 @@ export const plugin: Scenario = {
   name: 'plugin',
   level: 'core',
   lane: 'calm',
-  run: (trial) => usePlugin(trial, fromSources),
+  run: (run) => usePlugin(run, fromSources),
 };
 
 /** The file of a release, with Node inside. */
@@ -25,37 +25,37 @@ export const releasedPlugin: Scenario = {
   name: 'plugin-released',
   level: 'full',
   lane: 'calm',
-  run: (trial) => usePlugin(trial, (folder) => buildPlugin(ownPlatform(), folder)),
+  run: (run) => usePlugin(run, (folder) => buildPlugin(ownPlatform(), folder)),
 };
 
 export const fromSources = (folder: string) =>
   writeScript(join(folder, 'kubectl-etcdc'), `exec "${process.execPath}" "${checkout}src/plugin/main.ts" "$@"`);
 
-async function usePlugin(trial: ScenarioRun, install: (folder: string) => Promise<void>): Promise<void> {
+async function usePlugin(run: ScenarioRun, install: (folder: string) => Promise<void>): Promise<void> {
   const folder = await mkdtemp(join(tmpdir(), 'etcdc-'));
-  trial.atEnd(() => rm(folder, { recursive: true }));
+  run.atEnd(() => rm(folder, { recursive: true }));
   const spec = { size: 3, tls: { client: { mode: 'Require' }, peer: { mode: 'Require' } } } as const;
-  await applyCluster(trial, 'etcd', spec);
+  await applyCluster(run, 'etcd', spec);
   await install(folder);
-  const etcdc = pluginIn(trial, folder);
-  await waitUntilSettled(trial, 'etcd');
+  const etcdc = pluginIn(run, folder);
+  await waitUntilSettled(run, 'etcd');
 
   says(await etcdc('status', 'etcd'), 'WORKS, can lose 1 more member', 'Nothing to do.');
   says(await etcdc('ctl', 'etcd', '--', 'put', '/customers/alice', 'likes-tea'), 'OK');
   says(await etcdc('logs', 'etcd', '--tail=-1'), '* info', 'ready to serve client requests');
   says(await etcdc('explain', 'etcd'), 'Rules, in order', 'Settled');
-  await plans(trial, etcdc, folder);
+  await plans(run, etcdc, folder);
   says(await etcdc('pause', 'etcd'), 'is paused');
-  await trial.kubectl([
+  await run.kubectl([
     'wait',
-    `--namespace=${trial.namespace}`,
+    `--namespace=${run.namespace}`,
     'etcdclusters.etcdoperator.dev/etcd',
     '--for=jsonpath={.status.phase}=Paused',
     '--timeout=5m',
   ]);
   says(await etcdc('status', 'etcd'), 'kubectl etcdc resume etcd');
   says(await etcdc('resume', 'etcd'), 'is no longer paused');
-  await reports(trial, etcdc, folder);
+  await reports(run, etcdc, folder);
 }
 
 /** kubectl is in the PATH of every user of a plugin. */
@@ -75,20 +75,20 @@ export function says(text: string, ...words: readonly string[]): void {
 }
 
 /** The cluster stays as it is. */
-async function plans(trial: ScenarioRun, etcdc: Plugin, folder: string): Promise<void> {
+async function plans(run: ScenarioRun, etcdc: Plugin, folder: string): Promise<void> {
   const file = join(folder, 'etcd.yaml');
   const before = JSON.parse(
-    await trial.kubectl(['get', '-n', trial.namespace, 'etcdclusters.etcdoperator.dev', 'etcd', '-o', 'json']),
+    await run.kubectl(['get', '-n', run.namespace, 'etcdclusters.etcdoperator.dev', 'etcd', '-o', 'json']),
   );
   const { apiVersion, kind, metadata, spec } = before;
   const edited = { ...spec, etcd: { ...spec.etcd, snapshotCount: 20_000 } };
   await writeFile(file, JSON.stringify({ apiVersion, kind, metadata: { name: metadata.name }, spec: edited }));
   says(await etcdc('plan', file), 'spec.etcd.snapshotCount', '3 members restart, one at a time, the leader last');
-  const { metadata: after } = await waitUntilSettled(trial, 'etcd');
+  const { metadata: after } = await waitUntilSettled(run, 'etcd');
   assertInvariant(after.generation === metadata.generation, '`plan` has changed the cluster');
 }
 
-async function reports(trial: ScenarioRun, etcdc: Plugin, folder: string): Promise<void> {
+async function reports(run: ScenarioRun, etcdc: Plugin, folder: string): Promise<void> {
   const said = await etcdc('report', 'etcd');
   assertInvariant(!said.includes('Missing'), `the report is not complete: ${said}`);
   const unpacked = join(folder, 'report');
@@ -98,7 +98,7 @@ async function reports(trial: ScenarioRun, etcdc: Plugin, folder: string): Promi
   const texts = await Promise.all(files.map((entry) => readFile(join(entry.parentPath, entry.name), 'utf8')));
   const text = texts.join('\n');
   says(text, '"observed"', 'Rules, in order', 'kind: EtcdCluster');
-  const found = ['alice', 'likes-tea', ...(await keysOf(trial))].filter((secret) => text.includes(secret));
+  const found = ['alice', 'likes-tea', ...(await keysOf(run))].filter((secret) => text.includes(secret));
   assertInvariant(found.length === 0, `the report has ${String(found.length)} secrets`);
 }
 

@@ -15,7 +15,7 @@ import { until } from '../support/e2e/wait.ts';
 import { waitForVersion, createSettledCluster, v36, v37 } from '../support/e2e/version-changes.ts';
 
 const inheritedMetadata = { labels: { team: 'db' } };
-const wish: ClusterSpecInput = { size: 3, version: v36, inheritedMetadata, backup: { destination: volumeDestination } };
+const spec: ClusterSpecInput = { size: 3, version: v36, inheritedMetadata, backup: { destination: volumeDestination } };
 
 export const agentsUnderPolicies: Scenario = {
   name: 'policies-agents',
@@ -23,43 +23,43 @@ export const agentsUnderPolicies: Scenario = {
   builds: ['etcd-3.7'],
   lane: 'calm',
   onlyLocal: true,
-  run: async (trial) => {
-    await demand(trial);
-    await createBackupClaim(trial);
-    await createSettledCluster(trial, 'etcd', {
-      ...wish,
+  run: async (run) => {
+    await demand(run);
+    await createBackupClaim(run);
+    await createSettledCluster(run, 'etcd', {
+      ...spec,
       backup: { destination: volumeDestination, agent: { nodeSelector: { no: 'node' } } },
     });
-    await etcdctl(trial, await firstMember(trial, 'etcd'), 'put', 'saved', 'before-the-snapshot');
+    await etcdctl(run, await firstMember(run, 'etcd'), 'put', 'saved', 'before-the-snapshot');
 
-    await createSnapshot(trial, 'first', { verify: 'Restore' });
+    await createSnapshot(run, 'first', { verify: 'Restore' });
     await until('the snapshot to say that its Pod has no node', async () => {
-      const { status } = await trial.api.get(etcdSnapshots, { namespace: trial.namespace, name: 'first' });
+      const { status } = await run.api.get(etcdSnapshots, { namespace: run.namespace, name: 'first' });
       const isTold = status?.conditions?.[0]?.reason === 'AgentNotStarted';
       return isTold ? { is: true } : { seen: status?.message ?? 'no status yet' };
     });
-    await applyCluster(trial, 'etcd', wish);
-    const { status } = await waitForSnapshot(trial, 'first');
+    await applyCluster(run, 'etcd', spec);
+    const { status } = await waitForSnapshot(run, 'first');
     assertInvariant(status?.verified === 'Restore', 'the snapshot was not restored');
 
     const restore = { source: 'Snapshot', snapshotName: 'first' } as const;
-    await createSettledCluster(trial, 'again', { size: 1, version: v36, inheritedMetadata, bootstrap: { restore } });
-    const found = await etcdctl(trial, await firstMember(trial, 'again'), 'get', 'saved');
+    await createSettledCluster(run, 'again', { size: 1, version: v36, inheritedMetadata, bootstrap: { restore } });
+    const found = await etcdctl(run, await firstMember(run, 'again'), 'get', 'saved');
     assertInvariant(found.includes('before-the-snapshot'), `the restored cluster has ${found}`);
 
     // The snapshot before the upgrade is then the newest one, so the data of the first can be deleted.
-    await waitUntilSettled(trial, 'etcd');
-    await applyCluster(trial, 'etcd', { ...wish, version: v37 });
-    await waitForVersion(trial, 'etcd', { size: 3, version: v37 });
-    await deleteAfterCluster(trial);
+    await waitUntilSettled(run, 'etcd');
+    await applyCluster(run, 'etcd', { ...spec, version: v37 });
+    await waitForVersion(run, 'etcd', { size: 3, version: v37 });
+    await deleteAfterCluster(run);
   },
 };
 
-async function demand(trial: ScenarioRun): Promise<void> {
+async function demand(run: ScenarioRun): Promise<void> {
   const policy = meshPolicy(await imageReference('busybox'));
-  await applyPolicy(trial, { kinds: await mutatingPolicyKinds(trial), policy, binding: {}, shows: 'mesh-classic' });
+  await applyPolicy(run, { kinds: await mutatingPolicyKinds(run), policy, binding: {}, shows: 'mesh-classic' });
   const expression = "has(object.metadata.labels) && 'team' in object.metadata.labels";
-  await applyPolicy(trial, {
+  await applyPolicy(run, {
     kinds: validatingPolicyKinds,
     policy: { validations: [{ expression, message: 'a team is missing' }] },
     binding: { validationActions: ['Deny'] },
@@ -67,8 +67,8 @@ async function demand(trial: ScenarioRun): Promise<void> {
   });
 }
 
-const firstMember = async (trial: ScenarioRun, cluster: string): Promise<string> =>
-  namesOf(await memberPods(trial, cluster))[0] ?? '';
+const firstMember = async (run: ScenarioRun, cluster: string): Promise<string> =>
+  namesOf(await memberPods(run, cluster))[0] ?? '';
 
 /** The EtcdSnapshot has its finalizer until an agent has deleted the data. */
 async function deleteAfterCluster({ api, namespace }: ScenarioRun): Promise<void> {

@@ -17,9 +17,9 @@ const strict: Scenario = {
   level: 'full',
   builds: ['etcd-3.7'],
   lane: 'calm',
-  run: async (trial) => {
+  run: async (run) => {
     const limits = [{ type: 'Container', min: { memory: '16Mi' } }];
-    await trial.api.create(limitRanges, { metadata: { name: 'limits', namespace: trial.namespace }, spec: { limits } });
+    await run.api.create(limitRanges, { metadata: { name: 'limits', namespace: run.namespace }, spec: { limits } });
     const validations = [
       {
         expression: "has(object.metadata.labels) && 'app.kubernetes.io/name' in object.metadata.labels",
@@ -27,18 +27,18 @@ const strict: Scenario = {
       },
       { expression: 'object.spec.containers.all(c, has(c.livenessProbe))', message: 'a probe is missing' },
     ];
-    await applyPolicy(trial, {
+    await applyPolicy(run, {
       kinds: validatingPolicyKinds,
       policy: { validations },
       binding: { validationActions: ['Deny'] },
       shows: 'a name is missing',
     });
-    await applyCluster(trial, 'etcd', { size: 3, version: v36 });
-    await waitUntilSettled(trial, 'etcd');
-    const checked = untilCluster(trial, 'etcd', 'to delete the Pods that checked images', ({ status }) =>
+    await applyCluster(run, 'etcd', { size: 3, version: v36 });
+    await waitUntilSettled(run, 'etcd');
+    const checked = untilCluster(run, 'etcd', 'to delete the Pods that checked images', ({ status }) =>
       status?.plan?.reason === 'DeletingImagePods' ? { is: true } : { seen: `${status?.plan?.message}` },
     );
-    await Promise.all([checked, changeVersion(trial, 'etcd', { size: 3, version: v37 })]);
+    await Promise.all([checked, changeVersion(run, 'etcd', { size: 3, version: v37 })]);
   },
 };
 
@@ -48,17 +48,17 @@ const quota: Scenario = {
   level: 'full',
   builds: ['etcd-3.7'],
   lane: 'calm',
-  run: async (trial) => {
-    const { namespace, api } = trial;
-    const { writer } = await createClusterWithWriter(trial, 'etcd', { size: 3, version: v36 });
+  run: async (run) => {
+    const { namespace, api } = run;
+    const { writer } = await createClusterWithWriter(run, 'etcd', { size: 3, version: v36 });
     const hard = { pods: String((await api.list(podKind, { namespace })).length) };
     await api.create(quotas, { metadata: { name: 'quota', namespace }, spec: { hard } });
-    const told = untilCluster(trial, 'etcd', 'to say that a member is the canary', ({ status }) =>
+    const told = untilCluster(run, 'etcd', 'to say that a member is the canary', ({ status }) =>
       status?.plan?.next?.includes('exceeded quota') === true && status.plan.next.includes('canary')
         ? { is: true }
         : { seen: `${status?.plan?.message} ${status?.plan?.next}` },
     );
-    await Promise.all([told, changeVersion(trial, 'etcd', { size: 3, version: v37 })]);
+    await Promise.all([told, changeVersion(run, 'etcd', { size: 3, version: v37 })]);
     await expectServedThroughout(writer, 3);
   },
 };
@@ -68,17 +68,17 @@ const halfWay: Scenario = {
   name: 'policies-quota-half-way',
   level: 'full',
   lane: 'calm',
-  run: async (trial) => {
-    const { namespace, api } = trial;
+  run: async (run) => {
+    const { namespace, api } = run;
     const claims = (count: number) => ({ spec: { hard: { persistentvolumeclaims: String(count) } } });
     await api.create(quotas, { metadata: { name: 'quota', namespace }, ...claims(2) });
-    await applyCluster(trial, 'etcd', { size: 3 });
-    await untilCluster(trial, 'etcd', 'to need a person', ({ status }) => {
-      const words = `${status?.phase} ${conditionOf({ status }, 'Stalled')?.status} ${status?.plan?.message}`;
-      return /^ActionNeeded True .*exceeded quota/.test(words) ? { is: true } : { seen: words };
+    await applyCluster(run, 'etcd', { size: 3 });
+    await untilCluster(run, 'etcd', 'to need a person', ({ status }) => {
+      const text = `${status?.phase} ${conditionOf({ status }, 'Stalled')?.status} ${status?.plan?.message}`;
+      return /^ActionNeeded True .*exceeded quota/.test(text) ? { is: true } : { seen: text };
     });
     await api.apply(quotas, { metadata: { name: 'quota', namespace }, ...claims(3) });
-    await waitUntilSettled(trial, 'etcd');
+    await waitUntilSettled(run, 'etcd');
   },
 };
 
@@ -90,20 +90,20 @@ const mirror: Scenario = {
   level: 'full',
   builds: ['etcd-3.7'],
   lane: 'calm',
-  run: async (trial) => {
+  run: async (run) => {
     const image = "object.spec.containers[0].image.replace('registry.invalid/', 'gcr.io/')";
     const expression = `[JSONPatch{op: "replace", path: "/spec/containers/0/image", value: ${image}}]`;
     const mutations = [{ patchType: 'JSONPatch', jsonPatch: { expression } }];
-    await applyPolicy(trial, {
-      kinds: await mutatingPolicyKinds(trial),
+    await applyPolicy(run, {
+      kinds: await mutatingPolicyKinds(run),
       policy: { mutations, reinvocationPolicy: 'Never' },
       binding: {},
       shows: 'gcr.io/ordinary',
     });
-    const wish = { size: 3, image: { repository } };
-    const { writer } = await createClusterWithWriter(trial, 'etcd', { ...wish, version: v36 });
-    await applyCluster(trial, 'etcd', { ...wish, version: v37 });
-    await waitForVersion(trial, 'etcd', { size: 3, version: v37 });
+    const spec = { size: 3, image: { repository } };
+    const { writer } = await createClusterWithWriter(run, 'etcd', { ...spec, version: v36 });
+    await applyCluster(run, 'etcd', { ...spec, version: v37 });
+    await waitForVersion(run, 'etcd', { size: 3, version: v37 });
     await expectServedThroughout(writer, 3);
   },
 };
@@ -114,24 +114,24 @@ const nodeNames: Scenario = {
   level: 'full',
   builds: ['etcd-3.7'],
   lane: 'nodes',
-  run: async (trial) => {
+  run: async (run) => {
     const validations = [
       { expression: '!has(object.spec.nodeName)', message: 'no node names' },
       { expression: "object.metadata.name != 'ordinary'", message: 'the policy is active' },
     ];
     const binding = { validationActions: ['Deny'] };
-    await applyPolicy(trial, { kinds: validatingPolicyKinds, policy: { validations }, binding, shows: 'is active' });
-    const wish = { size: 1, rollout: { onlyMember: 'Restart' } } as const;
-    await applyCluster(trial, 'etcd', { ...wish, version: v36 });
-    await waitUntilSettled(trial, 'etcd');
-    const [{ spec: { nodeName: name = '' } = {} } = {}] = await memberPods(trial, 'etcd');
-    trial.atEnd(
-      async () => void (await trial.api.patch(nodeKind, { name }, { spec: { unschedulable: false, taints: [] } })),
+    await applyPolicy(run, { kinds: validatingPolicyKinds, policy: { validations }, binding, shows: 'is active' });
+    const spec = { size: 1, rollout: { onlyMember: 'Restart' } } as const;
+    await applyCluster(run, 'etcd', { ...spec, version: v36 });
+    await waitUntilSettled(run, 'etcd');
+    const [{ spec: { nodeName: name = '' } = {} } = {}] = await memberPods(run, 'etcd');
+    run.atEnd(
+      async () => void (await run.api.patch(nodeKind, { name }, { spec: { unschedulable: false, taints: [] } })),
     );
     const taints = [{ key: 'example.com/closed', effect: 'NoSchedule' }];
-    await trial.api.patch(nodeKind, { name }, { spec: { unschedulable: true, taints } });
-    await applyCluster(trial, 'etcd', { ...wish, version: v37 });
-    await waitForVersion(trial, 'etcd', { size: 1, version: v37 });
+    await run.api.patch(nodeKind, { name }, { spec: { unschedulable: true, taints } });
+    await applyCluster(run, 'etcd', { ...spec, version: v37 });
+    await waitForVersion(run, 'etcd', { size: 1, version: v37 });
   },
 };
 
@@ -141,17 +141,17 @@ const apart: Scenario = {
   level: 'full',
   builds: ['etcd-3.7'],
   lane: 'calm',
-  run: async (trial) => {
+  run: async (run) => {
     const term = {
       labelSelector: { matchLabels: { 'etcdoperator.dev/cluster': 'etcd' } },
       topologyKey: 'kubernetes.io/hostname',
     };
     const affinity = { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } };
-    const wish = { size: 1, rollout: { onlyMember: 'Restart' }, pod: { affinity } } as const;
-    await applyCluster(trial, 'etcd', { ...wish, version: v36 });
-    await waitUntilSettled(trial, 'etcd');
-    await applyCluster(trial, 'etcd', { ...wish, version: v37 });
-    await waitForVersion(trial, 'etcd', { size: 1, version: v37 });
+    const spec = { size: 1, rollout: { onlyMember: 'Restart' }, pod: { affinity } } as const;
+    await applyCluster(run, 'etcd', { ...spec, version: v36 });
+    await waitUntilSettled(run, 'etcd');
+    await applyCluster(run, 'etcd', { ...spec, version: v37 });
+    await waitForVersion(run, 'etcd', { size: 1, version: v37 });
   },
 };
 

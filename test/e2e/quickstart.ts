@@ -19,9 +19,9 @@ export const quickstart: Scenario = {
   name: 'quickstart',
   level: 'core',
   lane: 'calm',
-  run: async (trial) => {
-    await using shell = await shellOf(trial);
-    await follow(trial, shell, (command) => !isInstallation(command));
+  run: async (run) => {
+    await using shell = await shellOf(run);
+    await follow(run, shell, (command) => !isInstallation(command));
   },
 };
 
@@ -30,18 +30,18 @@ export const releaseFiles: Scenario = {
   level: 'full',
   lane: 'operator',
   onlyLocal: true,
-  run: async (trial) => {
-    const { local } = trial;
+  run: async (run) => {
+    const { local } = run;
     assertInvariant(local !== undefined, 'the nodes are not ours');
-    await using shell = await shellOf(trial);
+    await using shell = await shellOf(run);
     const release = join(shell.folder, 'dist');
     await makeRelease(release, { base: await baseIn(shell.folder) }, () => Promise.resolve());
     await local.loadImage(join(release, `etcd-operator-${operatorVersion}-image-${architecture}.tar`));
-    trial.atEnd(() => installOperatorVersion(trial));
-    await follow(trial, shell, () => true);
-    const names = await operatorPodNames(trial);
+    run.atEnd(() => installOperatorVersion(run));
+    await follow(run, shell, () => true);
+    const names = await operatorPodNames(run);
     const running = await Promise.all(
-      names.map((name) => trial.api.get(podKind, { namespace: operatorNamespace, name })),
+      names.map((name) => run.api.get(podKind, { namespace: operatorNamespace, name })),
     );
     const images = running.flatMap(({ spec }) => spec?.containers.map(({ image }) => image) ?? []);
     assertInvariant(
@@ -51,16 +51,16 @@ export const releaseFiles: Scenario = {
   },
 };
 
-async function shellOf(trial: ScenarioRun): Promise<Shell> {
-  const kubeconfig = await trial.kubectl(['config', 'view', '--raw', '--flatten', '--minify']);
-  return openShell({ kubectl: trial.local?.kubectlPath ?? 'kubectl', kubeconfig, namespace: trial.namespace });
+async function shellOf(run: ScenarioRun): Promise<Shell> {
+  const kubeconfig = await run.kubectl(['config', 'view', '--raw', '--flatten', '--minify']);
+  return openShell({ kubectl: run.local?.kubectlPath ?? 'kubectl', kubeconfig, namespace: run.namespace });
 }
 
-async function follow(trial: ScenarioRun, shell: Shell, isWanted: (command: Command) => boolean): Promise<void> {
+async function follow(run: ScenarioRun, shell: Shell, isWanted: (command: Command) => boolean): Promise<void> {
   for (const block of blocksOf('docs/quickstart.md')) {
     const commands = commandsOf(block).filter((each) => /^(api|cluster)$/.test(testedByOf(each)) && isWanted(each));
     if (commands.length === 0) continue;
-    trial.logProgress(commands.map(({ text }) => text).join('; '));
+    run.logProgress(commands.map(({ text }) => text).join('; '));
     await shell.run(commands);
   }
 }

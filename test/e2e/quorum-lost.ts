@@ -12,7 +12,7 @@ export const quorumLost: Scenario = {
   name: 'followers-lost',
   level: 'core',
   lane: 'calm',
-  run: (trial) => recovered(trial, { size: 3 }),
+  run: (run) => recovered(run, { size: 3 }),
 };
 
 /** The certificates and their CAs stay, and users come with the data. The writer is the user `client`. */
@@ -20,8 +20,8 @@ export const quorumLostWithUsers: Scenario = {
   name: 'quorum-lost-with-users',
   level: 'full',
   lane: 'calm',
-  run: (trial) =>
-    recovered(trial, {
+  run: (run) =>
+    recovered(run, {
       size: 3,
       tls: { client: { mode: 'Require' }, peer: { mode: 'Require' } },
       auth: {
@@ -38,44 +38,44 @@ export const quorumLostAmidUpgrade: Scenario = {
   level: 'full',
   builds: ['etcd-3.7'],
   lane: 'calm',
-  run: (trial) =>
-    recovered(trial, { size: 3, version: v36 }, async () => {
-      await applyCluster(trial, 'etcd', { size: 3, version: v37 });
-      await waitForPartialRollout(trial, 'etcd');
+  run: (run) =>
+    recovered(run, { size: 3, version: v36 }, async () => {
+      await applyCluster(run, 'etcd', { size: 3, version: v37 });
+      await waitForPartialRollout(run, 'etcd');
       return { size: 3, version: v37 };
     }),
 };
 
 /** `before`: what happens to the cluster before the loss, and what it is then asked to be. */
 async function recovered(
-  trial: ScenarioRun,
+  run: ScenarioRun,
   first: ClusterSpecInput,
   before: () => Promise<ClusterSpecInput> = async () => first,
 ): Promise<void> {
-  await applyCluster(trial, 'etcd', first);
-  await waitUntilSettled(trial, 'etcd');
-  const writer = await startWriter(trial, 'etcd');
-  const wish = await before();
-  const { survivor, clusterID } = await loseFollowers(trial, 'etcd', wish);
+  await applyCluster(run, 'etcd', first);
+  await waitUntilSettled(run, 'etcd');
+  const writer = await startWriter(run, 'etcd');
+  const spec = await before();
+  const { survivor, clusterID } = await loseFollowers(run, 'etcd', spec);
   const askedAt = performance.now();
-  const { done } = await requestQuorumRecovery(trial, 'etcd', clusterID);
+  const { done } = await requestQuorumRecovery(run, 'etcd', clusterID);
   await writer.waitForWrites(1);
-  trial.logProgress(`writes are acknowledged again after ${((performance.now() - askedAt) / 1000).toFixed(1)} s`);
+  run.logProgress(`writes are acknowledged again after ${((performance.now() - askedAt) / 1000).toFixed(1)} s`);
   await done();
-  await expectContinued(trial, first, { survivor, clusterID });
+  await expectContinued(run, first, { survivor, clusterID });
   await writer.waitForWrites(50);
   await writer.verify(3);
 }
 
 async function expectContinued(
-  trial: ScenarioRun,
+  run: ScenarioRun,
   { auth }: ClusterSpecInput,
   { survivor, clusterID }: Survivor,
 ): Promise<void> {
-  const { clusterID: found, recoveries: [last] = [], auth: now } = (await waitUntilSettled(trial, 'etcd')).status ?? {};
+  const { clusterID: found, recoveries: [last] = [], auth: now } = (await waitUntilSettled(run, 'etcd')).status ?? {};
   assertInvariant(found !== clusterID, 'the etcd cluster is still the old one');
   assertInvariant(last?.survivor === survivor, `the status does not name ${survivor}`);
   assertInvariant(now?.enabled === auth?.enabled, `authentication is ${String(now?.enabled)}`);
   // The check has no user.
-  if (auth === undefined) await checkMembers(trial, 'etcd', { size: 3, kept: [survivor] });
+  if (auth === undefined) await checkMembers(run, 'etcd', { size: 3, kept: [survivor] });
 }

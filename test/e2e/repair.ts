@@ -13,36 +13,32 @@ export const repair: Scenario = {
   name: 'repair',
   level: 'core',
   lane: 'calm',
-  run: async (trial) => {
-    const { names: before, writer } = await createClusterWithWriter(trial, 'etcd', { size: 3 });
+  run: async (run) => {
+    const { names: before, writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });
 
-    const pod = await followerOf(trial, 'etcd');
-    await deletePods(trial, [pod]);
-    await waitUntilPodsGone(trial, 'etcd', [pod]);
-    await waitUntilSettled(trial, 'etcd');
-    const same = await checkMembers(trial, 'etcd', { size: 3 });
+    const pod = await followerOf(run, 'etcd');
+    await deletePods(run, [pod]);
+    await waitUntilPodsGone(run, 'etcd', [pod]);
+    await waitUntilSettled(run, 'etcd');
+    const same = await checkMembers(run, 'etcd', { size: 3 });
     assertInvariant(same.join() === before.join(), `after the loss of a Pod the members are ${same.join()}`);
 
-    await replaced(trial, await followerOf(trial, 'etcd'), loseClaim);
-    await replaced(trial, await leaderOf(trial, 'etcd'), loseVolume);
+    await replaced(run, await followerOf(run, 'etcd'), loseClaim);
+    await replaced(run, await leaderOf(run, 'etcd'), loseVolume);
     await expectServedThroughout(writer, 3);
   },
 };
 
-async function replaced(
-  trial: ScenarioRun,
-  pod: MemberPod,
-  lose: (trial: ScenarioRun, pod: MemberPod) => Promise<void>,
-) {
+async function replaced(run: ScenarioRun, pod: MemberPod, lose: (run: ScenarioRun, pod: MemberPod) => Promise<void>) {
   const { name } = pod.metadata;
   const startedAt = performance.now();
-  await lose(trial, pod);
-  await untilCluster(trial, 'etcd', `to tell that ${name} is not well`, ({ status }) => {
+  await lose(run, pod);
+  await untilCluster(run, 'etcd', `to tell that ${name} is not well`, ({ status }) => {
     const told = status?.members?.find((member) => member.name === name);
     return told?.healthy === true ? { seen: JSON.stringify(status?.plan) } : { is: true };
   });
-  await waitUntilSettled(trial, 'etcd');
-  trial.logProgress(`three healthy voters after ${((performance.now() - startedAt) / 1000).toFixed(1)} s`);
-  const now = await checkMembers(trial, 'etcd', { size: 3 });
+  await waitUntilSettled(run, 'etcd');
+  run.logProgress(`three healthy voters after ${((performance.now() - startedAt) / 1000).toFixed(1)} s`);
+  const now = await checkMembers(run, 'etcd', { size: 3 });
   assertInvariant(!now.includes(name), `${name} lost its data and is still a member`);
 }

@@ -21,82 +21,82 @@ export const resize: Scenario = {
   name: 'resize',
   level: 'full',
   lane: 'calm',
-  run: async (trial) => {
-    const { names, writer } = await createClusterWithWriter(trial, 'etcd', {
+  run: async (run) => {
+    const { names, writer } = await createClusterWithWriter(run, 'etcd', {
       size: 3,
       resources: { requests, limits: { memory: '512Mi' } },
     });
-    const mostAway = watchMaxUnavailable(trial, 'etcd', 3);
-    const { minor } = JSON.parse(await trial.api.raw('GET', '/version'));
+    const mostAway = watchMaxUnavailable(run, 'etcd', 3);
+    const { minor } = JSON.parse(await run.api.raw('GET', '/version'));
     const version = Number.parseInt(minor, 10);
-    if (version >= 33) await inPlace(trial, version >= 34);
+    if (version >= 33) await inPlace(run, version >= 34);
 
-    const before = await memberPods(trial, 'etcd');
-    await applyCluster(trial, 'etcd', { size: 3, resources: { requests: more } });
-    await says(trial, version >= 33 ? 'cannot remove `resources.limits' : 'only from 1.33 on');
-    await waitUntilSettled(trial, 'etcd');
-    await expectPodsRecreated(trial, 'etcd', before);
+    const before = await memberPods(run, 'etcd');
+    await applyCluster(run, 'etcd', { size: 3, resources: { requests: more } });
+    await says(run, version >= 33 ? 'cannot remove `resources.limits' : 'only from 1.33 on');
+    await waitUntilSettled(run, 'etcd');
+    await expectPodsRecreated(run, 'etcd', before);
     assertInvariant((await mostAway()) === 1, 'several members were away at once');
-    await checkSameMembers(trial, 'etcd', names);
+    await checkSameMembers(run, 'etcd', names);
     await expectServedThroughout(writer, 3);
   },
 };
 
-async function inPlace(trial: ScenarioRun, lowersLimits: boolean): Promise<void> {
-  const containers = async () => (await memberPods(trial, 'etcd')).map((pod) => statusOf(pod)?.containerID).join();
+async function inPlace(run: ScenarioRun, lowersLimits: boolean): Promise<void> {
+  const containers = async () => (await memberPods(run, 'etcd')).map((pod) => statusOf(pod)?.containerID).join();
   const before = await containers();
 
-  await changed(trial, { resources: { requests, limits: { cpu: '2', memory: '1Gi' } } });
-  await allHave(trial, '50m 128Mi 1Gi');
-  await says(trial, 'GOMEMLIMIT');
+  await changed(run, { resources: { requests, limits: { cpu: '2', memory: '1Gi' } } });
+  await allHave(run, '50m 128Mi 1Gi');
+  await says(run, 'GOMEMLIMIT');
 
-  await autoscale(trial, { requests: { memory: '200Mi' } });
-  await allHave(trial, '50m 200Mi 1Gi');
+  await autoscale(run, { requests: { memory: '200Mi' } });
+  await allHave(run, '50m 200Mi 1Gi');
   const resources = { requests: more, limits: { cpu: '2', memory: '1Gi' } };
-  await changed(trial, { resources });
-  await allHave(trial, '80m 200Mi 1Gi');
+  await changed(run, { resources });
+  await allHave(run, '80m 200Mi 1Gi');
 
   // No node has so many cores. The window keeps the members from restarting for that.
   const maintenance = { windows: [{ schedule: '0 0 29 2 *', duration: '1h' }] };
   const tooLarge = { requests: { ...more, cpu: '1000' }, limits: { cpu: '1000', memory: '1Gi' } };
-  await applyCluster(trial, 'etcd', { size: 3, maintenance, resources: tooLarge });
-  await says(trial, 'needs new Pods');
-  await changed(trial, { maintenance, resources });
-  await allHave(trial, '80m 200Mi 1Gi');
+  await applyCluster(run, 'etcd', { size: 3, maintenance, resources: tooLarge });
+  await says(run, 'needs new Pods');
+  await changed(run, { maintenance, resources });
+  await allHave(run, '80m 200Mi 1Gi');
 
   if (lowersLimits) {
-    await changed(trial, { resources: { requests: more, limits: { cpu: '2', memory: '600Mi' } } });
-    await allHave(trial, '80m 200Mi 600Mi');
+    await changed(run, { resources: { requests: more, limits: { cpu: '2', memory: '600Mi' } } });
+    await allHave(run, '80m 200Mi 600Mi');
   }
   assertInvariant((await containers()) === before, 'a container has restarted');
 }
 
 const statusOf = ({ status }: MemberPod) => status?.containerStatuses?.find(({ name }) => name === 'etcd');
 
-async function changed(trial: ScenarioRun, wish: ClusterSpecInput): Promise<void> {
-  await applyCluster(trial, 'etcd', { size: 3, ...wish });
-  await waitUntilSettled(trial, 'etcd');
+async function changed(run: ScenarioRun, spec: ClusterSpecInput): Promise<void> {
+  await applyCluster(run, 'etcd', { size: 3, ...spec });
+  await waitUntilSettled(run, 'etcd');
 }
 
-async function says(trial: ScenarioRun, words: string): Promise<void> {
-  const message = await untilCluster(trial, 'etcd', `to say "${words}"`, (cluster) => {
+async function says(run: ScenarioRun, text: string): Promise<void> {
+  const message = await untilCluster(run, 'etcd', `to say "${text}"`, (cluster) => {
     const seen = conditionOf(cluster, 'UpToDate')?.message ?? '';
-    return seen.includes(words) ? { is: seen } : { seen };
+    return seen.includes(text) ? { is: seen } : { seen };
   });
-  trial.logProgress(message);
+  run.logProgress(message);
 }
 
 /** As the updater of a VerticalPodAutoscaler does it. */
-async function autoscale(trial: ScenarioRun, resources: object): Promise<void> {
+async function autoscale(run: ScenarioRun, resources: object): Promise<void> {
   const patch = JSON.stringify({ spec: { containers: [{ name: 'etcd', resources }] } });
-  for (const { metadata } of await memberPods(trial, 'etcd'))
-    await trial.kubectl(['patch', 'pod', metadata.name, '-n', trial.namespace, '--subresource=resize', '-p', patch]);
+  for (const { metadata } of await memberPods(run, 'etcd'))
+    await run.kubectl(['patch', 'pod', metadata.name, '-n', run.namespace, '--subresource=resize', '-p', patch]);
 }
 
 /** By the account of the kubelets: the requests for CPU and memory, and the memory limit. */
-async function allHave(trial: ScenarioRun, wanted: string): Promise<void> {
+async function allHave(run: ScenarioRun, wanted: string): Promise<void> {
   await until(`all containers to have ${wanted}`, async () => {
-    const found = (await memberPods(trial, 'etcd')).map((pod) => {
+    const found = (await memberPods(run, 'etcd')).map((pod) => {
       const { requests: has = {}, limits = {} } = statusOf(pod)?.resources ?? {};
       return [has['cpu'], has['memory'], limits['memory']].join(' ');
     });

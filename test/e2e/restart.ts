@@ -16,24 +16,21 @@ export const restart: Scenario = {
   name: 'restart',
   level: 'full',
   lane: 'calm',
-  run: async (trial) => {
-    const { names, writer } = await createClusterWithWriter(trial, 'etcd', { size: 3 });
-    const before = uidsOf(await memberPods(trial, 'etcd'));
-    await applyCluster(trial, 'etcd', { size: 3, maintenance, etcd: { snapshotCount: 20_000 } });
-    const held = await waitForPlan(trial, 'etcd', 'WaitingForWindow');
+  run: async (run) => {
+    const { names, writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });
+    const before = uidsOf(await memberPods(run, 'etcd'));
+    await applyCluster(run, 'etcd', { size: 3, maintenance, etcd: { snapshotCount: 20_000 } });
+    const held = await waitForPlan(run, 'etcd', 'WaitingForWindow');
     const is = ['Ready', 'UpToDate'].map((type) => conditionOf(held, type)?.status).join();
     assertInvariant(is === 'True,False' && held.status?.plan?.untilTime !== undefined, `Ready,UpToDate is ${is}`);
-    await ask(trial, 'held', false);
-    await said(trial, 'held', (message) => message.includes('0 of 3') && message.includes('T23:00:00Z'));
-    assertInvariant(
-      uidsOf(await memberPods(trial, 'etcd')).join() === before.join(),
-      'restarted outside of the windows',
-    );
-    await trial.api.delete(etcdOperations, { namespace: trial.namespace, name: 'held' });
-    await restarted(trial, 'urgent', true);
+    await ask(run, 'held', false);
+    await said(run, 'held', (message) => message.includes('0 of 3') && message.includes('T23:00:00Z'));
+    assertInvariant(uidsOf(await memberPods(run, 'etcd')).join() === before.join(), 'restarted outside of the windows');
+    await run.api.delete(etcdOperations, { namespace: run.namespace, name: 'held' });
+    await restarted(run, 'urgent', true);
 
-    await checkSameMembers(trial, 'etcd', names);
-    const { status } = await getCluster(trial, 'etcd');
+    await checkSameMembers(run, 'etcd', names);
+    const { status } = await getCluster(run, 'etcd');
     assertInvariant(
       status?.rollout === undefined,
       `the status still tells of a rollout: ${JSON.stringify(status?.rollout)}`,
@@ -46,41 +43,41 @@ export const restartOfOne: Scenario = {
   name: 'restart-of-one',
   level: 'full',
   lane: 'calm',
-  run: async (trial) => {
-    const { names: before, writer } = await createClusterWithWriter(trial, 'etcd', { size: 1 });
-    await restarted(trial, 'now', false);
-    const after = await checkMembers(trial, 'etcd', { size: 1 });
+  run: async (run) => {
+    const { names: before, writer } = await createClusterWithWriter(run, 'etcd', { size: 1 });
+    await restarted(run, 'now', false);
+    const after = await checkMembers(run, 'etcd', { size: 1 });
     assertInvariant(after.join() !== before.join(), 'the only member was restarted');
     await expectServedThroughout(writer, 1);
   },
 };
 
 /** Asks for it, and waits until it is done: every Pod is new then. */
-async function restarted(trial: ScenarioRun, name: string, ignoreWindow: boolean): Promise<void> {
-  const before = await memberPods(trial, 'etcd');
+async function restarted(run: ScenarioRun, name: string, ignoreWindow: boolean): Promise<void> {
+  const before = await memberPods(run, 'etcd');
   const startedAt = performance.now();
-  await ask(trial, name, ignoreWindow);
+  await ask(run, name, ignoreWindow);
   await until(`operation ${name} to be done`, async () => {
-    const { status } = await trial.api.get(etcdOperations, { namespace: trial.namespace, name });
+    const { status } = await run.api.get(etcdOperations, { namespace: run.namespace, name });
     return status?.result === 'Succeeded' ? { is: true } : { seen: status?.message ?? 'no status yet' };
   });
-  trial.logProgress(`operation ${name} took ${((performance.now() - startedAt) / 1000).toFixed(1)} s`);
+  run.logProgress(`operation ${name} took ${((performance.now() - startedAt) / 1000).toFixed(1)} s`);
   // Of a member that was replaced the Pod may be ending still.
-  await waitUntilSettled(trial, 'etcd');
-  await expectPodsRecreated(trial, 'etcd', before);
+  await waitUntilSettled(run, 'etcd');
+  await expectPodsRecreated(run, 'etcd', before);
 }
 
-async function ask(trial: ScenarioRun, name: string, ignoreWindow: boolean): Promise<void> {
-  const metadata = { name, namespace: trial.namespace };
+async function ask(run: ScenarioRun, name: string, ignoreWindow: boolean): Promise<void> {
+  const metadata = { name, namespace: run.namespace };
   const spec = { clusterName: 'etcd', type: 'Restart', ignoreWindow } as const;
-  await trial.api.create(etcdOperations, { metadata, spec });
+  await run.api.create(etcdOperations, { metadata, spec });
 }
 
-async function said(trial: ScenarioRun, name: string, isIt: (message: string) => boolean): Promise<void> {
+async function said(run: ScenarioRun, name: string, isIt: (message: string) => boolean): Promise<void> {
   const message = await until(`operation ${name} to say what it waits for`, async () => {
-    const { status } = await trial.api.get(etcdOperations, { namespace: trial.namespace, name });
+    const { status } = await run.api.get(etcdOperations, { namespace: run.namespace, name });
     const seen = status?.message ?? '';
     return isIt(seen) ? { is: seen } : { seen };
   });
-  trial.logProgress(message);
+  run.logProgress(message);
 }

@@ -40,46 +40,46 @@ export const restoreWithUsers: Scenario = {
   name: 'restore-with-users',
   level: 'full',
   lane: 'calm',
-  run: async (trial) => {
-    await createSecret(trial, 'login', { password: 'first-password' });
-    await applyCluster(trial, 'etcd', secure);
-    await waitUntilSettled(trial, 'etcd');
-    const writer = await startWriter(trial, 'etcd');
-    await createBackupClaim(trial);
-    const written = await snapshotUnderLoad(writer, trial);
+  run: async (run) => {
+    await createSecret(run, 'login', { password: 'first-password' });
+    await applyCluster(run, 'etcd', secure);
+    await waitUntilSettled(run, 'etcd');
+    const writer = await startWriter(run, 'etcd');
+    await createBackupClaim(run);
+    const written = await snapshotUnderLoad(writer, run);
     await writer.verify(1);
-    await Promise.all([beside(trial, written), withoutUsers(trial, written)]);
-    await inPlace(trial, written);
-    await expectNoSecretLeaks(trial);
+    await Promise.all([beside(run, written), withoutUsers(run, written)]);
+    await inPlace(run, written);
+    await expectNoSecretLeaks(run);
   },
 };
 
 /** Without TLS, the operator restores nothing. The users are those of the snapshot. Agents also reach members that accept http and https. */
-async function beside(trial: ScenarioRun, written: readonly Write[]): Promise<void> {
-  const wish = { size: 3, bootstrap: { restore } };
-  await applyCluster(trial, 'again', wish);
-  await waitForPlan(trial, 'again', 'SnapshotHasAuth');
-  await applyCluster(trial, 'again', { ...wish, tls: { client: { mode: 'Allow' }, peer: { mode: 'Require' } } });
-  const { status } = await waitUntilSettled(trial, 'again');
+async function beside(run: ScenarioRun, written: readonly Write[]): Promise<void> {
+  const spec = { size: 3, bootstrap: { restore } };
+  await applyCluster(run, 'again', spec);
+  await waitForPlan(run, 'again', 'SnapshotHasAuth');
+  await applyCluster(run, 'again', { ...spec, tls: { client: { mode: 'Allow' }, peer: { mode: 'Require' } } });
+  const { status } = await waitUntilSettled(run, 'again');
   assertInvariant(status?.auth?.enabled === true, 'the restored cluster asks for no user');
-  await expectAllWrites(trial, 'again', written, '--user=shop:first-password');
-  await createSnapshot(trial, 'of-again', { clusterName: 'again' });
-  await waitForSnapshot(trial, 'of-again');
+  await expectAllWrites(run, 'again', written, '--user=shop:first-password');
+  await createSnapshot(run, 'of-again', { clusterName: 'again' });
+  await waitForSnapshot(run, 'of-again');
 }
 
-async function withoutUsers(trial: ScenarioRun, written: readonly Write[]): Promise<void> {
-  await applyCluster(trial, 'open', { size: 1, bootstrap: { restore: { ...restore, auth: 'TurnOff' } } });
-  await waitUntilSettled(trial, 'open');
-  await expectAllWrites(trial, 'open', written);
+async function withoutUsers(run: ScenarioRun, written: readonly Write[]): Promise<void> {
+  await applyCluster(run, 'open', { size: 1, bootstrap: { restore: { ...restore, auth: 'TurnOff' } } });
+  await waitUntilSettled(run, 'open');
+  await expectAllWrites(run, 'open', written);
 }
 
 /** The password has changed since the snapshot. The new one works after the restore, too. */
-async function inPlace(trial: ScenarioRun, written: readonly Write[]): Promise<void> {
+async function inPlace(run: ScenarioRun, written: readonly Write[]): Promise<void> {
   const data = { password: Buffer.from('second-password').toString('base64') };
-  await trial.api.patch(secretKind, { namespace: trial.namespace, name: 'login' }, { data });
-  const before = (await getCluster(trial, 'etcd')).status?.clusterID ?? '';
-  assertInvariant((await restoreFirstSnapshot(trial, 'back', before)) === 'Succeeded', 'the data was not replaced');
-  const { status } = await waitUntilSettled(trial, 'etcd');
+  await run.api.patch(secretKind, { namespace: run.namespace, name: 'login' }, { data });
+  const before = (await getCluster(run, 'etcd')).status?.clusterID ?? '';
+  assertInvariant((await restoreFirstSnapshot(run, 'back', before)) === 'Succeeded', 'the data was not replaced');
+  const { status } = await waitUntilSettled(run, 'etcd');
   assertInvariant(status?.clusterID !== before, 'the etcd cluster is still the old one');
-  await expectAllWrites(trial, 'etcd', written, '--user=shop:second-password');
+  await expectAllWrites(run, 'etcd', written, '--user=shop:second-password');
 }

@@ -24,18 +24,18 @@ export const restore: Scenario = {
   name: 'restore-beside',
   level: 'core',
   lane: 'calm',
-  run: async (trial) => {
-    const { writer } = await createClusterWithWriter(trial, 'etcd', { size: 1 });
-    await createBackupClaim(trial);
-    const written = await snapshotUnderLoad(writer, trial);
+  run: async (run) => {
+    const { writer } = await createClusterWithWriter(run, 'etcd', { size: 1 });
+    await createBackupClaim(run);
+    const written = await snapshotUnderLoad(writer, run);
 
     // A name that does not exist is corrected by an edit.
     const from = (snapshotName: string) => ({ restore: { source: 'Snapshot', snapshotName } }) as const;
-    await applyCluster(trial, 'again', { size: 3, bootstrap: from('frist') });
-    await waitForPlan(trial, 'again', 'SnapshotNotFound');
-    await applyCluster(trial, 'again', { size: 3, bootstrap: from('first') });
-    await waitUntilSettled(trial, 'again');
-    await hasAll(trial, 'again', written);
+    await applyCluster(run, 'again', { size: 3, bootstrap: from('frist') });
+    await waitForPlan(run, 'again', 'SnapshotNotFound');
+    await applyCluster(run, 'again', { size: 3, bootstrap: from('first') });
+    await waitUntilSettled(run, 'again');
+    await hasAll(run, 'again', written);
     await expectServedThroughout(writer, 1);
   },
 };
@@ -46,16 +46,16 @@ export const restoreOfEachMinor: Scenario = {
   level: 'full',
   builds: ['etcd-3.4', 'etcd-3.5', 'etcd-3.7'],
   lane: 'calm',
-  run: async (trial) => {
-    await createBackupClaim(trial);
+  run: async (run) => {
+    await createBackupClaim(run);
     for (const version of [v34, v35, v37]) {
       const name = `etcd-${version.replaceAll('.', '-')}`;
-      const { writer } = await createClusterWithWriter(trial, name, { size: 3, version });
-      const written = await snapshotUnderLoad(writer, trial, name, { clusterName: name });
+      const { writer } = await createClusterWithWriter(run, name, { size: 3, version });
+      const written = await snapshotUnderLoad(writer, run, name, { clusterName: name });
       const restore = { source: 'Snapshot', snapshotName: name } as const;
-      await applyCluster(trial, `${name}-again`, { size: 3, version, bootstrap: { restore } });
-      await waitUntilSettled(trial, `${name}-again`);
-      await hasAll(trial, `${name}-again`, written);
+      await applyCluster(run, `${name}-again`, { size: 3, version, bootstrap: { restore } });
+      await waitUntilSettled(run, `${name}-again`);
+      await hasAll(run, `${name}-again`, written);
       await expectServedThroughout(writer, 3);
     }
   },
@@ -68,23 +68,23 @@ export const restoreElsewhere: Scenario = {
   builds: ['versitygw'],
   lane: 'calm',
   onlyLocal: true,
-  run: async (trial) => {
-    const { writer } = await createClusterWithWriter(trial, 'etcd', { size: 1 });
-    const destination = await startS3(trial);
-    await createS3Credentials(trial);
+  run: async (run) => {
+    const { writer } = await createClusterWithWriter(run, 'etcd', { size: 1 });
+    const destination = await startS3(run);
+    await createS3Credentials(run);
     const identity = await generateX25519Identity();
     const encryption = { recipients: [await identityToRecipient(identity)] };
-    const written = await snapshotUnderLoad(writer, trial, 'first', {
+    const written = await snapshotUnderLoad(writer, run, 'first', {
       destination,
       encryption,
       deletionPolicy: 'Retain',
     });
 
-    const other = { ...trial, namespace: `${trial.namespace}-other` };
-    await createNamespace(trial.api, other.namespace);
-    trial.atEnd(() => removeNamespace(trial.api, other.namespace));
+    const other = { ...run, namespace: `${run.namespace}-other` };
+    await createNamespace(run.api, other.namespace);
+    run.atEnd(() => removeNamespace(run.api, other.namespace));
     await createS3Credentials(other);
-    const location = { destination, cluster: { namespace: trial.namespace, name: 'etcd' } };
+    const location = { destination, cluster: { namespace: run.namespace, name: 'etcd' } };
     const restore = { source: 'Location', location, decryptionSecret: 'identity' } as const;
     await applyCluster(other, 'etcd', { size: 3, bootstrap: { restore } });
     await waitForPlan(other, 'etcd', 'DecryptionFailed');
@@ -100,47 +100,45 @@ export const restoreInPlace: Scenario = {
   name: 'restore-in-place',
   level: 'full',
   lane: 'calm',
-  run: async (trial) => {
-    const { names, writer } = await createClusterWithWriter(trial, 'etcd', { size: 3 });
-    await createBackupClaim(trial);
-    const written = await snapshotUnderLoad(writer, trial);
-    await snapshotUnderLoad(writer, trial, 'mistaken');
+  run: async (run) => {
+    const { names, writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });
+    await createBackupClaim(run);
+    const written = await snapshotUnderLoad(writer, run);
+    await snapshotUnderLoad(writer, run, 'mistaken');
     await writer.verify(3);
-    const before = (await getCluster(trial, 'etcd')).status?.clusterID ?? '';
+    const before = (await getCluster(run, 'etcd')).status?.clusterID ?? '';
     assertInvariant(
-      (await restoreFirstSnapshot(trial, 'wrong', 'cafe')) === 'Refused',
+      (await restoreFirstSnapshot(run, 'wrong', 'cafe')) === 'Refused',
       'an operation for another cluster was not refused',
     );
 
     // The operation names the wrong snapshot, and is applied again at once.
-    await requestSnapshotRestore(trial, 'back', before, 'mistaken');
-    await untilCluster(trial, 'etcd', 'to begin the restore', ({ status }) =>
+    await requestSnapshotRestore(run, 'back', before, 'mistaken');
+    await untilCluster(run, 'etcd', 'to begin the restore', ({ status }) =>
       status?.restore === undefined ? { seen: 'no status.restore' } : { is: true },
     );
-    await trial.api.delete(etcdOperations, { namespace: trial.namespace, name: 'back' });
-    assertInvariant((await restoreFirstSnapshot(trial, 'back', before)) === 'Succeeded', 'the data was not replaced');
+    await run.api.delete(etcdOperations, { namespace: run.namespace, name: 'back' });
+    assertInvariant((await restoreFirstSnapshot(run, 'back', before)) === 'Succeeded', 'the data was not replaced');
 
-    const { status } = await waitUntilSettled(trial, 'etcd');
+    const { status } = await waitUntilSettled(run, 'etcd');
     assertInvariant(status?.clusterID !== before, 'the etcd cluster is still the old one');
     const { restoredSnapshot = '' } = status?.bootstrap ?? {};
     assertInvariant(restoredSnapshot.includes('/first_'), `the cluster has the data of ${restoredSnapshot}`);
     assertInvariant(status?.highestRaftIndex !== undefined, 'the raft index has started from the beginning');
-    await hasAll(trial, 'etcd', written, names);
+    await hasAll(run, 'etcd', written, names);
   },
 };
 
 /** Each of the three members has these writes, or later ones to the same keys. `kept`: old PVCs that stay. */
 async function hasAll(
-  trial: ScenarioRun,
+  run: ScenarioRun,
   cluster: string,
   written: readonly Write[],
   kept: readonly string[] = [],
 ): Promise<void> {
-  for (const member of await checkMembers(trial, cluster, { size: 3, kept })) {
-    const revisions = await revisionsOf(trial, member);
+  for (const member of await checkMembers(run, cluster, { size: 3, kept })) {
+    const revisions = await revisionsOf(run, member);
     expectMemberHasWrites(member, revisions, written);
   }
-  trial.logProgress(
-    `all ${String(written.length)} writes that were acknowledged before the snapshot are on each member`,
-  );
+  run.logProgress(`all ${String(written.length)} writes that were acknowledged before the snapshot are on each member`);
 }

@@ -11,15 +11,15 @@ export const restricted: Scenario = {
   name: 'restricted',
   level: 'full',
   lane: 'calm',
-  run: async (trial) => {
-    const refusal = await makeOrdinaryPod(trial);
+  run: async (run) => {
+    const refusal = await makeOrdinaryPod(run);
     assertInvariant(
       refusal.includes('PodSecurity "restricted'),
       `an ordinary Pod was not refused for its security: ${refusal}`,
     );
-    await applyCluster(trial, 'etcd', { size: 1 });
-    await waitUntilSettled(trial, 'etcd');
-    await checkMembers(trial, 'etcd', { size: 1 });
+    await applyCluster(run, 'etcd', { size: 1 });
+    await waitUntilSettled(run, 'etcd');
+    await checkMembers(run, 'etcd', { size: 1 });
   },
 };
 

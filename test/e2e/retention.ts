@@ -12,23 +12,23 @@ export const retention: Scenario = {
   name: 'retention',
   level: 'full',
   lane: 'calm',
-  run: async (trial) => {
-    await Promise.all([adopted(trial), ignored(trial), deleted(trial), inForeground(trial)]);
+  run: async (run) => {
+    await Promise.all([adopted(run), ignored(run), deleted(run), inForeground(run)]);
   },
 };
 
 /** The same members, under an object that is new. */
-async function adopted(trial: ScenarioRun): Promise<void> {
-  await applyCluster(trial, 'adopted', { size: 3 });
-  const before = await waitUntilSettled(trial, 'adopted');
-  const names = namesOf(await memberPods(trial, 'adopted'));
-  const writer = await startWriter(trial, 'adopted');
+async function adopted(run: ScenarioRun): Promise<void> {
+  await applyCluster(run, 'adopted', { size: 3 });
+  const before = await waitUntilSettled(run, 'adopted');
+  const names = namesOf(await memberPods(run, 'adopted'));
+  const writer = await startWriter(run, 'adopted');
   await writer.waitForWrites(100);
-  await deleteCluster(trial, 'adopted');
-  await podsGone(trial, 'adopted');
-  await applyCluster(trial, 'adopted', { size: 3, bootstrap: { retainedClaims: 'Adopt' } });
-  const after = await waitUntilSettled(trial, 'adopted');
-  const now = await checkMembers(trial, 'adopted', { size: 3 });
+  await deleteCluster(run, 'adopted');
+  await podsGone(run, 'adopted');
+  await applyCluster(run, 'adopted', { size: 3, bootstrap: { retainedClaims: 'Adopt' } });
+  const after = await waitUntilSettled(run, 'adopted');
+  const now = await checkMembers(run, 'adopted', { size: 3 });
   assertInvariant(
     now.join() === names.join(),
     `the members ${names.join()} were to be adopted, there are ${now.join()}`,
@@ -39,46 +39,46 @@ async function adopted(trial: ScenarioRun): Promise<void> {
 }
 
 /** An empty cluster beside the claims of the old one. */
-async function ignored(trial: ScenarioRun): Promise<void> {
-  await applyCluster(trial, 'ignored', { size: 1 });
-  const before = await waitUntilSettled(trial, 'ignored');
-  const kept = namesOf(await memberClaims(trial, 'ignored'));
-  await deleteCluster(trial, 'ignored');
-  await applyCluster(trial, 'ignored', { size: 1, bootstrap: { retainedClaims: 'Ignore' } });
-  await waitUntilSettled(trial, 'ignored');
-  const now = await checkMembers(trial, 'ignored', { size: 1, kept });
+async function ignored(run: ScenarioRun): Promise<void> {
+  await applyCluster(run, 'ignored', { size: 1 });
+  const before = await waitUntilSettled(run, 'ignored');
+  const kept = namesOf(await memberClaims(run, 'ignored'));
+  await deleteCluster(run, 'ignored');
+  await applyCluster(run, 'ignored', { size: 1, bootstrap: { retainedClaims: 'Ignore' } });
+  await waitUntilSettled(run, 'ignored');
+  const now = await checkMembers(run, 'ignored', { size: 1, kept });
   assertInvariant(!kept.some((name) => now.includes(name)), `the name ${kept.join()} was used again`);
-  const { status } = await getCluster(trial, 'ignored');
+  const { status } = await getCluster(run, 'ignored');
   assertInvariant(status?.clusterID !== before.status?.clusterID, 'the new cluster has the ID of the old one');
 }
 
 /** Only here does the data go. */
-async function deleted(trial: ScenarioRun): Promise<void> {
-  await applyCluster(trial, 'deleted', { size: 3, storage: { retention: { whenDeleted: 'Delete' } } });
-  await waitUntilSettled(trial, 'deleted');
-  await deleteCluster(trial, 'deleted');
+async function deleted(run: ScenarioRun): Promise<void> {
+  await applyCluster(run, 'deleted', { size: 3, storage: { retention: { whenDeleted: 'Delete' } } });
+  await waitUntilSettled(run, 'deleted');
+  await deleteCluster(run, 'deleted');
   await until('the claims and Pods of deleted to be gone', async () => {
-    const left = [...(await memberClaims(trial, 'deleted')), ...(await memberPods(trial, 'deleted'))];
+    const left = [...(await memberClaims(run, 'deleted')), ...(await memberPods(run, 'deleted'))];
     return left.length === 0 ? { is: true } : { seen: namesOf(left).join() };
   });
 }
 
 /** As Argo CD prunes: the object goes last, after all that it owns. A claim is owned by nobody. */
-async function inForeground(trial: ScenarioRun): Promise<void> {
-  await applyCluster(trial, 'foreground', { size: 1 });
-  await waitUntilSettled(trial, 'foreground');
-  const kept = uidsOf(await memberClaims(trial, 'foreground'));
-  await deleteCluster(trial, 'foreground', 'Foreground');
-  await podsGone(trial, 'foreground');
+async function inForeground(run: ScenarioRun): Promise<void> {
+  await applyCluster(run, 'foreground', { size: 1 });
+  await waitUntilSettled(run, 'foreground');
+  const kept = uidsOf(await memberClaims(run, 'foreground'));
+  await deleteCluster(run, 'foreground', 'Foreground');
+  await podsGone(run, 'foreground');
   await expectStays('the claims', 3, async () => {
-    const now = uidsOf(await memberClaims(trial, 'foreground'));
+    const now = uidsOf(await memberClaims(run, 'foreground'));
     return kept.length === 1 && now.join() === kept.join() ? { is: true } : { seen: `claims ${now.join()}` };
   });
 }
 
-async function podsGone(trial: ScenarioRun, cluster: string): Promise<void> {
+async function podsGone(run: ScenarioRun, cluster: string): Promise<void> {
   await until(`the Pods of ${cluster} to be gone`, async () => {
-    const left = await memberPods(trial, cluster);
+    const left = await memberPods(run, cluster);
     return left.length === 0 ? { is: true } : { seen: namesOf(left).join() };
   });
 }

@@ -17,17 +17,17 @@ export const saved: Scenario = {
   level: 'full',
   builds: ['etcd-3.7'],
   lane: 'calm',
-  run: async (trial) => {
-    const { writer } = await createClusterWithWriter(trial, 'etcd', { size: 3, version: v36, backup });
-    await applyCluster(trial, 'etcd', { size: 3, version: v37, backup });
-    await untilCluster(trial, 'etcd', 'to say that it has no snapshot', ({ status }) => {
+  run: async (run) => {
+    const { writer } = await createClusterWithWriter(run, 'etcd', { size: 3, version: v36, backup });
+    await applyCluster(run, 'etcd', { size: 3, version: v37, backup });
+    await untilCluster(run, 'etcd', 'to say that it has no snapshot', ({ status }) => {
       const { reason = '', message = '', action = '' } = status?.plan ?? {};
       const isTold = reason === 'WaitingForBackup' && message.includes('backups') && action.includes('snapshotBefore');
       return isTold ? { is: true } : { seen: `${reason}: ${message}` };
     });
-    await createBackupClaim(trial);
-    await waitForVersion(trial, 'etcd', { size: 3, version: v37 });
-    const [snapshot, ...others] = await trial.api.list(etcdSnapshots, { namespace: trial.namespace });
+    await createBackupClaim(run);
+    await waitForVersion(run, 'etcd', { size: 3, version: v37 });
+    const [snapshot, ...others] = await run.api.list(etcdSnapshots, { namespace: run.namespace });
     assertInvariant(others.length === 0, `one change took several snapshots: ${namesOf(others).join()}`);
     const { result = 'nothing', etcdVersion = '' } = snapshot?.status ?? {};
     assertInvariant(
@@ -43,12 +43,12 @@ export const schedule: Scenario = {
   name: 'snapshot-schedule',
   level: 'full',
   lane: 'calm',
-  run: async (trial) => {
-    await createBackupClaim(trial);
-    await applyCluster(trial, 'etcd', { size: 1, backup });
-    await waitUntilSettled(trial, 'etcd');
+  run: async (run) => {
+    await createBackupClaim(run);
+    await applyCluster(run, 'etcd', { size: 1, backup });
+    await waitUntilSettled(run, 'etcd');
     const object: object = {
-      metadata: { name: 'often', namespace: trial.namespace },
+      metadata: { name: 'often', namespace: run.namespace },
       spec: {
         clusterName: 'etcd',
         schedule: '* * * * *',
@@ -57,13 +57,13 @@ export const schedule: Scenario = {
         template: { spec: { verify: 'Restore' } },
       },
     };
-    await trial.api.create(etcdSnapshotSchedules, object);
-    const first = await onlySnapshot(trial, '');
-    await untilCluster(trial, 'etcd', 'to be backed up', (cluster) => {
+    await run.api.create(etcdSnapshotSchedules, object);
+    const first = await onlySnapshot(run, '');
+    await untilCluster(run, 'etcd', 'to be backed up', (cluster) => {
       const { status = 'absent', message = '' } = conditionOf(cluster, 'BackedUp') ?? {};
       return status === 'True' ? { is: true } : { seen: `${status}: ${message}` };
     });
-    await onlySnapshot(trial, first);
+    await onlySnapshot(run, first);
   },
 };
 

@@ -6,7 +6,7 @@ const fromOne: Scenario = {
   name: 'scale-from-one',
   level: 'core',
   lane: 'calm',
-  run: (trial) => runResizeSequence(trial, 'etcd', { sizes: [1, 3, 5, 3, 1] }),
+  run: (run) => runResizeSequence(run, 'etcd', { sizes: [1, 3, 5, 3, 1] }),
 };
 
 const again: Scenario = {
@@ -15,7 +15,7 @@ const again: Scenario = {
   builds: ['etcd-3.4'],
   lane: 'calm',
   // 3.4 is the one that goes by other rules.
-  run: (trial) => runResizeSequence(trial, 'etcd', { sizes: [3, 5, 3, 5], wish: { version: '3.4.31' } }),
+  run: (run) => runResizeSequence(run, 'etcd', { sizes: [3, 5, 3, 5], wish: { version: '3.4.31' } }),
 };
 
 /** Nobody waits for a size before asking for the next. */
@@ -23,7 +23,7 @@ const restless: Scenario = {
   name: 'scale-restless',
   level: 'full',
   lane: 'calm',
-  run: (trial) => runResizeStorm(trial, 'etcd', { changes: 12, everyMs: 2000, last: 3 }),
+  run: (run) => runResizeStorm(run, 'etcd', { changes: 12, everyMs: 2000, last: 3 }),
 };
 
 export const scale: readonly Scenario[] = [fromOne, again, restless];

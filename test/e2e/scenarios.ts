@@ -1,4 +1,6 @@
 // All scenarios, in the order in which a lane takes them: the long ones first, so that those of a lane end together.
+import { robustnessScenario } from '../robustness/scenario.ts';
+import { drawSchedule } from '../robustness/schedule.ts';
 import type { Scenario } from '../support/e2e/scenario.ts';
 import { applications } from './applications.ts';
 import { byHand } from './by-hand.ts';
@@ -53,9 +55,12 @@ import { historyPrefix } from './history-prefix.ts';
 import { historyLost } from './history-lost.ts';
 import { historyNodes } from './history-nodes.ts';
 import { checkPerformance } from './check.ts';
+import { disaster } from './disaster.ts';
 import { historyRestore } from './history-restore.ts';
 import { historyTrial } from './history-trial.ts';
 import { history, historyOnVolume } from './history.ts';
+import { lostCluster } from './lost-cluster.ts';
+import { podAdditions } from './pod-additions.ts';
 import { restricted } from './restricted.ts';
 import { retention } from './retention.ts';
 import { saved, schedule } from './saved.ts';
@@ -65,6 +70,7 @@ import { snapshot, snapshotInS3 } from './snapshot.ts';
 import { standby } from './standby.ts';
 import { tlsRenewed } from './tls-renewed.ts';
 import { snapshotsAfterRotation } from './snapshot-rotation.ts';
+import { storageGrows } from './storage-grows.ts';
 import { tlsFromSecret, tlsFromTheStart, tlsLater, tlsOff, tlsRotation, tlsUpgrade } from './tls.ts';
 import { twenty } from './twenty.ts';
 import { tenants, tenantsWithPasswords } from './tenants.ts';
@@ -85,6 +91,9 @@ export const scenarios: readonly Scenario[] = [
   pluginOperations,
   ...applications,
   twenty,
+  storageGrows,
+  lostCluster,
+  podAdditions,
   upgradeAndRestore,
   restoreOnEarlyPatch,
   tlsLater,
@@ -194,4 +203,6 @@ export const scenarios: readonly Scenario[] = [
   historyNodes,
   wipedDisk,
   wrongData,
+  disaster,
+  robustnessScenario(drawSchedule(1, 3)),
 ];

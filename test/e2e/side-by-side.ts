@@ -11,31 +11,31 @@ export const sideBySide: Scenario = {
   name: 'side-by-side',
   level: 'full',
   lane: 'calm',
-  run: async (trial) => {
+  run: async (run) => {
     // One name is the beginning of the other: selectors that match by prefix would mix them up.
-    await Promise.all(['etcd', 'etcd-b'].map((name) => applyCluster(trial, name, { size: 3 })));
-    const [a, b] = await Promise.all([waitUntilSettled(trial, 'etcd'), waitUntilSettled(trial, 'etcd-b')]);
+    await Promise.all(['etcd', 'etcd-b'].map((name) => applyCluster(run, name, { size: 3 })));
+    const [a, b] = await Promise.all([waitUntilSettled(run, 'etcd'), waitUntilSettled(run, 'etcd-b')]);
     assertInvariant(a.status?.clusterID !== b.status?.clusterID, 'both are the same etcd cluster');
-    await checkMembers(trial, 'etcd', { size: 3 });
-    await checkMembers(trial, 'etcd-b', { size: 3 });
-    const writer = await startWriter(trial, 'etcd-b');
-    const before = (await memberPods(trial, 'etcd-b')).map(({ metadata }) => metadata.uid).sort();
-    await deleteCluster(trial, 'etcd');
+    await checkMembers(run, 'etcd', { size: 3 });
+    await checkMembers(run, 'etcd-b', { size: 3 });
+    const writer = await startWriter(run, 'etcd-b');
+    const before = (await memberPods(run, 'etcd-b')).map(({ metadata }) => metadata.uid).sort();
+    await deleteCluster(run, 'etcd');
     await until('the Pods of the deleted cluster to be gone', async () => {
-      const left = await memberPods(trial, 'etcd');
+      const left = await memberPods(run, 'etcd');
       return left.length === 0 ? { is: true } : { seen: `${left.length} left` };
     });
     await writer.waitForWrites(100);
     await writer.verify(3);
-    const after = (await memberPods(trial, 'etcd-b')).map(({ metadata }) => metadata.uid).sort();
+    const after = (await memberPods(run, 'etcd-b')).map(({ metadata }) => metadata.uid).sort();
     assertInvariant(after.join() === before.join(), 'the Pods of the other cluster were replaced');
-    const restarts = (await memberPods(trial, 'etcd-b')).flatMap(({ status }) => status?.containerStatuses ?? []);
+    const restarts = (await memberPods(run, 'etcd-b')).flatMap(({ status }) => status?.containerStatuses ?? []);
     assertInvariant(
       restarts.every(({ restartCount }) => restartCount === 0),
       'a member of the other cluster was restarted',
     );
     assertInvariant(
-      (await getCluster(trial, 'etcd-b')).status?.plan?.kind === 'Settled',
+      (await getCluster(run, 'etcd-b')).status?.plan?.kind === 'Settled',
       'the other cluster is not settled',
     );
   },

@@ -19,53 +19,53 @@ export const snapshotsAfterRotation: Scenario = {
   builds: ['versitygw'],
   lane: 'calm',
   onlyLocal: true,
-  run: async (trial) => {
-    const { api, namespace } = trial;
-    const { s3 } = await startS3(trial);
+  run: async (run) => {
+    const { api, namespace } = run;
+    const { s3 } = await startS3(run);
     const withIdentity = async (name: string): Promise<ClusterSpecInput> => {
-      await createS3Credentials(trial, name);
+      await createS3Credentials(run, name);
       await api.create(serviceAccountKind, { metadata: { namespace, name } });
       const destination = { type: 'S3', s3: { ...s3, credentialsSecret: name } };
       return { size: 1, backup: { destination, agent: { serviceAccountName: name } } };
     };
-    await createSettledCluster(trial, 'etcd', await withIdentity('old'));
-    await etcdctl(trial, await memberOf(trial, 'etcd'), 'put', 'saved', 'before-the-rotation');
+    await createSettledCluster(run, 'etcd', await withIdentity('old'));
+    await etcdctl(run, await memberOf(run, 'etcd'), 'put', 'saved', 'before-the-rotation');
     for (const name of names) {
-      await createSnapshot(trial, name, { destination: undefined });
-      await waitForSnapshot(trial, name);
+      await createSnapshot(run, name, { destination: undefined });
+      await waitForSnapshot(run, name);
     }
 
     const today = await withIdentity('new');
-    await applyCluster(trial, 'etcd', today);
+    await applyCluster(run, 'etcd', today);
     await api.delete(serviceAccountKind, { namespace, name: 'old' });
-    await restore(trial, 'without-account', today);
+    await restore(run, 'without-account', today);
     await api.delete(secretKind, { namespace, name: 'old' });
-    await restore(trial, 'without-secret', today);
-    await deleteAll(trial);
+    await restore(run, 'without-secret', today);
+    await deleteAll(run);
   },
 };
 
-async function restore(trial: ScenarioRun, cluster: string, wish: ClusterSpecInput): Promise<void> {
-  await createSettledCluster(trial, cluster, {
-    ...wish,
+async function restore(run: ScenarioRun, cluster: string, spec: ClusterSpecInput): Promise<void> {
+  await createSettledCluster(run, cluster, {
+    ...spec,
     bootstrap: { restore: { source: 'Snapshot', snapshotName: 'first' } },
   });
-  const found = await etcdctl(trial, await memberOf(trial, cluster), 'get', 'saved');
+  const found = await etcdctl(run, await memberOf(run, cluster), 'get', 'saved');
   assertInvariant(found.includes('before-the-rotation'), `the restored cluster ${cluster} has ${found}`);
 }
 
-const memberOf = async (trial: ScenarioRun, cluster: string): Promise<string> =>
-  namesOf(await memberPods(trial, cluster))[0] ?? '';
+const memberOf = async (run: ScenarioRun, cluster: string): Promise<string> =>
+  namesOf(await memberPods(run, cluster))[0] ?? '';
 
 /** Only the newest snapshot keeps its data and its manifest. */
-async function deleteAll(trial: ScenarioRun): Promise<void> {
-  const { api, namespace } = trial;
-  await trial.kubectl(['delete', 'etcdsnapshots', '--all', '--wait=false', '--namespace', namespace]);
+async function deleteAll(run: ScenarioRun): Promise<void> {
+  const { api, namespace } = run;
+  await run.kubectl(['delete', 'etcdsnapshots', '--all', '--wait=false', '--namespace', namespace]);
   await until('all EtcdSnapshots to be deleted', async () => {
     const left = await api.list(etcdSnapshots, { namespace });
     return left.length === 0 ? { is: true } : { seen: left.map(({ status }) => status?.message).join(' ') };
   });
-  const stored = await listStoredObjects(trial, `${namespace}/etcd`);
+  const stored = await listStoredObjects(run, `${namespace}/etcd`);
   const owners = stored.map((name) => name.split('_')[0]);
   assertInvariant(owners.join() === 'third,third', `the store has ${stored.join()}`);
 }

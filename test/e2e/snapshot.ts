@@ -13,21 +13,21 @@ export const snapshot: Scenario = {
   name: 'snapshot',
   level: 'full',
   lane: 'calm',
-  run: async (trial) => {
-    const { names, writer } = await createClusterWithWriter(trial, 'etcd', { size: 3 });
-    await createBackupClaim(trial);
+  run: async (run) => {
+    const { names, writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });
+    await createBackupClaim(run);
     await writer.waitForWrites(50);
-    const before = (await statusOf(trial, names[0] ?? '')).revision;
-    await createSnapshot(trial, 'first');
-    const { status } = await waitForSnapshot(trial, 'first');
+    const before = (await statusOf(run, names[0] ?? '')).revision;
+    await createSnapshot(run, 'first');
+    const { status } = await waitForSnapshot(run, 'first');
     assertInvariant(
       Number(status?.revision) >= before,
       `revision ${status?.revision ?? ''} is older than ${String(before)}`,
     );
     assertInvariant(status?.hash !== undefined, 'the snapshot has no hash');
-    await createSnapshot(trial, 'second');
-    await waitForSnapshot(trial, 'second');
-    for (const name of ['first', 'second']) await remove(trial, name);
+    await createSnapshot(run, 'second');
+    await waitForSnapshot(run, 'second');
+    for (const name of ['first', 'second']) await remove(run, name);
     await expectServedThroughout(writer, 3);
   },
 };
@@ -39,18 +39,18 @@ export const snapshotInS3: Scenario = {
   builds: ['versitygw'],
   lane: 'calm',
   onlyLocal: true,
-  run: async (trial) => {
-    const { names, writer } = await createClusterWithWriter(trial, 'etcd', { size: 3 });
-    const destination = await startS3(trial);
-    await createSnapshot(trial, 'first', { destination });
+  run: async (run) => {
+    const { names, writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });
+    const destination = await startS3(run);
+    await createSnapshot(run, 'first', { destination });
     await until('the snapshot to say that the credentials are missing', async () => {
-      const { status } = await trial.api.get(etcdSnapshots, { namespace: trial.namespace, name: 'first' });
+      const { status } = await run.api.get(etcdSnapshots, { namespace: run.namespace, name: 'first' });
       const isRefused = status?.lastFailure?.reason === 'StoreRefused';
       return isRefused ? { is: true } : { seen: status?.message ?? 'no status yet' };
     });
-    await createS3Credentials(trial);
-    await waitForSnapshot(trial, 'first');
-    await remove(trial, 'first');
+    await createS3Credentials(run);
+    await waitForSnapshot(run, 'first');
+    await remove(run, 'first');
     await expectServedThroughout(writer, names.length);
   },
 };

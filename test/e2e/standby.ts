@@ -38,27 +38,27 @@ export const standby: Scenario = {
   name: 'standby',
   level: 'full',
   lane: 'calm',
-  run: async (trial) => {
-    const { api, namespace } = trial;
-    await createSecret(trial, 'login', { password: 'the-password' });
-    await applyCluster(trial, 'old', source);
-    await applyCluster(trial, 'new', copyWith(trial, 'http'));
-    await waitUntilSettled(trial, 'old');
-    const { status } = await waitForPlan(trial, 'new', 'CannotFollow');
+  run: async (run) => {
+    const { api, namespace } = run;
+    await createSecret(run, 'login', { password: 'the-password' });
+    await applyCluster(run, 'old', source);
+    await applyCluster(run, 'new', copyWith(run, 'http'));
+    await waitUntilSettled(run, 'old');
+    const { status } = await waitForPlan(run, 'new', 'CannotFollow');
     assertInvariant(status?.plan?.action?.includes('endpoints.urls') === true, `the action is ${status?.plan?.action}`);
-    await applyCluster(trial, 'new', copyWith(trial, 'https'));
-    const first = await follows(trial, 'the first write');
-    await deletePods(trial, await api.list(podKind, { namespace, labels: `${labels.feeds}=new` }));
-    await deletePods(trial, (await memberPods(trial, 'new')).slice(0, 1));
-    const second = await follows(trial, 'a write after the end of the feeder and a member');
+    await applyCluster(run, 'new', copyWith(run, 'https'));
+    const first = await follows(run, 'the first write');
+    await deletePods(run, await api.list(podKind, { namespace, labels: `${labels.feeds}=new` }));
+    await deletePods(run, (await memberPods(run, 'new')).slice(0, 1));
+    const second = await follows(run, 'a write after the end of the feeder and a member');
     assertInvariant(second.status?.clusterID === first.status?.clusterID, 'the copy has begun again');
-    const before = namesOf(await memberClaims(trial, 'new'));
+    const before = namesOf(await memberClaims(run, 'new'));
     await api.delete(claimKind, { namespace, name: before[0] ?? '' });
-    await untilCluster(trial, 'new', 'to begin again', ({ status: now }) =>
+    await untilCluster(run, 'new', 'to begin again', ({ status: now }) =>
       now?.clusterID === first.status?.clusterID ? { seen: now?.plan?.message ?? '' } : { is: true },
     );
-    await follows(trial, 'a write after the loss of a PVC');
-    const left = (await memberClaims(trial, 'new')).filter(({ metadata }) => metadata.deletionTimestamp === undefined);
+    await follows(run, 'a write after the loss of a PVC');
+    const left = (await memberClaims(run, 'new')).filter(({ metadata }) => metadata.deletionTimestamp === undefined);
     assertInvariant(
       left.length === 3 && !namesOf(left).some((name) => before.includes(name)),
       `PVCs: ${namesOf(left).join()}`,
@@ -67,22 +67,19 @@ export const standby: Scenario = {
 };
 
 /** Writes at the source, and waits until the copy has that. */
-async function follows(trial: ScenarioRun, what: string): Promise<EtcdCluster> {
-  const put = await etcdctl(trial, 'svc/old-client', '--user=admin:the-password', 'put', 'a', what, '-wjson');
+async function follows(run: ScenarioRun, what: string): Promise<EtcdCluster> {
+  const put = await etcdctl(run, 'svc/old-client', '--user=admin:the-password', 'put', 'a', what, '-wjson');
   const { header }: { header: { revision: number } } = JSON.parse(put);
   let told = '';
-  const copy = await untilCluster(trial, 'new', `to have ${what}`, (cluster) => {
+  const copy = await untilCluster(run, 'new', `to have ${what}`, (cluster) => {
     const { plan, standby: state } = cluster.status ?? {};
-    const words = `new: ${plan?.reason}: ${plan?.message}`;
-    if (words !== told) trial.logProgress((told = words));
+    const text = `new: ${plan?.reason}: ${plan?.message}`;
+    if (text !== told) run.logProgress((told = text));
     const has = plan?.reason === 'Following' && state?.revision === header.revision && 'comparedTime' in state;
-    return has ? { is: cluster } : { seen: `${words} ${JSON.stringify(state)}` };
+    return has ? { is: cluster } : { seen: `${text} ${JSON.stringify(state)}` };
   });
-  trial.logProgress(`new: ${JSON.stringify(copy.status?.standby)}`);
+  run.logProgress(`new: ${JSON.stringify(copy.status?.standby)}`);
   assertInvariant(conditionOf(copy, 'Available')?.status === 'False', 'the copy says that it is available');
-  assertInvariant(
-    !(await memberPods(trial, 'new')).some(isReady),
-    'a member of the copy is in the Service for clients',
-  );
+  assertInvariant(!(await memberPods(run, 'new')).some(isReady), 'a member of the copy is in the Service for clients');
   return copy;
 }

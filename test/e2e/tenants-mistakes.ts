@@ -81,31 +81,31 @@ export const tenantsMistakes: Scenario = {
   level: 'full',
   lane: 'calm',
   onlyLocal: true,
-  run: async (trial) => {
-    const shop = await tenantNamespace(trial, 'shop');
-    const stranger = await tenantNamespace(trial, 'stranger');
-    await applyCluster(trial, 'etcd', { size: 1, tls: requireTLS, auth: withBilling(shop) });
-    await applyCluster(trial, 'plain', { size: 1, paused: true });
-    await waitUntilSettled(trial, 'etcd');
-    const before = await accounts(trial);
+  run: async (run) => {
+    const shop = await tenantNamespace(run, 'shop');
+    const stranger = await tenantNamespace(run, 'stranger');
+    await applyCluster(run, 'etcd', { size: 1, tls: requireTLS, auth: withBilling(shop) });
+    await applyCluster(run, 'plain', { size: 1, paused: true });
+    await waitUntilSettled(run, 'etcd');
+    const before = await accounts(run);
 
-    const mistakes = [...ofTenant(shop, trial.namespace), ...ofOwner(trial.namespace)];
-    for (const { namespace, name, wrong } of mistakes) await applyUser(trial, { namespace, name }, wrong);
-    for (const mistake of mistakes) await isRefused(trial, mistake);
-    await learnsNoName(trial, stranger);
-    assertInvariant((await accounts(trial)) === before, `etcd has got something: ${await accounts(trial)}`);
+    const mistakes = [...ofTenant(shop, run.namespace), ...ofOwner(run.namespace)];
+    for (const { namespace, name, wrong } of mistakes) await applyUser(run, { namespace, name }, wrong);
+    for (const mistake of mistakes) await isRefused(run, mistake);
+    await learnsNoName(run, stranger);
+    assertInvariant((await accounts(run)) === before, `etcd has got something: ${await accounts(run)}`);
 
-    for (const { namespace, name, right } of mistakes) await applyUser(trial, { namespace, name }, right);
-    for (const mistake of mistakes) await expectCanWrite(await tenantClientOf(trial, mistake));
-    await applyCluster(trial, 'etcd', { size: 1, tls: requireTLS, auth: withBilling(shop, stranger) });
-    await expectCanWrite(await tenantClientOf(trial, { namespace: stranger, name: 'to-etcd' }));
-    await inEndingNamespace(trial, stranger);
+    for (const { namespace, name, right } of mistakes) await applyUser(run, { namespace, name }, right);
+    for (const mistake of mistakes) await expectCanWrite(await tenantClientOf(run, mistake));
+    await applyCluster(run, 'etcd', { size: 1, tls: requireTLS, auth: withBilling(shop, stranger) });
+    await expectCanWrite(await tenantClientOf(run, { namespace: stranger, name: 'to-etcd' }));
+    await inEndingNamespace(run, stranger);
   },
 };
 
 /** All users and roles, and what the user of the spec can do. */
-async function accounts(trial: ScenarioRun): Promise<string> {
-  const root = await asRoot(trial);
+async function accounts(run: ScenarioRun): Promise<string> {
+  const root = await asRoot(run);
   const questions = [
     ['user', 'list'],
     ['role', 'list'],
@@ -116,20 +116,20 @@ async function accounts(trial: ScenarioRun): Promise<string> {
   return said;
 }
 
-async function isRefused(trial: ScenarioRun, { namespace, name, reason, words }: Mistake): Promise<void> {
-  const { message = '' } = { ...readyOf(await untilUser(trial, { namespace, name }, reason)) };
-  trial.logProgress(`${name}: ${message}`);
+async function isRefused(run: ScenarioRun, { namespace, name, reason, words }: Mistake): Promise<void> {
+  const { message = '' } = { ...readyOf(await untilUser(run, { namespace, name }, reason)) };
+  run.logProgress(`${name}: ${message}`);
   expectMatch(message, words);
-  const found = await trial.api.list(secretKind, { namespace });
+  const found = await run.api.list(secretKind, { namespace });
   assertInvariant(!found.some(({ metadata }) => metadata.name === `${name}-etcd`), `${name} has a Secret`);
 }
 
 /** The whole status is the same for a cluster that exists, and for one that does not. */
-async function learnsNoName(trial: ScenarioRun, namespace: string): Promise<void> {
+async function learnsNoName(run: ScenarioRun, namespace: string): Promise<void> {
   const answers = ['etcd', 'typo'].map(async (name) => {
     const at = { namespace, name: `to-${name}` };
-    await applyUser(trial, at, { cluster: { namespace: trial.namespace, name } });
-    const { status } = await untilUser(trial, at, 'NotDelegated');
+    await applyUser(run, at, { cluster: { namespace: run.namespace, name } });
+    const { status } = await untilUser(run, at, 'NotDelegated');
     return JSON.stringify(status)
       .replaceAll(`/${name} `, '/NAME ')
       .replaceAll(/"lastTransitionTime":"[^"]*"/g, '');
@@ -139,17 +139,17 @@ async function learnsNoName(trial: ScenarioRun, namespace: string): Promise<void
 }
 
 /** A finalizer of others keeps the EtcdUser. Its correction comes too late. */
-async function inEndingNamespace(trial: ScenarioRun, namespace: string): Promise<void> {
+async function inEndingNamespace(run: ScenarioRun, namespace: string): Promise<void> {
   const late = { namespace, name: 'to-typo' };
-  await trial.api.patch(etcdUsers, late, { metadata: { finalizers: ['example.com/kept'] } });
-  await trial.api.delete(namespaces, { name: namespace });
-  await trial.api.patch(etcdUsers, late, { spec: { cluster: { name: 'etcd' } } });
-  expectMatch(await applyUser(trial, { namespace, name: 'new' }).then(() => 'created', String), /being terminated/);
+  await run.api.patch(etcdUsers, late, { metadata: { finalizers: ['example.com/kept'] } });
+  await run.api.delete(namespaces, { name: namespace });
+  await run.api.patch(etcdUsers, late, { spec: { cluster: { name: 'etcd' } } });
+  expectMatch(await applyUser(run, { namespace, name: 'new' }).then(() => 'created', String), /being terminated/);
   // When a later EtcdUser is ready, the operator has seen this one.
-  const later = { namespace: trial.namespace, name: 'later' };
-  await applyUser(trial, later, within(trial.namespace));
-  await untilUser(trial, later);
-  const said = await accounts(trial);
-  await trial.api.patch(etcdUsers, late, { metadata: { finalizers: [] } });
+  const later = { namespace: run.namespace, name: 'later' };
+  await applyUser(run, later, within(run.namespace));
+  await untilUser(run, later);
+  const said = await accounts(run);
+  await run.api.patch(etcdUsers, late, { metadata: { finalizers: [] } });
   assertInvariant(!said.includes(`${namespace}_to-typo`), `the namespace has got a user while it ends: ${said}`);
 }

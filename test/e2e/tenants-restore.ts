@@ -25,25 +25,25 @@ export const tenantsRestore: Scenario = {
   level: 'full',
   lane: 'calm',
   onlyLocal: true,
-  run: async (trial) => {
-    const namespace = await tenantNamespace(trial, 'shop');
-    await applyCluster(trial, 'etcd', open);
-    await waitUntilSettled(trial, 'etcd');
-    expectMatch(await (await asRoot(trial))(['put', '/of-the-owner', 'private']), /^OK$/);
-    await createBackupClaim(trial);
-    await createSnapshot(trial, 'early');
-    await waitForSnapshot(trial, 'early');
-    await applyCluster(trial, 'etcd', { ...open, auth: authDelegatingTo(namespace) });
-    await waitUntilSettled(trial, 'etcd');
-    await applyUser(trial, { namespace, name: 'app' });
-    const tenant = await tenantClientOf(trial, { namespace, name: 'app' });
-    await createSnapshot(trial, 'first');
-    await waitForSnapshot(trial, 'first');
+  run: async (run) => {
+    const namespace = await tenantNamespace(run, 'shop');
+    await applyCluster(run, 'etcd', open);
+    await waitUntilSettled(run, 'etcd');
+    expectMatch(await (await asRoot(run))(['put', '/of-the-owner', 'private']), /^OK$/);
+    await createBackupClaim(run);
+    await createSnapshot(run, 'early');
+    await waitForSnapshot(run, 'early');
+    await applyCluster(run, 'etcd', { ...open, auth: authDelegatingTo(namespace) });
+    await waitUntilSettled(run, 'etcd');
+    await applyUser(run, { namespace, name: 'app' });
+    const tenant = await tenantClientOf(run, { namespace, name: 'app' });
+    await createSnapshot(run, 'first');
+    await waitForSnapshot(run, 'first');
 
-    await expectThroughout('the keys of the owner are closed', restores(trial, tenant), () => isClosed(tenant));
+    await expectThroughout('the keys of the owner are closed', restores(run, tenant), () => isClosed(tenant));
 
-    await applyCluster(trial, 'etcd', open);
-    await untilCluster(trial, 'etcd', 'to warn of the certificate', ({ status }) => {
+    await applyCluster(run, 'etcd', open);
+    await untilCluster(run, 'etcd', 'to warn of the certificate', ({ status }) => {
       const seen = JSON.stringify(status?.plan);
       return /TenantsHaveAllRights/.test(seen) ? { is: true } : { seen };
     });
@@ -56,37 +56,37 @@ async function isClosed({ etcdctl }: TenantClient): Promise<Observation<true>> {
   return seen === 'private' ? { seen } : { is: true };
 }
 
-async function restores(trial: ScenarioRun, tenant: TenantClient): Promise<void> {
-  const clusterID = (await getCluster(trial, 'etcd')).status?.clusterID ?? '';
-  await isRefused(trial, 'turn-off', {
+async function restores(run: ScenarioRun, tenant: TenantClient): Promise<void> {
+  const clusterID = (await getCluster(run, 'etcd')).status?.clusterID ?? '';
+  await isRefused(run, 'turn-off', {
     clusterID,
     restore: { source: 'Snapshot', snapshotName: 'first', auth: 'TurnOff' },
   });
-  await isRefused(trial, 'too-early', { clusterID, restore: { source: 'Snapshot', snapshotName: 'early' } });
+  await isRefused(run, 'too-early', { clusterID, restore: { source: 'Snapshot', snapshotName: 'early' } });
   assertInvariant(
-    (await waitUntilSettled(trial, 'etcd')).status?.clusterID === clusterID,
+    (await waitUntilSettled(run, 'etcd')).status?.clusterID === clusterID,
     'a refused restore has replaced the data',
   );
-  assertInvariant((await restoreFirstSnapshot(trial, 'back', clusterID)) === 'Succeeded', 'the data was not replaced');
-  await untilUser(trial, tenant);
+  assertInvariant((await restoreFirstSnapshot(run, 'back', clusterID)) === 'Succeeded', 'the data was not replaced');
+  await untilUser(run, tenant);
   await until('the same certificate to write again', async () => {
     const seen = await tryWrite(tenant);
     return seen === 'OK' ? { is: true } : { seen };
   });
 }
 
-async function isRefused(trial: ScenarioRun, name: string, spec: object): Promise<void> {
-  const metadata = { namespace: trial.namespace, name };
+async function isRefused(run: ScenarioRun, name: string, spec: object): Promise<void> {
+  const metadata = { namespace: run.namespace, name };
   const object: object = { metadata, spec: { clusterName: 'etcd', type: 'Restore', ...spec } };
-  await trial.api.create(etcdOperations, object);
+  await run.api.create(etcdOperations, object);
   const message = await until(`the operation ${name} to be refused`, async () => {
-    const { status } = await trial.api.get(etcdOperations, metadata);
+    const { status } = await run.api.get(etcdOperations, metadata);
     const isSaid = status?.conditions?.some(({ reason }) => reason === 'SnapshotLacksAuth') === true;
     return isSaid ? { is: status.message } : { seen: status?.message ?? 'no status yet' };
   });
-  trial.logProgress(`${name}: ${message ?? ''}`);
-  await trial.api.delete(etcdOperations, metadata);
-  await untilCluster(trial, 'etcd', 'to forget the restore', ({ status }) =>
+  run.logProgress(`${name}: ${message ?? ''}`);
+  await run.api.delete(etcdOperations, metadata);
+  await untilCluster(run, 'etcd', 'to forget the restore', ({ status }) =>
     status?.restore === undefined ? { is: true } : { seen: status.plan?.message ?? '' },
   );
 }

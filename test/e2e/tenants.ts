@@ -30,31 +30,31 @@ export const tenants: Scenario = {
   level: 'full',
   lane: 'calm',
   onlyLocal: true,
-  run: async (trial) => {
+  run: async (run) => {
     // The name of one namespace begins with that of the other.
-    const shop = await tenantNamespace(trial, 'shop');
-    const shopping = await tenantNamespace(trial, 'shopping');
-    const wish = { size: 3, tls: requireTLS, auth: authDelegatingTo(shop, shopping) };
-    await applyCluster(trial, 'etcd', wish);
+    const shop = await tenantNamespace(run, 'shop');
+    const shopping = await tenantNamespace(run, 'shopping');
+    const spec = { size: 3, tls: requireTLS, auth: authDelegatingTo(shop, shopping) };
+    await applyCluster(run, 'etcd', spec);
     const [certificate, password, otherCertificate, otherPassword] = await Promise.all([
-      join(trial, shop, 'Certificate'),
-      join(trial, shop, 'Password'),
-      join(trial, shopping, 'Certificate'),
-      join(trial, shopping, 'Password'),
+      join(run, shop, 'Certificate'),
+      join(run, shop, 'Password'),
+      join(run, shopping, 'Certificate'),
+      join(run, shopping, 'Password'),
     ]);
-    await waitUntilSettled(trial, 'etcd');
-    const writer = await startWriter(trial, 'etcd');
-    for (const tenant of [certificate, password]) await isConfined(trial, tenant, otherCertificate);
-    for (const tenant of [otherCertificate, otherPassword]) await isConfined(trial, tenant, password);
-    await certificateAloneOpensNothing(trial, password);
-    for (const tenant of [certificate, password]) await connects(trial, tenant);
+    await waitUntilSettled(run, 'etcd');
+    const writer = await startWriter(run, 'etcd');
+    for (const tenant of [certificate, password]) await isConfined(run, tenant, otherCertificate);
+    for (const tenant of [otherCertificate, otherPassword]) await isConfined(run, tenant, password);
+    await certificateAloneOpensNothing(run, password);
+    for (const tenant of [certificate, password]) await connects(run, tenant);
 
-    const replaced = [await replacePassword(trial, password), await replaceCertificate(trial, certificate)];
-    await leavesWhilePaused(trial, wish, otherCertificate);
+    const replaced = [await replacePassword(run, password), await replaceCertificate(run, certificate)];
+    await leavesWhilePaused(run, spec, otherCertificate);
     await expectCanWrite(otherPassword);
-    await trial.api.delete(namespaces, { name: shop });
+    await run.api.delete(namespaces, { name: shop });
     for (const tenant of [certificate, password, ...replaced]) await untilRefused(tenant);
-    trial.logProgress('no login of the deleted namespace works');
+    run.logProgress('no login of the deleted namespace works');
     await expectCanWrite(otherPassword);
     await expectServedThroughout(writer, 3);
   },
@@ -66,62 +66,62 @@ export const tenantsWithPasswords: Scenario = {
   level: 'full',
   lane: 'calm',
   onlyLocal: true,
-  run: async (trial) => {
-    const shop = await tenantNamespace(trial, 'shop');
-    const blog = await tenantNamespace(trial, 'blog');
+  run: async (run) => {
+    const shop = await tenantNamespace(run, 'shop');
+    const blog = await tenantNamespace(run, 'blog');
     const tls = { ...requireTLS, client: { mode: 'Require', requireCertificate: false } } as const;
-    await applyCluster(trial, 'etcd', { size: 1, tls, auth: authDelegatingTo(shop, blog) });
-    const [tenant, other] = await Promise.all([join(trial, shop), join(trial, blog)]);
-    await isConfined(trial, tenant, other);
-    await connects(trial, tenant);
-    const next = await replacePassword(trial, tenant);
-    await trial.api.delete(etcdUsers, tenant);
+    await applyCluster(run, 'etcd', { size: 1, tls, auth: authDelegatingTo(shop, blog) });
+    const [tenant, other] = await Promise.all([join(run, shop), join(run, blog)]);
+    await isConfined(run, tenant, other);
+    await connects(run, tenant);
+    const next = await replacePassword(run, tenant);
+    await run.api.delete(etcdUsers, tenant);
     for (const each of [tenant, next]) await untilRefused(each);
     await expectCanWrite(other);
   },
 };
 
-async function join(trial: ScenarioRun, namespace: string, login?: string): Promise<TenantClient> {
+async function join(run: ScenarioRun, namespace: string, login?: string): Promise<TenantClient> {
   const at = { namespace, name: login?.toLowerCase() ?? 'app' };
-  await applyUser(trial, at, login === undefined ? {} : { login });
-  return tenantClientOf(trial, at);
+  await applyUser(run, at, login === undefined ? {} : { login });
+  return tenantClientOf(run, at);
 }
 
-async function isConfined(trial: ScenarioRun, tenant: TenantClient, other: TenantClient): Promise<void> {
+async function isConfined(run: ScenarioRun, tenant: TenantClient, other: TenantClient): Promise<void> {
   const surprises = await findUnexpectedAnswers({ tenant, other, minor: '3.6', file: 'saved.db' });
   assertInvariant(
     surprises.length === 0,
     `${tenant.namespace}/${tenant.name} gets other answers:\n${surprises.join('\n')}`,
   );
-  trial.logProgress(`${tenant.namespace}/${tenant.name} has its own keys, and no others`);
+  run.logProgress(`${tenant.namespace}/${tenant.name} has its own keys, and no others`);
 }
 
 /** The Secret of a password also has a certificate, because members ask each client for one. */
-async function certificateAloneOpensNothing(trial: ScenarioRun, { secret, prefix }: TenantClient): Promise<void> {
-  const etcdctl = await etcdctlWith(trial, { ...secret, password: undefined });
+async function certificateAloneOpensNothing(run: ScenarioRun, { secret, prefix }: TenantClient): Promise<void> {
+  const etcdctl = await etcdctlWith(run, { ...secret, password: undefined });
   expectMatch(await tryWrite({ etcdctl, prefix }), /user name is empty|permission denied/);
 }
 
-async function connects(trial: ScenarioRun, { namespace, name, prefix }: TenantClient): Promise<void> {
+async function connects(run: ScenarioRun, { namespace, name, prefix }: TenantClient): Promise<void> {
   const script = `eval "$(etcdc connect ${name} -n ${namespace} --only=etcdctl)"; ctl put ${prefix}printed 1`;
-  expectMatch(await runShell(trial, script), /^OK$/);
+  expectMatch(await runShell(run, script), /^OK$/);
 }
 
 /** Both logins work afterwards. */
-async function replacement(trial: ScenarioRun, former: TenantClient, key: string): Promise<TenantClient> {
+async function replacement(run: ScenarioRun, former: TenantClient, key: string): Promise<TenantClient> {
   await until(`another ${key} in the Secret`, async () =>
-    (await secretOfUser(trial, former))[key] === former.secret[key] ? { seen: 'the same' } : { is: true },
+    (await secretOfUser(run, former))[key] === former.secret[key] ? { seen: 'the same' } : { is: true },
   );
-  const next = await tenantClientOf(trial, former);
+  const next = await tenantClientOf(run, former);
   for (const each of [former, next]) await expectCanWrite(each);
-  trial.logProgress(`${former.namespace}/${former.name} has another ${key}, and the former one still works`);
+  run.logProgress(`${former.namespace}/${former.name} has another ${key}, and the former one still works`);
   return next;
 }
 
-async function replacePassword(trial: ScenarioRun, former: TenantClient): Promise<TenantClient> {
-  await trial.api.patch(etcdUsers, former, { metadata: { annotations: { [annotations.replaceLogin]: 'now' } } });
-  const next = await replacement(trial, former, 'password');
-  const { status } = await trial.api.get(etcdUsers, former);
+async function replacePassword(run: ScenarioRun, former: TenantClient): Promise<TenantClient> {
+  await run.api.patch(etcdUsers, former, { metadata: { annotations: { [annotations.replaceLogin]: 'now' } } });
+  const next = await replacement(run, former, 'password');
+  const { status } = await run.api.get(etcdUsers, former);
   const names = [former.secret['username'], next.secret['username'], status?.username];
   assertInvariant(
     names[0] !== names[1] && names[1] === names[2],
@@ -130,25 +130,25 @@ async function replacePassword(trial: ScenarioRun, former: TenantClient): Promis
   return next;
 }
 
-async function replaceCertificate(trial: ScenarioRun, former: TenantClient): Promise<TenantClient> {
-  await trial.api.delete(secretKind, { namespace: former.namespace, name: `${former.name}-etcd` });
-  return replacement(trial, former, 'tls.key');
+async function replaceCertificate(run: ScenarioRun, former: TenantClient): Promise<TenantClient> {
+  await run.api.delete(secretKind, { namespace: former.namespace, name: `${former.name}-etcd` });
+  return replacement(run, former, 'tls.key');
 }
 
-async function leavesWhilePaused(trial: ScenarioRun, wish: ClusterSpecInput, tenant: TenantClient): Promise<void> {
+async function leavesWhilePaused(run: ScenarioRun, spec: ClusterSpecInput, tenant: TenantClient): Promise<void> {
   const name = `${tenant.namespace}/${tenant.name}`;
-  await applyCluster(trial, 'etcd', { ...wish, paused: true });
-  await untilCluster(trial, 'etcd', 'to be paused', ({ status }) =>
+  await applyCluster(run, 'etcd', { ...spec, paused: true });
+  await untilCluster(run, 'etcd', 'to be paused', ({ status }) =>
     status?.phase === 'Paused' ? { is: true } : { seen: status?.phase ?? '' },
   );
-  await trial.api.delete(etcdUsers, tenant);
-  await untilCluster(trial, 'etcd', `to say that ${name} still has access`, ({ status }) => {
+  await run.api.delete(etcdUsers, tenant);
+  await untilCluster(run, 'etcd', `to say that ${name} still has access`, ({ status }) => {
     const seen = JSON.stringify(status?.plan);
     return seen.includes(`still have access: ${name}`) ? { is: true } : { seen };
   });
   await expectCanWrite(tenant);
-  expectMatch(await runShell(trial, `etcdc users -n ${trial.namespace}`), new RegExp(`${name} .*STILL HAS ACCESS`));
-  await applyCluster(trial, 'etcd', wish);
+  expectMatch(await runShell(run, `etcdc users -n ${run.namespace}`), new RegExp(`${name} .*STILL HAS ACCESS`));
+  await applyCluster(run, 'etcd', spec);
   await untilRefused(tenant);
-  trial.logProgress(`${name} has lost its access after the pause`);
+  run.logProgress(`${name} has lost its access after the pause`);
 }

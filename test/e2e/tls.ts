@@ -25,11 +25,11 @@ export const tlsFromTheStart: Scenario = {
   name: 'tls-new',
   level: 'core',
   lane: 'calm',
-  run: async (trial) => {
-    await applyCluster(trial, 'etcd', { size: 3, tls: secure });
-    await expectModes(trial, 'Require Require');
-    const writer = await startWriter(trial, 'etcd');
-    const answer = await etcdctl(trial, 'svc/etcd-client', 'put', 'greeting', 'hello');
+  run: async (run) => {
+    await applyCluster(run, 'etcd', { size: 3, tls: secure });
+    await expectModes(run, 'Require Require');
+    const writer = await startWriter(run, 'etcd');
+    const answer = await etcdctl(run, 'svc/etcd-client', 'put', 'greeting', 'hello');
     assertInvariant(answer === 'OK', `etcdctl says ${answer}`);
     await expectServedThroughout(writer, 3);
   },
@@ -40,13 +40,13 @@ export const tlsLater: Scenario = {
   name: 'tls-later',
   level: 'full',
   lane: 'calm',
-  run: (trial) =>
+  run: (run) =>
     forEachSize(async (name, size) => {
-      const { writer } = await createClusterWithWriter(trial, name, { size });
-      await goTo(trial, name, { size, mode: 'Allow' });
+      const { writer } = await createClusterWithWriter(run, name, { size });
+      await goTo(run, name, { size, mode: 'Allow' });
       await expectServedThroughout(writer, size);
-      const secureWriter = await startWriter(trial, name, { name: `${name}-secure-writer` });
-      await goTo(trial, name, { size, mode: 'Require' });
+      const secureWriter = await startWriter(run, name, { name: `${name}-secure-writer` });
+      await goTo(run, name, { size, mode: 'Require' });
       await expectServedThroughout(secureWriter, size);
     }),
 };
@@ -55,17 +55,17 @@ export const tlsOff: Scenario = {
   name: 'tls-off',
   level: 'full',
   lane: 'calm',
-  run: (trial) =>
+  run: (run) =>
     forEachSize(async (name, size) => {
-      await applyCluster(trial, name, { size, tls: secure });
-      await expectModes(trial, 'Require Require', name);
-      const writer = await startWriter(trial, name);
-      await goTo(trial, name, { size, mode: 'Allow' });
+      await applyCluster(run, name, { size, tls: secure });
+      await expectModes(run, 'Require Require', name);
+      const writer = await startWriter(run, name);
+      await goTo(run, name, { size, mode: 'Allow' });
       await expectServedThroughout(writer, size);
       const endpoint = `http://${name}-client:2379`;
-      const plainWriter = await startWriter(trial, name, { name: `${name}-plain-writer`, endpoint });
-      await goTo(trial, name, { size, mode: 'Disabled' });
-      await checkMembers(trial, name, { size });
+      const plainWriter = await startWriter(run, name, { name: `${name}-plain-writer`, endpoint });
+      await goTo(run, name, { size, mode: 'Disabled' });
+      await checkMembers(run, name, { size });
       await expectServedThroughout(plainWriter, size);
     }),
 };
@@ -79,20 +79,20 @@ interface Goal {
 }
 
 /** Of three members, one loses its Pod in the middle of the change, and another one its volume at the end. */
-async function goTo(trial: ScenarioRun, name: string, { size, mode }: Goal): Promise<void> {
+async function goTo(run: ScenarioRun, name: string, { size, mode }: Goal): Promise<void> {
   const peerMode = mode === 'Disabled' ? 'Disabled' : 'Require';
-  await applyCluster(trial, name, { size, tls: { client: { mode }, peer: { mode: peerMode } } });
+  await applyCluster(run, name, { size, tls: { client: { mode }, peer: { mode: peerMode } } });
   if (size > 1) {
-    await waitForPartialRollout(trial, name);
-    await deletePods(trial, (await memberPods(trial, name)).slice(0, 1));
+    await waitForPartialRollout(run, name);
+    await deletePods(run, (await memberPods(run, name)).slice(0, 1));
   }
   const expected = mode === 'Disabled' ? 'none' : `${mode} Require`;
-  await expectModes(trial, expected, name);
-  const [victim] = await memberPods(trial, name);
+  await expectModes(run, expected, name);
+  const [victim] = await memberPods(run, name);
   if (size === 1 || victim === undefined) return;
-  await loseClaim(trial, victim);
-  await waitUntilUnlisted(trial, name, victim.metadata.name);
-  await expectModes(trial, expected, name);
+  await loseClaim(run, victim);
+  await waitUntilUnlisted(run, name, victim.metadata.name);
+  await expectModes(run, expected, name);
 }
 
 /** A person issues the certificate that members show their clients. Then etcdctl and applications still need one of the cluster's own CA. */
@@ -100,23 +100,23 @@ export const tlsFromSecret: Scenario = {
   name: 'tls-from-secret',
   level: 'full',
   lane: 'calm',
-  run: async (trial) => {
-    const { namespace } = trial;
+  run: async (run) => {
+    const { namespace } = run;
     const lifetime = { startsAt: Date.now() - hour, endsAt: Date.now() + 1000 * hour };
     const company = await issueAuthority('company', lifetime);
     const service = `etcd-client.${namespace}.svc`;
     const names = [service, `*.etcd-peers.${namespace}.svc`, 'localhost'];
     const { certificate, key } = await issueLeaf(company, { commonName: 'etcd', names, ...lifetime });
-    await createSecret(trial, 'theirs', { 'tls.crt': certificate, 'tls.key': key, 'ca.crt': company.certificate });
+    await createSecret(run, 'theirs', { 'tls.crt': certificate, 'tls.key': key, 'ca.crt': company.certificate });
     const client = { mode: 'Require', issuer: { type: 'Secret', secretName: 'theirs' } } as const;
-    await applyCluster(trial, 'etcd', { size: 3, tls: { client, peer: { mode: 'Require' } } });
-    await expectModes(trial, 'Require Require');
-    const writer = await startWriter(trial, 'etcd', { endpoint: `https://${service}:2379` });
-    const answer = await etcdctl(trial, 'svc/etcd-client', 'put', 'greeting', 'hello');
+    await applyCluster(run, 'etcd', { size: 3, tls: { client, peer: { mode: 'Require' } } });
+    await expectModes(run, 'Require Require');
+    const writer = await startWriter(run, 'etcd', { endpoint: `https://${service}:2379` });
+    const answer = await etcdctl(run, 'svc/etcd-client', 'put', 'greeting', 'hello');
     assertInvariant(answer === 'OK', `etcdctl says ${answer}`);
-    await createBackupClaim(trial);
-    await createSnapshot(trial, 'first');
-    await waitForSnapshot(trial, 'first');
+    await createBackupClaim(run);
+    await createSnapshot(run, 'first');
+    await waitForSnapshot(run, 'first');
     await expectServedThroughout(writer, 3);
   },
 };
@@ -129,13 +129,13 @@ export const tlsUpgrade: Scenario = {
   level: 'full',
   builds: ['etcd-3.5', 'etcd-3.7'],
   lane: 'calm',
-  run: async (trial) => {
-    await applyCluster(trial, 'etcd', { size: 3, version: v35, tls: secure });
-    await expectModes(trial, 'Require Require');
-    const writer = await startWriter(trial, 'etcd');
-    await askForAuthorities(trial);
-    await applyCluster(trial, 'etcd', { size: 3, version: v37, tls: secure });
-    const { status } = await waitUntilSettled(trial, 'etcd');
+  run: async (run) => {
+    await applyCluster(run, 'etcd', { size: 3, version: v35, tls: secure });
+    await expectModes(run, 'Require Require');
+    const writer = await startWriter(run, 'etcd');
+    await askForAuthorities(run);
+    await applyCluster(run, 'etcd', { size: 3, version: v37, tls: secure });
+    const { status } = await waitUntilSettled(run, 'etcd');
     assertInvariant(status?.version === v37, `the cluster runs ${status?.version ?? ''}`);
     await expectServedThroughout(writer, 3);
   },
@@ -146,42 +146,42 @@ export const tlsRotation: Scenario = {
   name: 'ca-replaced',
   level: 'full',
   lane: 'calm',
-  run: async (trial) => {
-    await applyCluster(trial, 'etcd', { size: 3, tls: secure });
-    await expectModes(trial, 'Require Require');
-    const writer = await startWriter(trial, 'etcd', { rate: 5 });
-    await askForAuthorities(trial);
+  run: async (run) => {
+    await applyCluster(run, 'etcd', { size: 3, tls: secure });
+    await expectModes(run, 'Require Require');
+    const writer = await startWriter(run, 'etcd', { rate: 5 });
+    await askForAuthorities(run);
     await expectServedThroughout(writer, 3);
     // A client reads the CAs only when it starts.
-    const restarted = await startWriter(trial, 'etcd', { name: 'restarted-writer', rate: 5 });
-    const place = { namespace: trial.namespace, name: 'rotate' };
-    const watch = (signal: AbortSignal) => trial.api.watch(etcdOperations, place, signal);
+    const restarted = await startWriter(run, 'etcd', { name: 'restarted-writer', rate: 5 });
+    const place = { namespace: run.namespace, name: 'rotate' };
+    const watch = (signal: AbortSignal) => run.api.watch(etcdOperations, place, signal);
     const isDone = ({ object: { status } }: WatchEvent<EtcdOperation>) =>
       status?.result === 'Succeeded' ? { is: true } : { seen: status?.message ?? 'no status yet' };
     await untilWatched('the old CAs to be forgotten', watch, isDone, 2_300);
-    await trustEach(trial, 1);
+    await trustEach(run, 1);
     await expectServedThroughout(restarted, 3);
   },
 };
 
 /** Resolves when all members trust the old and the new CA. */
-async function askForAuthorities(trial: ScenarioRun): Promise<void> {
-  const metadata = { name: 'rotate', namespace: trial.namespace };
+async function askForAuthorities(run: ScenarioRun): Promise<void> {
+  const metadata = { name: 'rotate', namespace: run.namespace };
   const spec = { clusterName: 'etcd', type: 'RotateCertificates', ignoreWindow: false } as const;
-  await trial.api.create(etcdOperations, { metadata, spec });
-  await trustEach(trial, 2);
+  await run.api.create(etcdOperations, { metadata, spec });
+  await trustEach(run, 2);
 }
 
-const trustEach = (trial: ScenarioRun, count: number): Promise<unknown> =>
+const trustEach = (run: ScenarioRun, count: number): Promise<unknown> =>
   until(`all members to trust ${String(count)} CAs`, async () => {
-    const found = await memberPods(trial, 'etcd');
+    const found = await memberPods(run, 'etcd');
     const trusted = found.map(({ metadata: { annotations: notes = {} } }) => notes[annotations.peerAuthorities] ?? '');
     const seen = trusted.map((authorities) => splitPEMCertificates(authorities).length);
     return seen.length === 3 && seen.every((each) => each === count) ? { is: true } : { seen: seen.join() };
   });
 
-async function expectModes(trial: ScenarioRun, expected: string, name = 'etcd'): Promise<void> {
-  const { status } = await waitUntilSettled(trial, name);
+async function expectModes(run: ScenarioRun, expected: string, name = 'etcd'): Promise<void> {
+  const { status } = await waitUntilSettled(run, name);
   const modes = status?.tls === undefined ? 'none' : `${status.tls.clientMode} ${status.tls.peerMode}`;
   assertInvariant(modes === expected, `the modes of TLS are ${modes}, not ${expected}`);
   const scheme = expected === 'none' ? 'http:' : 'https:';

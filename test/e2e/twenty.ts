@@ -14,16 +14,16 @@ export const twenty: Scenario = {
   name: 'twenty',
   level: 'full',
   lane: 'calm',
-  run: async (trial) => {
+  run: async (run) => {
     const storage = { retention: { whenDeleted: 'Delete' } } as const;
-    await Promise.all(wishes.map(({ name, size }) => applyCluster(trial, name, { size, storage })));
+    await Promise.all(wishes.map(({ name, size }) => applyCluster(run, name, { size, storage })));
     await Promise.all(
       wishes.map(async ({ name, size }) => {
-        await waitUntilSettled(trial, name);
-        await checkMembers(trial, name, { size });
-        await deleteCluster(trial, name);
+        await waitUntilSettled(run, name);
+        await checkMembers(run, name, { size });
+        await deleteCluster(run, name);
         await until(`all of ${name} to be gone`, async () => {
-          const left = [...(await memberPods(trial, name)), ...(await memberClaims(trial, name))];
+          const left = [...(await memberPods(run, name)), ...(await memberClaims(run, name))];
           return left.length === 0 ? { is: true } : { seen: namesOf(left).join() };
         });
       }),

@@ -23,7 +23,7 @@ import { v34, v37 } from '../support/e2e/version-changes.ts';
 import { expectNoOutage, type Writer } from '../support/e2e/writer.ts';
 import { startPasswordWriter } from '../support/tenants/scenario.ts';
 
-const wish = { ...secureSpec, size: 3, backup: { destination: volumeDestination, history: {} } };
+const spec = { ...secureSpec, size: 3, backup: { destination: volumeDestination, history: {} } };
 
 export const upgradeAndRestore: Scenario = {
   name: 'upgrade-and-restore',
@@ -31,31 +31,31 @@ export const upgradeAndRestore: Scenario = {
   builds: ['etcd-3.4', 'etcd-3.5', 'etcd-3.7'],
   lane: 'calm',
   onlyLocal: true,
-  run: async (trial) => {
-    await Promise.all([createBackupClaim(trial), createSecret(trial, 'login', { password: 'the-password' })]);
-    await applyCluster(trial, 'etcd', { ...wish, version: await oldestVersion(trial) });
-    await waitUntilSettled(trial, 'etcd');
-    const writer = await startPasswordWriter(trial);
-    await waitForBackedUp(trial, 'True HistoryOnTime');
+  run: async (run) => {
+    await Promise.all([createBackupClaim(run), createSecret(run, 'login', { password: 'the-password' })]);
+    await applyCluster(run, 'etcd', { ...spec, version: await oldestVersion(run) });
+    await waitUntilSettled(run, 'etcd');
+    const writer = await startPasswordWriter(run);
+    await waitForBackedUp(run, 'True HistoryOnTime');
 
-    await upgrade(trial);
-    await eachClientWrites(trial, writer);
+    await upgrade(run);
+    await eachClientWrites(run, writer);
     expectNoOutage(await writer.progress());
-    await expectAllWrites(trial, 'etcd', await writer.acknowledged(), adminUserFlag);
-    const { interruptions } = await waitForBackedUp(trial, 'True HistoryOnTime');
+    await expectAllWrites(run, 'etcd', await writer.acknowledged(), adminUserFlag);
+    const { interruptions } = await waitForBackedUp(run, 'True HistoryOnTime');
     assertInvariant(
       interruptions === undefined,
       `the upgrade has interrupted the backup: ${JSON.stringify(interruptions)}`,
     );
 
-    const { time, written } = await timeBeforeMistake(trial, writer);
+    const { time, written } = await timeBeforeMistake(run, writer);
     // The restore drops the later writes on purpose, so the final check of the writer must not look for them.
-    trial.atEnd(async () => void (await writer.stopUnverified()));
-    await restoreInPlace(trial, pointInTime(trial, time));
-    await waitUntilSettled(trial, 'etcd');
-    const later = await eachClientWrites(trial, writer);
-    await expectBeforeMistake(trial, 'etcd', [...written, ...later]);
-    await waitForBackedUp(trial, 'True HistoryOnTime');
+    run.atEnd(async () => void (await writer.stopUnverified()));
+    await restoreInPlace(run, pointInTime(run, time));
+    await waitUntilSettled(run, 'etcd');
+    const later = await eachClientWrites(run, writer);
+    await expectBeforeMistake(run, 'etcd', [...written, ...later]);
+    await waitForBackedUp(run, 'True HistoryOnTime');
   },
 };
 
@@ -66,39 +66,39 @@ export const restoreOnEarlyPatch: Scenario = {
   builds: ['etcd-3.4'],
   lane: 'calm',
   onlyLocal: true,
-  run: async (trial) => {
-    await Promise.all([createBackupClaim(trial), createSecret(trial, 'login', { password: 'the-password' })]);
-    await applyCluster(trial, 'etcd', { ...wish, size: 1, version: await oldestVersion(trial) });
-    await waitUntilSettled(trial, 'etcd');
-    const writer = await startPasswordWriter(trial);
-    await waitForBackedUp(trial, 'True HistoryOnTime');
-    const { time, written } = await timeBeforeMistake(trial, writer);
+  run: async (run) => {
+    await Promise.all([createBackupClaim(run), createSecret(run, 'login', { password: 'the-password' })]);
+    await applyCluster(run, 'etcd', { ...spec, size: 1, version: await oldestVersion(run) });
+    await waitUntilSettled(run, 'etcd');
+    const writer = await startPasswordWriter(run);
+    await waitForBackedUp(run, 'True HistoryOnTime');
+    const { time, written } = await timeBeforeMistake(run, writer);
     await writer.verify(1);
-    await restoreInPlace(trial, pointInTime(trial, time));
-    await waitUntilSettled(trial, 'etcd');
-    await expectBeforeMistake(trial, 'etcd', written);
+    await restoreInPlace(run, pointInTime(run, time));
+    await waitUntilSettled(run, 'etcd');
+    await expectBeforeMistake(run, 'etcd', written);
   },
 };
 
 /** Only conda-forge has the early patch. */
-async function oldestVersion(trial: ScenarioRun): Promise<string> {
+async function oldestVersion(run: ScenarioRun): Promise<string> {
   if (!hasPrebuilt()) {
-    trial.logProgress(`without micromamba, the members begin with etcd ${v34} instead of ${versions.prebuilt.etcd}`);
+    run.logProgress(`without micromamba, the members begin with etcd ${v34} instead of ${versions.prebuilt.etcd}`);
     return v34;
   }
-  await trial.local?.loadImage((await ensureEarlyEtcdImage((line) => trial.logProgress(line))).archive);
+  await run.local?.loadImage((await ensureEarlyEtcdImage((line) => run.logProgress(line))).archive);
   return versions.prebuilt.etcd;
 }
 
-async function upgrade(trial: ScenarioRun): Promise<void> {
-  await applyCluster(trial, 'etcd', { ...wish, version: v37 });
+async function upgrade(run: ScenarioRun): Promise<void> {
+  await applyCluster(run, 'etcd', { ...spec, version: v37 });
   await until(`all members to run ${v37}`, async () => {
-    const crashed = namesOf((await memberPods(trial, 'etcd')).filter(hasPanicked));
+    const crashed = namesOf((await memberPods(run, 'etcd')).filter(hasPanicked));
     assertInvariant(crashed.length === 0, `etcd has crashed during the upgrade: ${crashed.join(', ')}`);
-    const { status } = await getCluster(trial, 'etcd');
+    const { status } = await getCluster(run, 'etcd');
     return status?.version === v37 ? { is: true } : { seen: status?.plan?.message ?? '' };
   });
-  await waitUntilSettled(trial, 'etcd');
+  await waitUntilSettled(run, 'etcd');
 }
 
 /** A panic of etcd ends with the exit code 2. */
@@ -111,7 +111,7 @@ const hasPanicked = ({ status }: MemberPod): boolean =>
 const loginSeconds = 120;
 
 /** Waits until each client of the writer has a new acknowledged write, and returns the new writes. Each client has its own token. */
-async function eachClientWrites(trial: ScenarioRun, writer: Writer) {
+async function eachClientWrites(run: ScenarioRun, writer: Writer) {
   const before = await writer.acknowledged();
   const clientsIn = (writes: typeof before) => new Set(writes.map(({ key }) => key.replace(/\d+$/, ''))).size;
   const look = async () => {
@@ -119,6 +119,6 @@ async function eachClientWrites(trial: ScenarioRun, writer: Writer) {
     return clientsIn(added) === clientsIn(before) ? { is: added } : { seen: `${clientsIn(added)} clients write` };
   };
   const added = await until('each client with a password to write', look, loginSeconds);
-  trial.logProgress(`each client writes, longest gap ${(await writer.progress()).longestGap.ms} ms`);
+  run.logProgress(`each client writes, longest gap ${(await writer.progress()).longestGap.ms} ms`);
   return added;
 }

@@ -34,13 +34,13 @@ const auth = (enabled: boolean): NonNullable<ClusterSpecInput['auth']> => ({
   ],
 });
 
-async function expectAnswer(trial: ScenarioRun, args: readonly string[], expected: string): Promise<void> {
-  const said = await etcdctl(trial, 'svc/etcd-client', ...args).catch(String);
+async function expectAnswer(run: ScenarioRun, args: readonly string[], expected: string): Promise<void> {
+  const said = await etcdctl(run, 'svc/etcd-client', ...args).catch(String);
   assertInvariant(said.includes(expected), `etcdctl ${args.join(' ')} says ${said}, not ${expected}`);
 }
 
-async function expectAuth(trial: ScenarioRun, enabled: boolean): Promise<void> {
-  const { status } = await waitUntilSettled(trial, 'etcd');
+async function expectAuth(run: ScenarioRun, enabled: boolean): Promise<void> {
+  const { status } = await waitUntilSettled(run, 'etcd');
   assertInvariant(status?.auth?.enabled === enabled, `authentication is ${String(status?.auth?.enabled)}`);
 }
 
@@ -48,25 +48,25 @@ export const users: Scenario = {
   name: 'authentication',
   level: 'core',
   lane: 'calm',
-  run: async (trial) => {
-    await applyCluster(trial, 'etcd', secure);
-    await waitUntilSettled(trial, 'etcd');
-    const writer = await startWriter(trial, 'etcd');
-    await createSecret(trial, 'shop-login', { password: 'first-password' });
-    await applyCluster(trial, 'etcd', { ...secure, auth: auth(true) });
-    await expectAuth(trial, true);
+  run: async (run) => {
+    await applyCluster(run, 'etcd', secure);
+    await waitUntilSettled(run, 'etcd');
+    const writer = await startWriter(run, 'etcd');
+    await createSecret(run, 'shop-login', { password: 'first-password' });
+    await applyCluster(run, 'etcd', { ...secure, auth: auth(true) });
+    await expectAuth(run, true);
 
-    await expectAnswer(trial, ['--user=shop:first-password', 'put', '/shop/a', '1'], 'OK');
-    await expectAnswer(trial, ['--user=shop:first-password', 'put', '/other', '1'], 'permission denied');
-    await expectAnswer(trial, ['--user=shop:wrong', 'put', '/shop/a', '1'], 'authentication failed');
-    await expectAnswer(trial, ['put', '/shop/a', '1'], 'permission denied');
-    const robot = await startWriter(trial, 'etcd', { name: 'robot', secret: 'etcd-user-robot' });
+    await expectAnswer(run, ['--user=shop:first-password', 'put', '/shop/a', '1'], 'OK');
+    await expectAnswer(run, ['--user=shop:first-password', 'put', '/other', '1'], 'permission denied');
+    await expectAnswer(run, ['--user=shop:wrong', 'put', '/shop/a', '1'], 'authentication failed');
+    await expectAnswer(run, ['put', '/shop/a', '1'], 'permission denied');
+    const robot = await startWriter(run, 'etcd', { name: 'robot', secret: 'etcd-user-robot' });
     await expectServedThroughout(robot, 3);
-    await expectNoSecretLeaks(trial);
+    await expectNoSecretLeaks(run);
 
-    await applyCluster(trial, 'etcd', { ...secure, auth: auth(false) });
-    await expectAuth(trial, false);
-    await expectAnswer(trial, ['put', '/shop/a', '1'], 'OK');
+    await applyCluster(run, 'etcd', { ...secure, auth: auth(false) });
+    await expectAuth(run, false);
+    await expectAnswer(run, ['put', '/shop/a', '1'], 'OK');
     await expectServedThroughout(writer, 3);
   },
 };
@@ -84,9 +84,9 @@ export const passwords: Scenario = {
   name: 'passwords',
   level: 'full',
   lane: 'calm',
-  run: async (trial) => {
+  run: async (run) => {
     const logins = Object.entries({ Admin: 'x'.repeat(80), ...usable });
-    for (const [n, [, password]] of logins.entries()) await createSecret(trial, `login-${String(n)}`, { password });
+    for (const [n, [, password]] of logins.entries()) await createSecret(run, `login-${String(n)}`, { password });
     const good = logins.map(([name], n) => ({
       name,
       roles: ['Shop & Co'],
@@ -94,81 +94,81 @@ export const passwords: Scenario = {
     }));
     const roles = [{ name: 'Shop & Co', permissions: [{ access: 'ReadWrite' as const, prefix: '/shop/' }] }];
     const typo = { name: 'typo', passwordSecret: { name: 'shop/login' } };
-    await applyCluster(trial, 'etcd', { ...secure, auth: { enabled: true, roles, users: [...good, typo] } });
-    await untilCluster(trial, 'etcd', 'to open', ({ status }) => {
+    await applyCluster(run, 'etcd', { ...secure, auth: { enabled: true, roles, users: [...good, typo] } });
+    await untilCluster(run, 'etcd', 'to open', ({ status }) => {
       const isOpen = status?.conditions?.some(({ type, status }) => type === 'Available' && status === 'True') === true;
       return isOpen && status.plan?.reason === 'PasswordMissing'
         ? { is: true }
         : { seen: JSON.stringify(status?.plan) };
     });
-    const said = JSON.stringify((await waitForPlan(trial, 'etcd', 'PasswordMissing')).status?.plan);
+    const said = JSON.stringify((await waitForPlan(run, 'etcd', 'PasswordMissing')).status?.plan);
     for (const words of [
       /Admin.*login-0.*72 bytes/,
       /typo.*shop\/login/,
       /shop_rw in Secret login-1 ends with a line break/,
     ])
       assertInvariant(words.test(said), `the status says ${said}`);
-    for (const [user, password] of Object.entries(usable)) await expectLogin(trial, user, password, 'OK');
-    await expectLogin(trial, 'shop_rw', 'from-a-file', 'authentication failed');
-    await expectLogin(trial, 'Admin', 'x'.repeat(80), 'authentication failed');
+    for (const [user, password] of Object.entries(usable)) await expectLogin(run, user, password, 'OK');
+    await expectLogin(run, 'shop_rw', 'from-a-file', 'authentication failed');
+    await expectLogin(run, 'Admin', 'x'.repeat(80), 'authentication failed');
 
     const patch = ['patch', 'secret', 'login-0', '--patch', '{"stringData":{"password":"short"}}'];
-    await trial.kubectl(['--namespace', trial.namespace, ...patch]);
-    await applyCluster(trial, 'etcd', { ...secure, auth: { enabled: true, roles, users: good } });
-    await expectAuth(trial, true);
-    await expectLogin(trial, 'Admin', 'short', 'OK');
+    await run.kubectl(['--namespace', run.namespace, ...patch]);
+    await applyCluster(run, 'etcd', { ...secure, auth: { enabled: true, roles, users: good } });
+    await expectAuth(run, true);
+    await expectLogin(run, 'Admin', 'short', 'OK');
   },
 };
 
-const expectLogin = (trial: ScenarioRun, user: string, password: string, expected: string): Promise<void> =>
-  expectAnswer(trial, [`--user=${user}`, `--password=${password}`, 'put', '/shop/a', '1'], expected);
+const expectLogin = (run: ScenarioRun, user: string, password: string, expected: string): Promise<void> =>
+  expectAnswer(run, [`--user=${user}`, `--password=${password}`, 'put', '/shop/a', '1'], expected);
 
 /** With TLS, the operator goes on working. Without TLS, the status names the field that the operator needs. */
 export const usersByHand: Scenario = {
   name: 'authentication-by-hand',
   level: 'full',
   lane: 'calm',
-  run: async (trial) => {
-    await Promise.all([byHandWithTLS(trial), byHandWithoutTLS(trial)]);
+  run: async (run) => {
+    await Promise.all([byHandWithTLS(run), byHandWithoutTLS(run)]);
   },
 };
 
-async function byHandWithTLS(trial: ScenarioRun): Promise<void> {
-  await applyCluster(trial, 'secure', { ...secure, size: 1 });
-  await turnOnByHand(trial, 'secure');
-  await applyCluster(trial, 'secure', secure);
-  await staysOn(trial, 'secure');
+async function byHandWithTLS(run: ScenarioRun): Promise<void> {
+  await applyCluster(run, 'secure', { ...secure, size: 1 });
+  await turnOnByHand(run, 'secure');
+  await applyCluster(run, 'secure', secure);
+  await staysOn(run, 'secure');
 }
 
-async function byHandWithoutTLS(trial: ScenarioRun): Promise<void> {
-  await applyCluster(trial, 'plain', { size: 3 });
-  await turnOnByHand(trial, 'plain');
-  const { status } = await waitForPlan(trial, 'plain', 'AuthenticationOn');
+async function byHandWithoutTLS(run: ScenarioRun): Promise<void> {
+  await applyCluster(run, 'plain', { size: 3 });
+  await turnOnByHand(run, 'plain');
+  const { status } = await waitForPlan(run, 'plain', 'AuthenticationOn');
   const message = status?.plan?.message ?? '';
   assertInvariant(/spec\.tls\.client\.mode.*Allow/.test(message), `the status says: ${message}`);
-  await applyCluster(trial, 'plain', { size: 3, tls: { client: { mode: 'Allow' } } });
-  await staysOn(trial, 'plain');
+  await applyCluster(run, 'plain', { size: 3, tls: { client: { mode: 'Allow' } } });
+  await staysOn(run, 'plain');
 }
 
 const root = '--user=root:of-a-person';
 
-async function turnOnByHand(trial: ScenarioRun, name: string): Promise<void> {
-  await waitUntilSettled(trial, name);
+async function turnOnByHand(run: ScenarioRun, name: string): Promise<void> {
+  await waitUntilSettled(run, name);
   const where = `svc/${name}-client`;
-  await etcdctl(trial, where, 'put', 'greeting', 'hello');
-  await etcdctl(trial, where, 'user', 'add', 'root:of-a-person');
-  await etcdctl(trial, where, 'auth', 'enable');
+  await etcdctl(run, where, 'put', 'greeting', 'hello');
+  await etcdctl(run, where, 'user', 'add', 'root:of-a-person');
+  await etcdctl(run, where, 'auth', 'enable');
 }
 
-async function staysOn(trial: ScenarioRun, name: string): Promise<void> {
-  await waitUntilSettled(trial, name);
-  await untilCluster(trial, name, 'to say that authentication is on', ({ status }) =>
+async function staysOn(run: ScenarioRun, name: string): Promise<void> {
+  await waitUntilSettled(run, name);
+  await untilCluster(run, name, 'to say that authentication is on', ({ status }) =>
     status?.auth?.enabled === true ? { is: true } : { seen: JSON.stringify(status?.auth) },
   );
   const where = `svc/${name}-client`;
-  const said = await etcdctl(trial, where, root, 'get', 'greeting', '--print-value-only');
+  const said = await etcdctl(run, where, root, 'get', 'greeting', '--print-value-only');
   assertInvariant(said === 'hello', `etcdctl says ${said}`);
-  const refused = await etcdctl(trial, where, 'get', 'greeting').catch(String);
+  const refused = await etcdctl(run, where, 'get', 'greeting').catch(String);
   assertInvariant(/user|permission/.test(refused), `without a user, etcdctl says ${refused}`);
 }
 
@@ -177,16 +177,16 @@ export const upgradeWithUsers: Scenario = {
   level: 'full',
   builds: ['etcd-3.5', 'etcd-3.7'],
   lane: 'calm',
-  run: async (trial) => {
-    await createSecret(trial, 'shop-login', { password: 'first-password' });
-    await applyCluster(trial, 'etcd', { ...secure, version: v35, auth: auth(true) });
-    await expectAuth(trial, true);
-    const writer = await startWriter(trial, 'etcd');
-    await applyCluster(trial, 'etcd', { ...secure, version: v37, auth: auth(true) });
-    const { status } = await waitUntilSettled(trial, 'etcd');
+  run: async (run) => {
+    await createSecret(run, 'shop-login', { password: 'first-password' });
+    await applyCluster(run, 'etcd', { ...secure, version: v35, auth: auth(true) });
+    await expectAuth(run, true);
+    const writer = await startWriter(run, 'etcd');
+    await applyCluster(run, 'etcd', { ...secure, version: v37, auth: auth(true) });
+    const { status } = await waitUntilSettled(run, 'etcd');
     assertInvariant(status?.version === v37, `the members run ${status?.version ?? ''}`);
-    await expectAuth(trial, true);
-    await expectAnswer(trial, ['--user=shop:first-password', 'put', '/shop/a', '1'], 'OK');
+    await expectAuth(run, true);
+    await expectAnswer(run, ['--user=shop:first-password', 'put', '/shop/a', '1'], 'OK');
     await expectServedThroughout(writer, 3);
   },
 };

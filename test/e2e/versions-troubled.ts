@@ -11,8 +11,8 @@ import { loseVolume } from '../support/e2e/volumes.ts';
 import { expectStays } from '../support/e2e/wait.ts';
 import { waitForVersion, waitForPartialRollout, v36, v37 } from '../support/e2e/version-changes.ts';
 
-const imagesOf = async (trial: ScenarioRun, cluster: string): Promise<string> =>
-  (await memberPods(trial, cluster)).map(({ spec }) => spec?.containers[0]?.image).join();
+const imagesOf = async (run: ScenarioRun, cluster: string): Promise<string> =>
+  (await memberPods(run, cluster)).map(({ spec }) => spec?.containers[0]?.image).join();
 
 const oneDown: Scenario = {
   name: 'upgrade-one-down',
@@ -20,36 +20,36 @@ const oneDown: Scenario = {
   builds: ['etcd-3.7'],
   lane: 'calm',
   onlyLocal: true,
-  run: async (trial) => {
-    const { writer } = await createClusterWithWriter(trial, 'halted', { size: 3, version: v36 });
-    const before = uidsOf(await memberPods(trial, 'halted'));
-    const images = await imagesOf(trial, 'halted');
-    const down = await followerOf(trial, 'halted');
-    const goOn = await freezeMember(trial, down);
-    await unwell(trial, down.metadata.name);
-    await applyCluster(trial, 'halted', { size: 3, version: v37 });
-    await waitsFor(trial, down.metadata.name);
+  run: async (run) => {
+    const { writer } = await createClusterWithWriter(run, 'halted', { size: 3, version: v36 });
+    const before = uidsOf(await memberPods(run, 'halted'));
+    const images = await imagesOf(run, 'halted');
+    const down = await followerOf(run, 'halted');
+    const goOn = await freezeMember(run, down);
+    await unwell(run, down.metadata.name);
+    await applyCluster(run, 'halted', { size: 3, version: v37 });
+    await waitsFor(run, down.metadata.name);
     await expectStays('the version of all', 5, async () => {
-      const seen = await imagesOf(trial, 'halted');
+      const seen = await imagesOf(run, 'halted');
       return seen === images ? { is: true } : { seen };
     });
     goOn();
-    await waitForVersion(trial, 'halted', { size: 3, version: v37 });
-    assertInvariant(uidsOf(await memberPods(trial, 'halted')).join() === before.join(), 'a Pod was made anew');
+    await waitForVersion(run, 'halted', { size: 3, version: v37 });
+    assertInvariant(uidsOf(await memberPods(run, 'halted')).join() === before.join(), 'a Pod was made anew');
     await expectServedThroughout(writer, 3);
   },
 };
 
-async function unwell(trial: ScenarioRun, name: string): Promise<void> {
-  await untilCluster(trial, 'halted', `to tell that ${name} is not well`, ({ status }) => {
+async function unwell(run: ScenarioRun, name: string): Promise<void> {
+  await untilCluster(run, 'halted', `to tell that ${name} is not well`, ({ status }) => {
     const told = status?.members?.find((member) => member.name === name);
     return told?.healthy === false ? { is: true } : { seen: JSON.stringify(status?.plan) };
   });
 }
 
 /** The plan says first that the member is down, and then what waits for that. */
-async function waitsFor(trial: ScenarioRun, name: string): Promise<void> {
-  const message = await untilCluster(trial, 'halted', `to wait for ${name}`, ({ status, metadata }) => {
+async function waitsFor(run: ScenarioRun, name: string): Promise<void> {
+  const message = await untilCluster(run, 'halted', `to wait for ${name}`, ({ status, metadata }) => {
     const also = status?.plan?.also ?? [];
     const said = also.map((one) => one.message);
     const found = also.find(
@@ -58,7 +58,7 @@ async function waitsFor(trial: ScenarioRun, name: string): Promise<void> {
     const isCurrent = status?.observedGeneration === metadata.generation;
     return isCurrent && found !== undefined ? { is: found } : { seen: `${status?.plan?.message} ${said.join(' ')}` };
   });
-  trial.logProgress(message);
+  run.logProgress(message);
 }
 
 const volumeLost: Scenario = {
@@ -66,19 +66,17 @@ const volumeLost: Scenario = {
   level: 'full',
   builds: ['etcd-3.7'],
   lane: 'calm',
-  run: async (trial) => {
-    const { writer } = await createClusterWithWriter(trial, 'mended', { size: 3, version: v37 });
-    await applyCluster(trial, 'mended', { size: 3, version: v36 });
-    await waitForPartialRollout(trial, 'mended');
-    const cancelled = waitForAct(trial, ['CancellingDowngrade']);
+  run: async (run) => {
+    const { writer } = await createClusterWithWriter(run, 'mended', { size: 3, version: v37 });
+    await applyCluster(run, 'mended', { size: 3, version: v36 });
+    await waitForPartialRollout(run, 'mended');
+    const cancelled = waitForAct(run, ['CancellingDowngrade']);
     cancelled.catch(() => undefined);
-    const victim = (await memberPods(trial, 'mended')).findLast(({ spec }) =>
-      spec?.containers[0]?.image?.endsWith(v37),
-    );
+    const victim = (await memberPods(run, 'mended')).findLast(({ spec }) => spec?.containers[0]?.image?.endsWith(v37));
     assertInvariant(victim !== undefined, 'all have gone down already');
-    await loseVolume(trial, victim);
+    await loseVolume(run, victim);
     await cancelled;
-    const names = await waitForVersion(trial, 'mended', { size: 3, version: v36 });
+    const names = await waitForVersion(run, 'mended', { size: 3, version: v36 });
     assertInvariant(
       !names.includes(victim.metadata.name),
       `${victim.metadata.name} lost its data and is still a member`,

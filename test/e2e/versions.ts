@@ -14,11 +14,11 @@ const quiet: Scenario = {
   level: 'full',
   builds: ['etcd-3.4', 'etcd-3.5', 'etcd-3.7'],
   lane: 'calm',
-  run: async (trial) => {
-    const { writer } = await createClusterWithWriter(trial, 'quiet', { size: 3, version: v34 });
+  run: async (run) => {
+    const { writer } = await createClusterWithWriter(run, 'quiet', { size: 3, version: v34 });
     await writer.waitForWrites(50);
     await writer.verify(3);
-    await changeVersion(trial, 'quiet', { size: 3, version: v37 });
+    await changeVersion(run, 'quiet', { size: 3, version: v37 });
     expectNoOutage(await writer.verify(3));
   },
 };
@@ -28,9 +28,9 @@ const upAndDown: Scenario = {
   level: 'core',
   builds: ['etcd-3.7'],
   lane: 'calm',
-  run: async (trial) => {
-    const { writer } = await createClusterWithWriter(trial, 'etcd', { size: 3, version: v36 });
-    for (const version of [v37, v36]) await changeVersion(trial, 'etcd', { size: 3, version });
+  run: async (run) => {
+    const { writer } = await createClusterWithWriter(run, 'etcd', { size: 3, version: v36 });
+    for (const version of [v37, v36]) await changeVersion(run, 'etcd', { size: 3, version });
     await expectServedThroughout(writer, 3);
   },
 };
@@ -40,9 +40,9 @@ const busy: Scenario = {
   level: 'full',
   builds: ['etcd-3.4', 'etcd-3.5', 'etcd-3.7'],
   lane: 'calm',
-  run: async (trial) => {
-    const { writer } = await createClusterWithWriter(trial, 'busy', { size: 3, version: v34 });
-    for (const version of [v37, v36, v35, v37]) await changeVersion(trial, 'busy', { size: 3, version });
+  run: async (run) => {
+    const { writer } = await createClusterWithWriter(run, 'busy', { size: 3, version: v34 });
+    for (const version of [v37, v36, v35, v37]) await changeVersion(run, 'busy', { size: 3, version });
     await expectServedThroughout(writer, 3);
   },
 };
@@ -52,10 +52,10 @@ const single: Scenario = {
   level: 'full',
   builds: ['etcd-3.5', 'etcd-3.7'],
   lane: 'calm',
-  run: async (trial) => {
-    const { writer } = await createClusterWithWriter(trial, 'one', { size: 1, version: v35 });
-    await changeVersion(trial, 'one', { size: 1, version: v37 });
-    await changeVersion(trial, 'one', { size: 1, version: v36 });
+  run: async (run) => {
+    const { writer } = await createClusterWithWriter(run, 'one', { size: 1, version: v35 });
+    await changeVersion(run, 'one', { size: 1, version: v37 });
+    await changeVersion(run, 'one', { size: 1, version: v36 });
     await expectServedThroughout(writer, 1);
   },
 };
@@ -66,14 +66,14 @@ const turned: Scenario = {
   level: 'full',
   builds: ['etcd-3.7'],
   lane: 'calm',
-  run: async (trial) => {
-    const { writer } = await createClusterWithWriter(trial, 'turned', { size: 3, version: v37 });
-    await applyCluster(trial, 'turned', { size: 3, version: v36 });
-    await changeVersion(trial, 'turned', { size: 3, version: v37 });
+  run: async (run) => {
+    const { writer } = await createClusterWithWriter(run, 'turned', { size: 3, version: v37 });
+    await applyCluster(run, 'turned', { size: 3, version: v36 });
+    await changeVersion(run, 'turned', { size: 3, version: v37 });
     for (const reason of ['WaitingForVersion', 'RollingOut']) {
-      await applyCluster(trial, 'turned', { size: 3, version: v36 });
-      await waitForPlan(trial, 'turned', reason);
-      await changeVersion(trial, 'turned', { size: 3, version: v37 });
+      await applyCluster(run, 'turned', { size: 3, version: v36 });
+      await waitForPlan(run, 'turned', reason);
+      await changeVersion(run, 'turned', { size: 3, version: v37 });
     }
     await expectServedThroughout(writer, 3);
   },
@@ -84,16 +84,16 @@ const killed: Scenario = {
   level: 'full',
   builds: ['etcd-3.4', 'etcd-3.5', 'etcd-3.7'],
   lane: 'operator',
-  run: async (trial) => {
-    const { writer } = await createClusterWithWriter(trial, 'killed', { size: 3, version: v34 });
+  run: async (run) => {
+    const { writer } = await createClusterWithWriter(run, 'killed', { size: 3, version: v34 });
     for (const version of [v37, v36]) {
-      await applyCluster(trial, 'killed', { size: 3, version });
+      await applyCluster(run, 'killed', { size: 3, version });
       for (const atMost of [3000, 3000, 3000]) {
         await sleep(Math.random() * atMost);
-        await waitForOtherOwner(trial, await killOperator(trial));
-        trial.logProgress(`killed at: ${(await getCluster(trial, 'killed')).status?.plan?.message}`);
+        await waitForOtherOwner(run, await killOperator(run));
+        run.logProgress(`killed at: ${(await getCluster(run, 'killed')).status?.plan?.message}`);
       }
-      await waitForVersion(trial, 'killed', { size: 3, version });
+      await waitForVersion(run, 'killed', { size: 3, version });
     }
     await expectServedThroughout(writer, 3);
   },

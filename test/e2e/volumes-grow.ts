@@ -22,10 +22,10 @@ export const volumesGrow: Scenario = {
   lane: 'calm',
   // A driver of somebody else would do it itself.
   onlyLocal: true,
-  run: async (trial) => {
-    const { names, writer } = await createClusterWithWriter(trial, 'etcd', { size: 3 });
-    await grow(trial, '2Gi');
-    await checkSameMembers(trial, 'etcd', names);
+  run: async (run) => {
+    const { names, writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });
+    await grow(run, '2Gi');
+    await checkSameMembers(run, 'etcd', names);
     await expectServedThroughout(writer, 3);
   },
 };
@@ -36,87 +36,84 @@ export const volumesMove: Scenario = {
   lane: 'calm',
   // Elsewhere the provisioner has another name.
   onlyLocal: true,
-  run: async (trial) => {
-    await makeFixedClass(trial);
-    const { names, writer } = await createClusterWithWriter(trial, 'etcd', { size: 3 });
+  run: async (run) => {
+    await makeFixedClass(run);
+    const { names, writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });
     const fixed = { size: '2Gi', storageClassName: fixedClass } as const;
-    await applyCluster(trial, 'etcd', { size: 3, storage: { ...fixed, updatePolicy: 'Replace' } });
-    await movedTo(trial, { size: '2Gi', others: names });
-    await applyCluster(trial, 'etcd', { size: 3, storage: { ...fixed, size: '3Gi', updatePolicy: 'InPlace' } });
-    const { status } = await waitForPlan(trial, 'etcd', 'VolumesCannotChange');
+    await applyCluster(run, 'etcd', { size: 3, storage: { ...fixed, updatePolicy: 'Replace' } });
+    await movedTo(run, { size: '2Gi', others: names });
+    await applyCluster(run, 'etcd', { size: 3, storage: { ...fixed, size: '3Gi', updatePolicy: 'InPlace' } });
+    const { status } = await waitForPlan(run, 'etcd', 'VolumesCannotChange');
     const upToDate = conditionOf({ status }, 'UpToDate')?.reason;
     assertInvariant(upToDate === 'EarlierVolume', `UpToDate says ${upToDate}`);
-    await quotasFit(trial);
-    const before = await checkMembers(trial, 'etcd', { size: 3 });
-    await applyCluster(trial, 'etcd', { size: 3, storage: { ...fixed, size: '3Gi', updatePolicy: 'Replace' } });
-    await movedTo(trial, { size: '3Gi', others: before });
+    await quotasFit(run);
+    const before = await checkMembers(run, 'etcd', { size: 3 });
+    await applyCluster(run, 'etcd', { size: 3, storage: { ...fixed, size: '3Gi', updatePolicy: 'Replace' } });
+    await movedTo(run, { size: '3Gi', others: before });
     await expectServedThroughout(writer, 3);
   },
 };
 
-async function makeFixedClass(trial: ScenarioRun): Promise<void> {
-  const { api } = trial;
+async function makeFixedClass(run: ScenarioRun): Promise<void> {
+  const { api } = run;
   await api.create(storageClassKind, {
     metadata: { name: fixedClass },
     provisioner: provisionerName,
     volumeBindingMode: 'WaitForFirstConsumer',
     reclaimPolicy: 'Delete',
   });
-  trial.atEnd(() => api.delete(storageClassKind, { name: fixedClass }));
+  run.atEnd(() => api.delete(storageClassKind, { name: fixedClass }));
 }
 
 /** Nobody is restarted before all volumes are there, and one at a time is asked for. */
-async function grow(trial: ScenarioRun, size: string): Promise<void> {
-  const before = await memberPods(trial, 'etcd');
-  await applyCluster(trial, 'etcd', { size: 3, storage: { size } });
+async function grow(run: ScenarioRun, size: string): Promise<void> {
+  const before = await memberPods(run, 'etcd');
+  await applyCluster(run, 'etcd', { size: 3, storage: { size } });
   for (const nth of [1, 2, 3]) {
     const claim = await until(`volume ${nth} to be asked for`, async () => {
-      const asked = (await memberClaims(trial, 'etcd')).filter((each) => requested(each) !== capacity(each));
+      const asked = (await memberClaims(run, 'etcd')).filter((each) => requested(each) !== capacity(each));
       return asked[0] === undefined ? { seen: 'nobody asks' } : { is: asked };
     });
     assertInvariant(claim.length === 1, `${namesOf(claim).join()} are to grow at once`);
-    await waitForPlan(trial, 'etcd', 'WaitingForVolume');
-    assertInvariant((await remainingPods(trial, 'etcd', before)).length === 3, 'restarted before its volume has grown');
-    await Promise.all(claim.map((each) => playDriver(trial, each, size)));
+    await waitForPlan(run, 'etcd', 'WaitingForVolume');
+    assertInvariant((await remainingPods(run, 'etcd', before)).length === 3, 'restarted before its volume has grown');
+    await Promise.all(claim.map((each) => playDriver(run, each, size)));
   }
-  await waitUntilSettled(trial, 'etcd');
-  await expectPodsRecreated(trial, 'etcd', before);
-  await quotasFit(trial);
+  await waitUntilSettled(run, 'etcd');
+  await expectPodsRecreated(run, 'etcd', before);
+  await quotasFit(run);
 }
 
-export async function playDriver(trial: ScenarioRun, claim: Stored<Claim>, storage: string): Promise<void> {
-  const { namespace } = trial;
+export async function playDriver(run: ScenarioRun, claim: Stored<Claim>, storage: string): Promise<void> {
+  const { namespace } = run;
   const { name } = claim.metadata;
   const patched = (part: 'spec' | 'status') => `--patch=${JSON.stringify({ [part]: { capacity: { storage } } })}`;
-  await trial.kubectl(['patch', 'persistentvolume', claim.spec?.volumeName ?? '', patched('spec')]);
-  await trial.kubectl(['patch', 'pvc', name, `--namespace=${namespace}`, '--subresource=status', patched('status')]);
-  trial.logProgress(`the volume of ${name} has ${storage}`);
+  await run.kubectl(['patch', 'persistentvolume', claim.spec?.volumeName ?? '', patched('spec')]);
+  await run.kubectl(['patch', 'pvc', name, `--namespace=${namespace}`, '--subresource=status', patched('status')]);
+  run.logProgress(`the volume of ${name} has ${storage}`);
 }
 
 /** All members are others, on volumes of this size and of the class that can't grow. */
-async function movedTo(
-  trial: ScenarioRun,
-  { size, others }: { size: string; others: readonly string[] },
-): Promise<void> {
+async function movedTo(run: ScenarioRun, { size, others }: { size: string; others: readonly string[] }): Promise<void> {
   const startedAt = performance.now();
-  await waitUntilSettled(trial, 'etcd');
-  trial.logProgress(`the move took ${((performance.now() - startedAt) / 1000).toFixed(1)} s`);
-  const now = await checkMembers(trial, 'etcd', { size: 3 });
+  await waitUntilSettled(run, 'etcd');
+  run.logProgress(`the move took ${((performance.now() - startedAt) / 1000).toFixed(1)} s`);
+  const now = await checkMembers(run, 'etcd', { size: 3 });
   assertInvariant(!now.some((name) => others.includes(name)), `of ${others.join()} some are still among ${now.join()}`);
-  const found = (await memberClaims(trial, 'etcd')).map((each) => `${each.spec?.storageClassName} ${capacity(each)}`);
+  const found = (await memberClaims(run, 'etcd')).map((each) => `${each.spec?.storageClassName} ${capacity(each)}`);
   assertInvariant(
     found.length === 3 && found.every((each) => each === `${fixedClass} ${size}`),
     `the claims: ${found.join()}`,
   );
-  await quotasFit(trial);
-  const { status } = await getCluster(trial, 'etcd');
-  trial.logProgress(status?.history?.find(({ reason }) => reason === 'RemovingVoter')?.message ?? '');
+  await quotasFit(run);
+  const { status } = await getCluster(run, 'etcd');
+  run.logProgress(status?.history?.find(({ reason }) => reason === 'RemovingVoter')?.message ?? '');
 }
 
 /** Each process was started with less than its volume has. */
-async function quotasFit(trial: ScenarioRun): Promise<void> {
-  const volumes = await memberClaims(trial, 'etcd');
-  for (const { metadata, spec } of await memberPods(trial, 'etcd')) {
+async function quotasFit(run: ScenarioRun): Promise<void> {
+  const volumes = await memberClaims(run, 'etcd');
+  for (const { metadata, spec } of await memberPods(run, 'etcd')) {
     const claim = volumes.find((each) => each.metadata.name === metadata.name);
     const quota = Number(/--quota-backend-bytes=(\d+)/.exec(spec?.containers[0]?.args?.join(' ') ?? '')?.[1]);
     const has = wholeQuantity(claim === undefined ? '' : capacity(claim)) ?? 0;

@@ -15,59 +15,59 @@ export const volumesLost: Scenario = {
   level: 'full',
   builds: ['etcd-3.4'],
   lane: 'calm',
-  run: async (trial) => {
-    await applyCluster(trial, 'five', { size: 5, version: '3.4.31' });
-    await applyCluster(trial, 'three', { size: 3 });
-    await Promise.all([ofFive(trial), ofThree(trial)]);
+  run: async (run) => {
+    await applyCluster(run, 'five', { size: 5, version: '3.4.31' });
+    await applyCluster(run, 'three', { size: 3 });
+    await Promise.all([ofFive(run), ofThree(run)]);
   },
 };
 
-async function ofFive(trial: ScenarioRun): Promise<void> {
-  await waitUntilSettled(trial, 'five');
-  const writer = await startWriter(trial, 'five');
-  const victims = (await memberPods(trial, 'five')).slice(0, 2);
-  await Promise.all(victims.map((pod) => loseClaim(trial, pod)));
-  await claimsGone(trial, 'five', victims);
-  await waitUntilSettled(trial, 'five');
-  const now = await checkMembers(trial, 'five', { size: 5 });
+async function ofFive(run: ScenarioRun): Promise<void> {
+  await waitUntilSettled(run, 'five');
+  const writer = await startWriter(run, 'five');
+  const victims = (await memberPods(run, 'five')).slice(0, 2);
+  await Promise.all(victims.map((pod) => loseClaim(run, pod)));
+  await claimsGone(run, 'five', victims);
+  await waitUntilSettled(run, 'five');
+  const now = await checkMembers(run, 'five', { size: 5 });
   const back = namesOf(victims).filter((name) => now.includes(name));
   assertInvariant(back.length === 0, `${back.join()} lost their data and are still members`);
   await expectServedThroughout(writer, 5);
 }
 
-async function ofThree(trial: ScenarioRun): Promise<void> {
-  await waitUntilSettled(trial, 'three');
-  const pods = await memberPods(trial, 'three');
+async function ofThree(run: ScenarioRun): Promise<void> {
+  await waitUntilSettled(run, 'three');
+  const pods = await memberPods(run, 'three');
   const victims = pods.slice(0, 2);
   const survivors = pods.slice(2);
   // Between two losses the operator would prepare a successor for the first.
-  await applyCluster(trial, 'three', { size: 3, paused: true });
-  await waitForPlan(trial, 'three', 'Paused');
-  await Promise.all(victims.map((pod) => loseClaim(trial, pod)));
-  await claimsGone(trial, 'three', victims);
-  await applyCluster(trial, 'three', { size: 3, paused: false });
-  const { status } = await waitForPlan(trial, 'three', 'QuorumLost');
+  await applyCluster(run, 'three', { size: 3, paused: true });
+  await waitForPlan(run, 'three', 'Paused');
+  await Promise.all(victims.map((pod) => loseClaim(run, pod)));
+  await claimsGone(run, 'three', victims);
+  await applyCluster(run, 'three', { size: 3, paused: false });
+  const { status } = await waitForPlan(run, 'three', 'QuorumLost');
   const unnamed = namesOf(victims).filter((name) => !status?.plan?.message.includes(name));
   assertInvariant(unnamed.length === 0, `"${status?.plan?.message}" does not name ${unnamed.join()}`);
   const available = conditionOf({ status }, 'Available')?.status;
   assertInvariant(available === 'False', `without quorum it says Available=${available}`);
-  const kept = uidsOf(await memberClaims(trial, 'three'));
-  await expectStays('the survivor', 5, () => untouched(trial, survivors, kept));
+  const kept = uidsOf(await memberClaims(run, 'three'));
+  await expectStays('the survivor', 5, () => untouched(run, survivors, kept));
 }
 
-async function claimsGone(trial: ScenarioRun, cluster: string, victims: readonly MemberPod[]): Promise<void> {
+async function claimsGone(run: ScenarioRun, cluster: string, victims: readonly MemberPod[]): Promise<void> {
   const names = namesOf(victims);
   await until(`the claims of ${names.join()} to be gone`, async () => {
-    const left = namesOf(await memberClaims(trial, cluster)).filter((name) => names.includes(name));
+    const left = namesOf(await memberClaims(run, cluster)).filter((name) => names.includes(name));
     return left.length === 0 ? { is: true } : { seen: left.join() };
   });
 }
 
 /** Its Pod and its claim are the ones they were, there is nothing new beside them, and the status stays. */
-async function untouched(trial: ScenarioRun, survivors: readonly MemberPod[], kept: readonly string[]) {
-  const claims = uidsOf(await memberClaims(trial, 'three'));
-  const pods = uidsOf(await memberPods(trial, 'three'));
-  const { status } = await getCluster(trial, 'three');
+async function untouched(run: ScenarioRun, survivors: readonly MemberPod[], kept: readonly string[]) {
+  const claims = uidsOf(await memberClaims(run, 'three'));
+  const pods = uidsOf(await memberPods(run, 'three'));
+  const { status } = await getCluster(run, 'three');
   const good =
     kept.length === 1 &&
     claims.join() === kept.join() &&

@@ -17,21 +17,21 @@ export const wipedDisk: Scenario = {
   name: 'wiped-disk',
   level: 'full',
   lane: 'nodes',
-  run: async (trial) => {
-    const { writer } = await createClusterWithWriter(trial, 'etcd', { size: 3 });
-    const [victim, ...others] = await memberPods(trial, 'etcd');
+  run: async (run) => {
+    const { writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });
+    const [victim, ...others] = await memberPods(run, 'etcd');
     assertInvariant(victim !== undefined && others.length === 2, 'there are not three Pods');
-    await setCordoned(trial, true);
-    trial.atEnd(() => setCordoned(trial, false));
-    await deletePods(trial, [victim, ...others]);
-    await waitUntilPodsGone(trial, 'etcd', [victim, ...others]);
-    await wipe(trial, victim);
-    await setCordoned(trial, false, victim.spec?.nodeName);
-    await failsClosed(trial, victim, writer);
-    await setCordoned(trial, false);
-    await untilServing(trial, others);
-    await waitUntilSettled(trial, 'etcd');
-    const now = await checkMembers(trial, 'etcd', { size: 3 });
+    await setCordoned(run, true);
+    run.atEnd(() => setCordoned(run, false));
+    await deletePods(run, [victim, ...others]);
+    await waitUntilPodsGone(run, 'etcd', [victim, ...others]);
+    await wipe(run, victim);
+    await setCordoned(run, false, victim.spec?.nodeName);
+    await failsClosed(run, victim, writer);
+    await setCordoned(run, false);
+    await untilServing(run, others);
+    await waitUntilSettled(run, 'etcd');
+    const now = await checkMembers(run, 'etcd', { size: 3 });
     assertInvariant(!now.includes(victim.metadata.name), `${victim.metadata.name} is a member again`);
     await writer.waitForWrites(100);
     await writer.verify(3);
@@ -39,26 +39,26 @@ export const wipedDisk: Scenario = {
 };
 
 /** Empties the folder behind the claim, whose name is the member's. */
-async function wipe(trial: ScenarioRun, pod: MemberPod): Promise<void> {
-  const folder = await volumeFolderOf(trial, pod);
+async function wipe(run: ScenarioRun, pod: MemberPod): Promise<void> {
+  const folder = await volumeFolderOf(run, pod);
   const entries = await readdir(folder);
   assertInvariant(entries.length > 0, `${folder} is empty already`);
   await Promise.all(entries.map((entry) => rm(join(folder, entry), { recursive: true })));
-  trial.logProgress(`wiped the disk of ${pod.metadata.name}`);
+  run.logProgress(`wiped the disk of ${pod.metadata.name}`);
 }
 
 /** It starts alone, ends by itself, and in all the time nothing is acknowledged. */
-async function failsClosed(trial: ScenarioRun, { metadata }: MemberPod, writer: Writer): Promise<void> {
+async function failsClosed(run: ScenarioRun, { metadata }: MemberPod, writer: Writer): Promise<void> {
   const { acknowledged } = await writer.progress();
   const ending = await until(`${metadata.name} to refuse to start`, async () => {
-    const pod = (await memberPods(trial, 'etcd')).find((one) => one.metadata.name === metadata.name);
+    const pod = (await memberPods(run, 'etcd')).find((one) => one.metadata.name === metadata.name);
     assertInvariant(pod === undefined || !isReady(pod), `${metadata.name} serves on an empty disk`);
     const ended = pod === undefined ? undefined : endingOf(pod);
     return ended === undefined ? { seen: JSON.stringify(pod?.status?.containerStatuses) } : { is: ended };
   });
-  trial.logProgress(`${metadata.name} refuses to start: ${ending}`);
+  run.logProgress(`${metadata.name} refuses to start: ${ending}`);
   await expectStays('the refusal', 4, async () => {
-    const ready = (await memberPods(trial, 'etcd')).filter(isReady).map((pod) => pod.metadata.name);
+    const ready = (await memberPods(run, 'etcd')).filter(isReady).map((pod) => pod.metadata.name);
     const now = (await writer.progress()).acknowledged;
     const refused = ready.length === 0 && now === acknowledged;
     return refused ? { is: true } : { seen: `Ready: ${ready.join()}; ${now - acknowledged} writes were acknowledged` };
@@ -76,10 +76,10 @@ function reasonIn(message = ''): string {
   return /,"error":"[^"]*"/.exec(message)?.[0] ?? '';
 }
 
-async function untilServing(trial: ScenarioRun, wanted: readonly MemberPod[]): Promise<void> {
+async function untilServing(run: ScenarioRun, wanted: readonly MemberPod[]): Promise<void> {
   const names = wanted.map(({ metadata }) => metadata.name);
   await until(`${names.join(' and ')} to be Ready`, async () => {
-    const ready = (await memberPods(trial, 'etcd')).filter(isReady).map(({ metadata }) => metadata.name);
+    const ready = (await memberPods(run, 'etcd')).filter(isReady).map(({ metadata }) => metadata.name);
     return names.every((name) => ready.includes(name)) ? { is: true } : { seen: `Ready: ${ready.join()}` };
   });
 }

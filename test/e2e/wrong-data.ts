@@ -13,25 +13,25 @@ export const wrongData: Scenario = {
   name: 'wrong-data',
   level: 'full',
   lane: 'nodes',
-  run: async (trial) => {
-    await applyCluster(trial, 'etcd', { size: 3 });
-    await waitUntilSettled(trial, 'etcd');
-    const [victim, ...others] = await memberPods(trial, 'etcd');
+  run: async (run) => {
+    await applyCluster(run, 'etcd', { size: 3 });
+    await waitUntilSettled(run, 'etcd');
+    const [victim, ...others] = await memberPods(run, 'etcd');
     assertInvariant(victim !== undefined && others.length === 2, 'there are not three Pods');
     const { name } = victim.metadata;
-    await putValue(trial, name);
-    await setCordoned(trial, true);
-    trial.atEnd(() => setCordoned(trial, false));
-    await deletePods(trial, [victim, ...others]);
-    await waitUntilPodsGone(trial, 'etcd', [victim, ...others]);
-    await corruptValue(trial, victim);
-    await setCordoned(trial, false);
-    await expectThroughout(`no client reads from ${name}`, waitUntilSettled(trial, 'etcd'), async () => {
-      const ready = (await memberPods(trial, 'etcd')).filter(isReady);
+    await putValue(run, name);
+    await setCordoned(run, true);
+    run.atEnd(() => setCordoned(run, false));
+    await deletePods(run, [victim, ...others]);
+    await waitUntilPodsGone(run, 'etcd', [victim, ...others]);
+    await corruptValue(run, victim);
+    await setCordoned(run, false);
+    await expectThroughout(`no client reads from ${name}`, waitUntilSettled(run, 'etcd'), async () => {
+      const ready = (await memberPods(run, 'etcd')).filter(isReady);
       return ready.some(({ metadata }) => metadata.name === name) ? { seen: `${name} is Ready` } : { is: true };
     });
-    const now = await checkMembers(trial, 'etcd', { size: 3, kept: [name] });
+    const now = await checkMembers(run, 'etcd', { size: 3, kept: [name] });
     assertInvariant(!now.includes(name), `${name} is a member again`);
-    await expectOriginalValue(trial);
+    await expectOriginalValue(run);
   },
 };

@@ -16,13 +16,13 @@ export const zones: Scenario = {
   lane: 'calm',
   // Elsewhere all nodes may be in one zone, or in none.
   onlyLocal: true,
-  run: async (trial) => {
+  run: async (run) => {
     const storage = { updatePolicy: 'Replace' } as const;
-    const { writer } = await createClusterWithWriter(trial, 'etcd', { size: 3, storage });
-    const [first] = await placesOf(trial);
+    const { writer } = await createClusterWithWriter(run, 'etcd', { size: 3, storage });
+    const [first] = await placesOf(run);
     const zone = first?.zone ?? '';
-    await move(trial, { size: 3, storage, pod: { nodeSelector: { [label]: zone } } }, (of) => of === zone);
-    await move(trial, { size: 3, storage, pod: { affinity: notIn(zone) } }, (of) => of !== zone);
+    await move(run, { size: 3, storage, pod: { nodeSelector: { [label]: zone } } }, (of) => of === zone);
+    await move(run, { size: 3, storage, pod: { affinity: notIn(zone) } }, (of) => of !== zone);
     await expectServedThroughout(writer, 3);
   },
 };
@@ -40,22 +40,22 @@ interface Place {
   readonly zone: string;
 }
 
-async function placesOf(trial: ScenarioRun): Promise<readonly Place[]> {
-  const all = await trial.api.list(nodeKind, {});
-  return (await memberPods(trial, 'etcd')).map(({ metadata, spec }) => {
+async function placesOf(run: ScenarioRun): Promise<readonly Place[]> {
+  const all = await run.api.list(nodeKind, {});
+  return (await memberPods(run, 'etcd')).map(({ metadata, spec }) => {
     const node = all.find((each) => each.metadata.name === spec?.nodeName);
     return { member: metadata.name, zone: node?.metadata.labels?.[label] ?? '' };
   });
 }
 
-async function move(trial: ScenarioRun, wish: ClusterSpecInput, isWanted: (zone: string) => boolean): Promise<void> {
-  const stay = (await placesOf(trial)).filter(({ zone }) => isWanted(zone)).map(({ member }) => member);
+async function move(run: ScenarioRun, spec: ClusterSpecInput, isWanted: (zone: string) => boolean): Promise<void> {
+  const stay = (await placesOf(run)).filter(({ zone }) => isWanted(zone)).map(({ member }) => member);
   const startedAt = performance.now();
-  await applyCluster(trial, 'etcd', wish);
-  await waitUntilSettled(trial, 'etcd');
-  trial.logProgress(`the move took ${((performance.now() - startedAt) / 1000).toFixed(1)} s`);
-  const now = await checkMembers(trial, 'etcd', { size: 3 });
-  const places = await placesOf(trial);
+  await applyCluster(run, 'etcd', spec);
+  await waitUntilSettled(run, 'etcd');
+  run.logProgress(`the move took ${((performance.now() - startedAt) / 1000).toFixed(1)} s`);
+  const now = await checkMembers(run, 'etcd', { size: 3 });
+  const places = await placesOf(run);
   const words = places.map(({ member, zone }) => `${member} in ${zone}`).join();
   assertInvariant(
     places.every(({ zone }) => isWanted(zone)),

@@ -85,7 +85,7 @@ const clusterStepEffects: {
   // NetworkPolicies are not simulated.
   ApplyNetworkPolicy: (_, w) => w,
   DeleteNetworkPolicy: (_, w) => w,
-  // Standby clusters are not simulated.
+  // Standby clusters have their own simulation, in cutover/.
   SetPhase: (_, w) => w,
   CreateFeeder: (_, w) => w,
   DeleteFeeder: (_, w) => w,
@@ -177,6 +177,7 @@ const memberStepEffects: {
   DeletePod: (_, m) => (m.pod === 'none' ? {} : { pod: 'deleting', serves: 'no' }),
   // The simulated budgets do not count Pods.
   CountDisruption: () => ({}),
+  DryRunPod: () => ({}),
   EvictPod: (_, m) => (m.pod === 'none' ? {} : { pod: 'deleting', serves: 'no' }),
   ChangeImage: ({ image }, m, w) =>
     m.pod === 'none'

@@ -10,12 +10,12 @@ export function* bootstrapStates(sizes: readonly number[]): Generator<SimState> 
       newMember(nameOf(i), { claim: 'bound', service: true, pod: 'awaitsTicket', role: 'voter', ...changes });
     const recorded = { ...empty, services: true, bootstrap, named: size };
     for (const stage of bootstrapStages) {
-      for (const trouble of Object.values(bootstrapFaults)) {
+      for (const problem of Object.values(bootstrapFaults)) {
         yield {
           ...recorded,
-          members: bootstrap.map((_, i) => member(i, { ...stage, ...(i === size - 1 && trouble) })),
+          members: bootstrap.map((_, i) => member(i, { ...stage, ...(i === size - 1 && problem) })),
         };
-        yield { ...recorded, members: bootstrap.map((_, i) => member(i, { ...stage, ...(i === 0 && trouble) })) };
+        yield { ...recorded, members: bootstrap.map((_, i) => member(i, { ...stage, ...(i === 0 && problem) })) };
       }
     }
   }
@@ -57,8 +57,8 @@ export function* restoreStates(sizes: readonly number[]): Generator<SimState> {
     const recorded = { ...empty, services: true, bootstrap: [name], named: 1 };
     yield recorded;
     for (const stage of restoreStages) {
-      for (const trouble of restoreFaults) {
-        const member = newMember(name, { claim: 'bound', service: true, ...stage, ...trouble });
+      for (const problem of restoreFaults) {
+        const member = newMember(name, { claim: 'bound', service: true, ...stage, ...problem });
         yield { ...recorded, isOrdered: stage.latch?.placed === true, members: [member] };
       }
     }

@@ -194,7 +194,7 @@ export function quorumLossListsKey({ quorumLost: lost }: SimState, name: string)
 export function* newVolumeFailures(w: SimState): Generator<SimState> {
   const [first] = w.members;
   if (w.quorumLost?.survivors === undefined || w.clusterID || first === undefined || first.hasRun) return;
-  for (const trouble of newMemberFaults) yield { ...w, members: [{ ...first, ...trouble }] };
+  for (const problem of newMemberFaults) yield { ...w, members: [{ ...first, ...problem }] };
 }
 
 const newMemberFaults: readonly Partial<SimMember>[] = [

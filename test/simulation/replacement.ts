@@ -182,8 +182,8 @@ export function* replacementDisturbances(w: SimState): Generator<SimState> {
   if (replacement.isAsked) yield { ...w, replacement: { ...replacement, isAsked: false } };
   const { successor, old } = replacement;
   if (successor !== undefined) {
-    for (const trouble of newMemberFaults)
-      yield { ...w, replacement: { ...replacement, successor: { ...successor, ...trouble } } };
+    for (const problem of newMemberFaults)
+      yield { ...w, replacement: { ...replacement, successor: { ...successor, ...problem } } };
   }
   const [first, ...others] = old;
   if (first !== undefined)

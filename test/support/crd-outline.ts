@@ -62,8 +62,8 @@ export function breakingChanges(released: readonly CrdElement[], today: readonly
 
 /** Such a rule accepts each object without that field. */
 function isAboutNewField(released: readonly CrdElement[], place: string, rule: string): boolean {
-  const [, field] = /^!has\((?:self|oldSelf)([.\w]+)\) \|\| /.exec(rule) ?? [];
-  return field !== undefined && !released.some(([known]) => known === `${place}${field}`);
+  const guards = [...rule.matchAll(/!has\((?:self|oldSelf)([.\w]+)\) \|\| /gy)];
+  return guards.some(([, field]) => !released.some(([known]) => known === `${place}${field}`));
 }
 
 type CompatibilityCheck = (before: unknown, now: unknown) => boolean;

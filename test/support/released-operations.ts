@@ -17,23 +17,23 @@ const withBigints = (_: string, value: { bigint?: string } | null): unknown =>
   value?.bigint === undefined ? value : BigInt(value.bigint);
 
 export interface InterruptedOperation {
-  readonly ground: TestEnv;
+  readonly env: TestEnv;
   /** The last call of the old operator, in words. */
   readonly after: string;
 }
 
 /** A copy of the cluster after each call of the old operator, from the creation of the operation on. */
 export async function interruptedOperations(name: string): Promise<readonly InterruptedOperation[]> {
-  const ground = new TestEnv();
-  ground.kubelet.nodes = 4;
+  const env = new TestEnv();
+  env.kubelet.nodes = 4;
   const copies: InterruptedOperation[] = [];
   for (const [index, line] of releasedLines(`operations/${name}.jsonl.zst`, 'bc0428a2').entries()) {
     const { now, to, call, args }: RecordedCall = JSON.parse(line, withBigints);
-    ground.now = now;
-    await Object(to === 'ground' ? ground : ground[to])[call](...args);
+    env.now = now;
+    await Object(to === 'ground' ? env : env[to])[call](...args);
     await nextTick();
-    const isInFlight = to !== 'ground' && (await listAll(ground, etcdOperations)).length > 0;
-    if (isInFlight) copies.push({ ground: new TestEnv(ground), after: `line ${String(index + 1)}: ${to}.${call}` });
+    const isInFlight = to !== 'ground' && (await listAll(env, etcdOperations)).length > 0;
+    if (isInFlight) copies.push({ env: new TestEnv(env), after: `line ${String(index + 1)}: ${to}.${call}` });
   }
   return copies;
 }

@@ -36,14 +36,14 @@ export async function runBenchmarks(options: BenchOptions, report: Report): Prom
   if (names.length === 0) return;
   // Before the load of the local cluster.
   const machine = await describeMachine();
-  await using ground = lazyLocalEnv(report);
+  await using env = lazyLocalEnv(report);
   const all: Figures[] = [];
   await measureEach(names, report, async (name) => {
-    if (name === 'lifecycle') return measureLifecycle(ground.get, options, report);
+    if (name === 'lifecycle') return measureLifecycle(env.get, options, report);
     const figures =
       name === 'fleet'
-        ? { amounts: await measureFleet(await ground.get(), options, report) }
-        : await runBenchmark(name, ground.get, runCountOf(name, options), report);
+        ? { amounts: await measureFleet(await env.get(), options, report) }
+        : await runBenchmark(name, env.get, runCountOf(name, options), report);
     all.push(figures);
     report(`\n${formatTables([figures])}\n`);
   });
@@ -63,14 +63,17 @@ function runCountOf(name: Benchmark, { runs, minutes = 60 }: BenchOptions): numb
 
 async function runBenchmark(
   name: Exclude<Benchmark, 'fleet' | 'lifecycle'>,
-  ground: GetEnv,
+  env: GetEnv,
   times: number,
   report: Report,
 ): Promise<Figures> {
   switch (name) {
     case 'snapshot': {
       const saved = await measureSnapshot(times, report);
-      return { compared: [saved.row, await measureRestore(await ground(), times, report)], agentMB: saved.agentMB };
+      return {
+        compared: [saved.row, ...(await measureRestore(await env(), times, report))],
+        agentMB: saved.agentMB,
+      };
     }
     case 'history':
       return { amounts: await measureHistory(times, report) };
@@ -79,13 +82,13 @@ async function runBenchmark(
     case 'large':
       return { amounts: await measureLarge(report) };
     case 'check':
-      return { amounts: await measureCheck(await ground(), times, report) };
+      return { amounts: await measureCheck(await env(), times, report) };
     case 'idle':
-      return { costs: [await measureIdle(await ground(), report)] };
+      return { costs: [await measureIdle(await env(), report)] };
     case 'users':
-      return { compared: [await measureUsers(await ground(), times, report)] };
+      return { compared: [await measureUsers(await env(), times, report)] };
     default:
-      return { compared: await compare(await ground(), { name, times, report }) };
+      return { compared: await compare(await env(), { name, times, report }) };
   }
 }
 
@@ -117,10 +120,10 @@ function lazyLocalEnv(report: Report): { get: GetEnv } & AsyncDisposable {
   let started: ReturnType<typeof startLocalEnv> | undefined;
   return {
     async get() {
-      const ground = await (started ??= startLocalEnv({ name: `bench-${process.pid}`, report }));
-      const { local } = ground;
+      const env = await (started ??= startLocalEnv({ name: `bench-${process.pid}`, report }));
+      const { local } = env;
       if (local === undefined) throw new Error('benchmarks run inside a local cluster');
-      return { ...ground, local };
+      return { ...env, local };
     },
     async [Symbol.asyncDispose]() {
       // A cluster that did not start has already ended.

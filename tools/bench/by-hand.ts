@@ -13,8 +13,9 @@ import {
   memberService,
   peerURL,
   type ManualPodOptions,
+  withRestore,
 } from './manifests.ts';
-import type { ActByHand } from './probing.ts';
+import type { Act } from './probing.ts';
 
 interface ScriptContext {
   readonly api: Api;
@@ -24,7 +25,7 @@ interface ScriptContext {
 }
 
 /** Performs the act without the operator. Resolves when the script has nothing left to do. `chosen`: the members that it affects. */
-export async function runByHand(script: ScriptContext, act: ActByHand, chosen: readonly string[]): Promise<void> {
+export async function runByHand(script: ScriptContext, act: Act, chosen: readonly string[]): Promise<void> {
   const { api, namespace, before } = script;
   const names = await leaderLast(before);
   switch (act.kind) {
@@ -33,6 +34,8 @@ export async function runByHand(script: ScriptContext, act: ActByHand, chosen: r
       if (names.length === 0) return createCluster(script, { state: 'new', members });
       return members.length > 0 ? addMembers(script, members, names) : removeMembers(script, names.slice(0, -act.size));
     }
+    case 'restore':
+      return createCluster(script, { state: 'new', members: newNames(act.size), snapshot: act.file });
     case 'deletePod':
       await Promise.all(chosen.map((name) => replacePod(script, name)));
       return;
@@ -76,7 +79,7 @@ async function makeMembers(
   const objects = names.flatMap((name) => [
     api.create(serviceKind, memberService({ namespace, name })),
     api.create(claimKind, memberClaim({ namespace, name })),
-    api.create(podKind, memberPod({ namespace, name }, pod)),
+    api.create(podKind, withRestore(memberPod({ namespace, name }, pod), pod.snapshot)),
   ]);
   await Promise.all(objects);
 }

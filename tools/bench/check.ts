@@ -8,13 +8,13 @@ import { clusterName } from './manifests.ts';
 import type { Measurement } from './page.ts';
 import { inNamespace, type LocalEnv, type LocalTrial } from './trial.ts';
 
-export function measureCheck(ground: LocalEnv, runs: number, report: (line: string) => void): Promise<Measurement[]> {
-  return inNamespace(ground, 'bench-check', report, async (trial) => {
-    await applyCluster(trial, clusterName, { size: 3, tls: requireTLS });
+export function measureCheck(env: LocalEnv, runs: number, report: (line: string) => void): Promise<Measurement[]> {
+  return inNamespace(env, 'bench-check', report, async (scenarioRun) => {
+    await applyCluster(scenarioRun, clusterName, { size: 3, tls: requireTLS });
     const measure = async (figure: 'p99' | 'longestGap', ...faults: readonly Fault[]): Promise<number[]> => {
       const values: number[] = [];
       for (let run = 0; run < runs; run += 1)
-        values.push(parseMilliseconds((await runCheckOperation(trial, faults))[figure]));
+        values.push(parseMilliseconds((await runCheckOperation(scenarioRun, faults))[figure]));
       return values;
     };
     return [
@@ -27,20 +27,20 @@ export function measureCheck(ground: LocalEnv, runs: number, report: (line: stri
 
 const parseMilliseconds = (span = ''): number => Number.parseFloat(span) * (span.endsWith('ms') ? 1 : 1000);
 
-async function runCheckOperation(trial: LocalTrial, faults: readonly Fault[]): Promise<CheckStatus> {
-  await waitUntilSettled(trial, clusterName);
-  const at = { namespace: trial.namespace, name: `check-${String(Date.now())}` };
+async function runCheckOperation(run: LocalTrial, faults: readonly Fault[]): Promise<CheckStatus> {
+  await waitUntilSettled(run, clusterName);
+  const at = { namespace: run.namespace, name: `check-${String(Date.now())}` };
   const object: object = {
     metadata: at,
     spec: { clusterName, type: 'CheckPerformance', check: { duration: '30s', faults } },
   };
-  await trial.api.create(etcdOperations, object);
+  await run.api.create(etcdOperations, object);
   const {
     result,
     message,
     check: figures = {},
   } = await until('the test to end', async () => {
-    const { status } = await trial.api.get(etcdOperations, at);
+    const { status } = await run.api.get(etcdOperations, at);
     return status?.result === undefined ? { seen: status?.message ?? '' } : { is: status };
   });
   if (result !== 'Succeeded') throw new Error(message);

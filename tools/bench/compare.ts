@@ -19,10 +19,10 @@ const faultSteps: readonly Step[] = [
 const rolloutStep: Step = { title: 'another argument of etcd', act: { kind: 'newArgument' } };
 
 /** What happens in one run. */
-type Run = (trial: ComparedTrial, note: RecordMeasured) => Promise<void>;
+type Run = (run: ComparedTrial, note: RecordMeasured) => Promise<void>;
 
 const runs = {
-  create: async (trial, note) => note(await measureCreation(trial)),
+  create: async (run, note) => note(await measureCreation(run)),
   repair: runOfSteps([], faultSteps),
   drain: drainNodes,
   change: runOfSteps([rolloutStep], [rolloutStep]),
@@ -31,11 +31,11 @@ const runs = {
 
 /** A run that creates a cluster, and measures first the `quiet` steps and then those under writes. */
 function runOfSteps(quiet: readonly Step[], underWrites: readonly Step[]): Run {
-  return async (trial, note) => {
-    await measureCreation(trial);
-    for (const step of quiet) note(await measureStep(trial, step));
-    await atRest(trial);
-    const busy = await withWriter(trial);
+  return async (run, note) => {
+    await measureCreation(run);
+    for (const step of quiet) note(await measureStep(run, step));
+    await atRest(run);
+    const busy = await withWriter(run);
     for (const { title, act } of underWrites) note(await measureStep(busy, { title: `${title}, under writes`, act }));
   };
 }
@@ -50,7 +50,7 @@ interface CompareOptions {
 }
 
 export async function compare(
-  ground: LocalEnv,
+  env: LocalEnv,
   { name, times, report }: CompareOptions,
 ): Promise<readonly ComparisonRow[]> {
   const all: (Measured & { readonly by: Actor })[] = [];
@@ -64,11 +64,11 @@ export async function compare(
         all.push({ ...measured, by });
         longestGap = Math.max(longestGap, measured.gapMs ?? 0);
       };
-      await inNamespace(ground, namespace, report, async (trial) => {
-        await runs[name]({ ...trial, by }, note);
+      await inNamespace(env, namespace, report, async (scenarioRun) => {
+        await runs[name]({ ...scenarioRun, by }, note);
         if (by === 'hand' || longestGap < unusualGapMs) return;
         const why = new Error(`no write was acknowledged for ${longestGap.toFixed(0)} ms`);
-        report(`${namespace}: ${why.message}: see ${await saveDiagnostics(trial, namespace, why)}`);
+        report(`${namespace}: ${why.message}: see ${await saveDiagnostics(scenarioRun, namespace, why)}`);
       });
     }
   }

@@ -6,28 +6,28 @@ import { clusterName, memberPod } from './manifests.ts';
 import { measureCreation, type RecordMeasured } from './steps.ts';
 import { atRest, gapSince, withWriter, type ComparedTrial } from './trial.ts';
 
-export async function drainNodes(trial: ComparedTrial, note: RecordMeasured): Promise<void> {
-  await measureCreation(trial);
-  await atRest(trial);
-  const busy = await withWriter(trial);
+export async function drainNodes(run: ComparedTrial, note: RecordMeasured): Promise<void> {
+  await measureCreation(run);
+  await atRest(run);
+  const busy = await withWriter(run);
   const from = Date.now();
-  for (const [index, node] of (await nodeNames(trial)).entries()) {
+  for (const [index, node] of (await nodeNames(run)).entries()) {
     const startedAt = Date.now();
-    await (trial.by === 'operator' ? drain(trial, node) : drainByHand(trial, node));
+    await (run.by === 'operator' ? drain(run, node) : drainByHand(run, node));
     note({ title: `node ${index + 1} drained`, ms: Date.now() - startedAt });
-    await setCordoned(trial, false, node);
+    await setCordoned(run, false, node);
   }
   const ms = Date.now() - from;
-  await atRest(trial);
+  await atRest(run);
   note({ title: 'all three nodes drained, under writes', ms, gapMs: await gapSince(busy, from) });
 }
 
 /** Without the operator, a person has to create the Pod again. The Pod waits until its node is uncordoned. */
-async function drainByHand(trial: ComparedTrial, node: string): Promise<void> {
-  const { api, namespace } = trial;
-  const found = await memberPods(trial, clusterName);
+async function drainByHand(run: ComparedTrial, node: string): Promise<void> {
+  const { api, namespace } = run;
+  const found = await memberPods(run, clusterName);
   const members = found.map(({ metadata }) => metadata.name);
-  await drain(trial, node, ['--pod-selector=app.kubernetes.io/name=etcd', '--force']);
+  await drain(run, node, ['--pod-selector=app.kubernetes.io/name=etcd', '--force']);
   for (const { metadata, spec } of found) {
     if (spec?.nodeName !== node) continue;
     await api.create(podKind, memberPod({ namespace, name: metadata.name }, { state: 'existing', members }));

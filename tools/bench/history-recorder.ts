@@ -28,9 +28,9 @@ const measuredMs = 60_000;
 
 export async function measureRecorder(around: HistoryBenchContext): Promise<RecorderFigures> {
   await using recording = await Recording.open('3.6');
-  const { ground } = recording;
+  const { env } = recording;
   recording.store = around.store;
-  recording.members = [recording.first, ground.place('b'), ground.place('c')];
+  recording.members = [recording.first, env.place('b'), env.place('c')];
   await recording.startMembers();
   const members = recording.members.map((place) => () => memberCpuSeconds(place));
   using writer = startWrites(recording, around.load);
@@ -47,7 +47,7 @@ export async function measureRecorder(around: HistoryBenchContext): Promise<Reco
     await beforeNextSegment(recording);
     return Date.now();
   });
-  await Promise.all(recording.members.map((place) => ground.stop(place)));
+  await Promise.all(recording.members.map((place) => env.stop(place)));
   const { revision } = (await recording.replay(undefined, join(around.root, identitiesFolder))).hash;
   const [cpuPercent = 0, ...beside] = recorded.result;
   return {

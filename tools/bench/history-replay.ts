@@ -16,25 +16,25 @@ const compaction = 300;
 
 /** Resolves to the milliseconds that each restore of the hour took longer than one of the snapshot. */
 export async function measureReplay(around: HistoryBenchContext, runs: number): Promise<readonly number[]> {
-  const ground = await realEtcd('3.6');
+  const env = await realEtcd('3.6');
   try {
-    await storeOneHour(ground, around);
+    await storeOneHour(env, around);
     const all: number[] = [];
     for (let run = 0; run < runs; run += 1)
-      all.push((await timeRestore(ground, around, 'Newest')) - (await timeRestore(ground, around, 'Snapshot')));
+      all.push((await timeRestore(env, around, 'Newest')) - (await timeRestore(env, around, 'Snapshot')));
     return all;
   } finally {
-    await ground.close();
+    await env.close();
   }
 }
 
 /** Stores an hour of history. The recorder's code writes the segments, without waiting for the hour. */
-async function storeOneHour(ground: RealTestEnv, { load, recipients, store }: HistoryBenchContext): Promise<void> {
-  const source = new ManualHistory(ground, 'source', recipients);
+async function storeOneHour(env: RealTestEnv, { load, recipients, store }: HistoryBenchContext): Promise<void> {
+  const source = new ManualHistory(env, 'source', recipients);
   await source.start();
   await source.put('first');
   await source.snapshot();
-  await ground.stop(source.place);
+  await env.stop(source.place);
   const began = source.second;
   for (let second = 0; second < 3_600; second += interval) {
     source.second = began + second;
@@ -47,13 +47,13 @@ async function storeOneHour(ground: RealTestEnv, { load, recipients, store }: Hi
 }
 
 async function timeRestore(
-  ground: RealTestEnv,
+  env: RealTestEnv,
   around: HistoryBenchContext,
   target: 'Snapshot' | 'Newest',
 ): Promise<number> {
-  const { version } = ground;
-  const { name, host, peerURL } = ground.place('restored');
-  const volume = join(ground.folder, name);
+  const { version } = env;
+  const { name, host, peerURL } = env.place('restored');
+  const volume = join(env.folder, name);
   const folder = join(volume, 'restore');
   const copy = join(volume, 'copy');
   const dataDir = join(volume, 'data');

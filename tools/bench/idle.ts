@@ -31,21 +31,21 @@ export interface IdleCosts {
   readonly replicas: readonly ReplicaCosts[];
 }
 
-export async function measureIdle(ground: LocalEnv, report: (line: string) => void): Promise<IdleCosts> {
-  return inNamespace(ground, namespace, report, async (trial) => {
-    await applyCluster(trial, clusterName, { size: 3 });
-    await waitUntilSettled(trial, clusterName);
-    return measureCosts(trial, 'one cluster', report);
+export async function measureIdle(env: LocalEnv, report: (line: string) => void): Promise<IdleCosts> {
+  return inNamespace(env, namespace, report, async (run) => {
+    await applyCluster(run, clusterName, { size: 3 });
+    await waitUntilSettled(run, clusterName);
+    return measureCosts(run, 'one cluster', report);
   });
 }
 
-async function measureCosts(ground: TestEnv, title: string, report: (line: string) => void): Promise<IdleCosts> {
+async function measureCosts(env: TestEnv, title: string, report: (line: string) => void): Promise<IdleCosts> {
   report(`${title}: waiting until all is calm, then measuring`);
   await sleep(settleMs);
-  const seen = [await scrapeReplicas(ground)];
+  const seen = [await scrapeReplicas(env)];
   for (let look = 0; look < sampleCount; look++) {
     await sleep((minutes * 60_000) / sampleCount);
-    seen.push(await scrapeReplicas(ground));
+    seen.push(await scrapeReplicas(env));
   }
   return { title, replicas: allReplicaCosts(seen, minutes) };
 }

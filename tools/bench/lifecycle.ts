@@ -30,10 +30,10 @@ export async function measureLifecycle(
   await requireFreeDisk(localClusterGigabytes + gigabytes * Math.max(...chosen.map((step) => steps[step].copies)));
   const env = await getEnv();
   if (chosen.includes('upgrade')) await env.local.loadImage((await ensureImage('etcd-3.7', report)).archive);
-  await inNamespace(env, 'lifecycle', report, async (trial) => {
-    await using monitor = new Monitor(trial, gigabytes, report);
-    const run = { ...trial, gigabytes, monitor };
-    await createCertificate(trial, [sourceName, clusterName]);
+  await inNamespace(env, 'lifecycle', report, async (scenarioRun) => {
+    await using monitor = new Monitor(scenarioRun, gigabytes, report);
+    const run = { ...scenarioRun, gigabytes, monitor };
+    await createCertificate(scenarioRun, [sourceName, clusterName]);
     await fill(run, chosen.includes('migrate') ? sourceName : clusterName);
     for (const step of chosen) await steps[step].run(run);
     monitor.expectNoOOMKills();

@@ -2,6 +2,8 @@
 import { labels } from '../../src/crd/labels.ts';
 import type { DisruptionBudgetObject, Claim, Pod, Service } from '../../src/kube/objects.ts';
 import { versions } from '../build/catalog.mjs';
+import { operatorSettings } from '../build/operator-image.ts';
+import type { SnapshotFile } from './probing.ts';
 
 export const clusterName = 'etcd';
 
@@ -51,6 +53,7 @@ export interface ManualPodOptions {
   readonly state: 'new' | 'existing';
   readonly members: readonly string[];
   readonly args?: readonly string[];
+  readonly snapshot?: SnapshotFile;
 }
 
 export function memberPod(member: MemberName, { state, members, args = [] }: ManualPodOptions): Pod {
@@ -104,4 +107,35 @@ export function memberPod(member: MemberName, { state, members, args = [] }: Man
       volumes: [{ name: 'data', persistentVolumeClaim: { claimName: name } }],
     },
   };
+}
+
+const download = '/var/lib/etcd/snapshot.db';
+
+/** What `zstd -d` does. No image of the local cluster has that program. */
+const decompression = `fs.createReadStream(process.argv[1], { highWaterMark: 2 ** 20 }).pipe(zlib.createZstdDecompress({ chunkSize: 2 ** 20 })).pipe(fs.createWriteStream('${download}'))`;
+
+/** Before etcd starts, the Pod fetches the snapshot and runs `etcdutl snapshot restore`. */
+export function withRestore(pod: Pod, snapshot: SnapshotFile | undefined): Pod {
+  const { containers: [etcd] = [], volumes = [] } = { ...pod.spec };
+  if (snapshot === undefined || etcd === undefined) return pod;
+  const { readinessProbe: _, args = [], volumeMounts = [], ...same } = etcd;
+  const identity = args.filter((arg) => /^--(name|data-dir|initial-advertise-peer-urls|initial-cluster)=/.test(arg));
+  const fetch = [...operatorSettings.entrypoint.slice(0, 1), '--eval', decompression, `/store/${snapshot.path}`];
+  const initContainers = [
+    {
+      ...same,
+      name: 'fetch',
+      image: snapshot.image,
+      command: fetch,
+      volumeMounts: [...volumeMounts, { name: 'store', mountPath: '/store' }],
+    },
+    {
+      ...same,
+      name: 'restore',
+      command: ['/usr/local/bin/etcdutl', 'snapshot', 'restore', download, ...identity],
+      volumeMounts,
+    },
+  ];
+  const store = { name: 'store', persistentVolumeClaim: { claimName: 'backups' } };
+  return { ...pod, spec: { ...pod.spec, initContainers, containers: [etcd], volumes: [...volumes, store] } };
 }

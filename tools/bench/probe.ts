@@ -1,10 +1,10 @@
 // Runs inside the local cluster, where Pods can be dialled. The probe does one thing to an etcd cluster, and prints how long that took.
 // It asks every member of etcd itself, and never looks at the status of the operator.
 import { openApi, type Api } from '../../test/support/e2e/api.ts';
-import { etcdClusters, podKind } from '../../test/support/e2e/kinds.ts';
+import { etcdClusters, podKind, serviceKind } from '../../test/support/e2e/kinds.ts';
 import { isReady, clusterSelector, uidsOf, type MemberPod } from '../../test/support/e2e/members.ts';
 import { runByHand } from './by-hand.ts';
-import { listMembers, retryUntilSuccess, readKey, isLeader } from './gateway.ts';
+import { listMembers, retryUntilSuccess, readKey, isLeader, callGateway } from './gateway.ts';
 import { loseVolume } from './lose-volume.ts';
 import { clusterName } from './manifests.ts';
 import type { Act, ProbeResult, ProbeTask, MemberRole } from './probing.ts';
@@ -20,9 +20,8 @@ async function probe(api: Api): Promise<ProbeResult> {
   const chosen = 'who' in act ? await chooseMember(before, act.who) : [];
   const replaced = act.kind === 'newArgument' ? uidsOf(before) : [];
   const from = Date.now();
-  await (by === 'hand' && act.kind !== 'restore'
-    ? runByHand({ api, namespace, before }, act, chosen)
-    : runByOperator(api, act, chosen));
+  await (by === 'hand' ? runByHand({ api, namespace, before }, act, chosen) : runByOperator(api, act, chosen));
+  const firstWriteMs = act.kind === 'restore' ? firstWrite(api).then(() => Date.now() - from) : undefined;
   await retryUntilSuccess(`${namespace}: ${voters} serving voters`, async () => {
     const found = await membersOf(api);
     if (found.length !== voters || found.some(({ metadata }) => replaced.includes(metadata.uid))) throw notYet;
@@ -33,7 +32,15 @@ async function probe(api: Api): Promise<ProbeResult> {
     const found = await membersOf(api);
     if (found.length !== voters || !found.every(isReady)) throw notYet;
   });
-  return { from, ms };
+  return { from, ms, firstWriteMs: await firstWriteMs };
+}
+
+/** At the address of the client Service, because DNS remembers a missing name. */
+async function firstWrite(api: Api): Promise<void> {
+  const { spec } = await retryUntilSuccess('the client Service', () =>
+    api.get(serviceKind, { namespace, name: 'etcd-client' }),
+  );
+  await retryUntilSuccess('a write', () => callGateway(spec?.clusterIP ?? '', 'kv/put', { key: btoa('first') }));
 }
 
 const notYet = new Error('not yet');

@@ -8,12 +8,17 @@ export type Actor = 'operator' | 'hand';
 
 export type MemberRole = 'leader' | 'follower';
 
-export type Act =
-  | ActByHand
-  /** A new cluster starts with a snapshot. */
-  | { readonly kind: 'restore'; readonly size: number; readonly snapshotName: string };
+/** Where a script finds a snapshot, and with what it decompresses that. */
+export interface SnapshotFile {
+  /** On the PVC `backups`. */
+  readonly path: string;
+  /** An image with Node. */
+  readonly image: string;
+}
 
-export type ActByHand =
+export type Act =
+  /** A new cluster starts with a snapshot. */
+  | { readonly kind: 'restore'; readonly size: number; readonly snapshotName: string; readonly file: SnapshotFile }
   /** From nothing, or from another size. */
   | { readonly kind: 'resize'; readonly size: number }
   | { readonly kind: 'deletePod'; readonly who: MemberRole }
@@ -32,6 +37,8 @@ export interface ProbeResult {
   readonly from: number;
   /** Until each voter answered a linearizable read. */
   readonly ms: number;
+  /** For a restore: until the client Service acknowledged a write. */
+  readonly firstWriteMs?: number | undefined;
 }
 
 const probeFile = fileURLToPath(new URL('probe.ts', import.meta.url));

@@ -1,13 +1,15 @@
-// The second part of the benchmark `snapshot`: a new cluster starts with a snapshot. The clock stops when three voters serve.
+// The second part of the benchmark `snapshot`: a new cluster starts with a snapshot, by the operator and by hand.
 import { randomBytes } from 'node:crypto';
 import { applyCluster, deleteCluster, waitUntilSettled } from '../../test/support/e2e/etcdcluster.ts';
 import { put } from '../../test/support/e2e/etcd.ts';
-import { memberClaims, memberPods } from '../../test/support/e2e/members.ts';
+import { memberClaims, memberPods, namesOf } from '../../test/support/e2e/members.ts';
 import { waitForSnapshot, createBackupClaim, createSnapshot } from '../../test/support/e2e/snapshots.ts';
 import { until } from '../../test/support/e2e/wait.ts';
+import { imageReference } from '../build/images.ts';
+import { rowsOf } from './compare.ts';
 import { clusterName } from './manifests.ts';
-import type { ComparisonRow, Timing } from './page.ts';
-import { runProbe } from './probing.ts';
+import type { ComparisonRow } from './page.ts';
+import { runProbe, type Actor, type SnapshotFile } from './probing.ts';
 import { inNamespace, type LocalEnv, type LocalTrial } from './trial.ts';
 
 const namespace = 'bench-restore';
@@ -21,45 +23,67 @@ const databaseSizeMB = 300;
 const snapshotName = 'filled';
 
 export async function measureRestore(
-  ground: LocalEnv,
+  env: LocalEnv,
   runs: number,
   report: (line: string) => void,
-): Promise<ComparisonRow> {
-  return inNamespace(ground, namespace, report, async (trial) => {
-    await createBackupClaim(trial);
-    await applyCluster(trial, sourceCluster, { size: 1, storage: { size: '2Gi' } });
-    await waitUntilSettled(trial, sourceCluster);
-    await fill(trial);
-    await createSnapshot(trial, snapshotName, { clusterName: sourceCluster });
-    await waitForSnapshot(trial, snapshotName);
-    const operator: Timing[] = [];
-    for (let run = 0; run < runs; run += 1) operator.push({ ms: await restoreOnce(trial) });
-    return { title: `restore of ${databaseSizeMB} MB`, operator, hand: [] };
+): Promise<readonly ComparisonRow[]> {
+  return inNamespace(env, namespace, report, async (scenarioRun) => {
+    await createBackupClaim(scenarioRun);
+    await applyCluster(scenarioRun, sourceCluster, { size: 1, storage: { size: '2Gi' } });
+    await waitUntilSettled(scenarioRun, sourceCluster);
+    await fill(scenarioRun);
+    await createSnapshot(scenarioRun, snapshotName, { clusterName: sourceCluster });
+    const { uri = '' } = (await waitForSnapshot(scenarioRun, snapshotName)).status ?? {};
+    const file = { path: uri.replace('pvc://backups/', ''), image: await imageReference('operator') };
+    const all = [];
+    for (let run = 0; run < runs; run += 1)
+      for (const by of ['hand', 'operator'] as const) all.push(...(await restoreOnce(scenarioRun, by, file)));
+    return rowsOf(all);
   });
 }
 
 /** Fills the database with values of one MB. Half of each is random, so compression saves about half. */
-async function fill(trial: LocalTrial): Promise<void> {
-  const [member] = await memberPods(trial, sourceCluster);
+async function fill(run: LocalTrial): Promise<void> {
+  const [member] = await memberPods(run, sourceCluster);
   for (let key = 0; key < databaseSizeMB; key += 1) {
     const value = `${randomBytes(250_000).toString('hex')}${'a text '.repeat(71_428)}`;
-    await put(trial, member?.metadata.name ?? '', `key-${key}`, value);
+    await put(run, member?.metadata.name ?? '', `key-${key}`, value);
   }
 }
 
-async function restoreOnce(trial: LocalTrial): Promise<number> {
-  const act = { kind: 'restore', snapshotName, size: 3 } as const;
-  const { ms } = await runProbe(trial.local, { namespace, by: 'operator', act });
-  await waitUntilSettled(trial, clusterName);
-  await deleteCluster(trial, clusterName);
-  await waitUntilDeleted(trial);
-  return ms;
+async function restoreOnce(run: LocalTrial, by: Actor, file: SnapshotFile) {
+  const act = { kind: 'restore', snapshotName, size: 3, file } as const;
+  const { ms, firstWriteMs = Number.NaN } = await runProbe(run.local, { namespace, by, act });
+  if (by === 'hand') {
+    const members = namesOf(await memberPods(run, clusterName)).flatMap((name) => [
+      `pod/${name}`,
+      `pvc/${name}`,
+      `service/${name}`,
+    ]);
+    await run.kubectl([
+      'delete',
+      `--namespace=${namespace}`,
+      '--grace-period=1',
+      'service/etcd-client',
+      `pdb/${clusterName}`,
+      ...members,
+    ]);
+  } else {
+    await waitUntilSettled(run, clusterName);
+    await deleteCluster(run, clusterName);
+  }
+  await waitUntilDeleted(run);
+  const title = `restore of ${databaseSizeMB} MB`;
+  return [
+    { by, title: `${title}, until the first write`, ms: firstWriteMs },
+    { by, title: `${title}, until three voters`, ms },
+  ];
 }
 
 /** Waits until the Pods and PVCs are gone. The next cluster has the same name, and would wait for them. */
-async function waitUntilDeleted(trial: LocalTrial): Promise<void> {
+async function waitUntilDeleted(run: LocalTrial): Promise<void> {
   await until('the Pods and PVCs of the deleted cluster to end', async () => {
-    const left = [...(await memberPods(trial, clusterName)), ...(await memberClaims(trial, clusterName))];
+    const left = [...(await memberPods(run, clusterName)), ...(await memberClaims(run, clusterName))];
     return left.length === 0 ? { is: true } : { seen: `${left.length} left` };
   });
 }

@@ -26,28 +26,28 @@ interface SnapshotFigures {
 
 export async function measureSnapshot(runs: number, report: Report): Promise<SnapshotFigures> {
   const folder = await mkdtemp(join(tmpdir(), 'bench-snapshot-'));
-  const ground = await realEtcd('3.6');
+  const env = await realEtcd('3.6');
   try {
     await bundleOperator(join(folder, 'app'));
-    const place = ground.place('a');
-    ground.start(place, { state: 'new', members: [place], token: 't' }, { quotaBytes: 4 * 2 ** 30 });
-    await waitUntilReady(ground, place);
+    const place = env.place('a');
+    env.start(place, { state: 'new', members: [place], token: 't' }, { quotaBytes: 4 * 2 ** 30 });
+    await waitUntilReady(env, place);
     await fill(place);
     report(`snapshot: the database has ${databaseSizeMB} MB`);
-    return await measure(ground, place, folder, runs);
+    return await measure(env, place, folder, runs);
   } finally {
-    await ground.close();
+    await env.close();
     await rm(folder, { recursive: true, force: true });
   }
 }
 
-async function waitUntilReady(ground: RealTestEnv, place: MemberSite): Promise<void> {
+async function waitUntilReady(env: RealTestEnv, place: MemberSite): Promise<void> {
   const isReady = (): Promise<boolean> =>
-    ground.etcd.members(place).then(
+    env.etcd.members(place).then(
       () => true,
       () => false,
     );
-  while (!(await isReady())) await ground.tick();
+  while (!(await isReady())) await env.tick();
 }
 
 /** Etcd writes the keys of one batch to the disk together. */

@@ -18,21 +18,21 @@ export type RecordMeasured = (measured: Measured) => void;
 /** etcd accepts a new member only when the voters have been connected for 5 s. */
 const connectedMs = 6_000;
 
-export async function measureStep(trial: ComparedTrial, { title, act }: Step): Promise<Measured> {
-  await atRest(trial);
+export async function measureStep(run: ComparedTrial, { title, act }: Step): Promise<Measured> {
+  await atRest(run);
   await sleep(connectedMs);
-  return { title, ...(await timeAct(trial, act)) };
+  return { title, ...(await timeAct(run, act)) };
 }
 
-async function timeAct(trial: ComparedTrial, act: Act): Promise<Timing> {
-  const { namespace, by, local, writer } = trial;
+async function timeAct(run: ComparedTrial, act: Act): Promise<Timing> {
+  const { namespace, by, local, writer } = run;
   const { from, ms } = await runProbe(local, { namespace, by, act });
   if (writer === undefined) return { ms };
-  await atRest(trial);
-  return { ms, gapMs: await gapSince({ ...trial, writer }, from) };
+  await atRest(run);
+  return { ms, gapMs: await gapSince({ ...run, writer }, from) };
 }
 
-export async function measureCreation(trial: ComparedTrial): Promise<Measured> {
-  const took = await timeAct(trial, { kind: 'resize', size: 3 });
+export async function measureCreation(run: ComparedTrial): Promise<Measured> {
+  const took = await timeAct(run, { kind: 'resize', size: 3 });
   return { title: 'three members from nothing', ...took };
 }

@@ -31,26 +31,26 @@ export interface ComparedTrial extends LocalTrial {
 
 /** Runs in a namespace that is deleted afterwards. After a failure, diagnostics are saved. */
 export async function inNamespace<T>(
-  ground: LocalEnv,
+  env: LocalEnv,
   namespace: string,
   report: Report,
-  run: (trial: LocalTrial) => Promise<T>,
+  run: (scenarioRun: LocalTrial) => Promise<T>,
 ): Promise<T> {
   const checks: (() => Promise<void>)[] = [];
-  const trial = {
-    ...ground,
+  const scenarioRun = {
+    ...env,
     namespace,
     logProgress: () => undefined,
     atEnd: (check: () => Promise<void>) => void checks.unshift(check),
   };
-  await createNamespace(ground.api, namespace);
+  await createNamespace(env.api, namespace);
   try {
-    return await withChecks(() => run(trial), checks);
+    return await withChecks(() => run(scenarioRun), checks);
   } catch (error) {
-    report(`${namespace}: diagnostics of the failure are in ${await saveDiagnostics(trial, namespace, error)}`);
+    report(`${namespace}: diagnostics of the failure are in ${await saveDiagnostics(scenarioRun, namespace, error)}`);
     throw error;
   } finally {
-    await removeNamespace(ground.api, namespace);
+    await removeNamespace(env.api, namespace);
   }
 }
 
@@ -66,28 +66,28 @@ export async function withChecks<T>(run: () => Promise<T>, checks: readonly (() 
 }
 
 /** From now on, the recording writer writes 200 keys a second. */
-export async function withWriter<T extends ComparedTrial>(trial: T): Promise<T & { readonly writer: Writer }> {
-  const endpoint = trial.by === 'hand' ? { endpoint: clientURL(trial.namespace) } : {};
-  return { ...trial, writer: await startWriter(trial, clusterName, { rate: 200, ...endpoint }) };
+export async function withWriter<T extends ComparedTrial>(run: T): Promise<T & { readonly writer: Writer }> {
+  const endpoint = run.by === 'hand' ? { endpoint: clientURL(run.namespace) } : {};
+  return { ...run, writer: await startWriter(run, clusterName, { rate: 200, ...endpoint }) };
 }
 
 /** Waits until nothing is left to do for the operator, or for Kubernetes where the cluster is made by hand. */
-export async function atRest(trial: ComparedTrial): Promise<void> {
-  if (trial.by === 'operator') {
-    await waitUntilSettled(trial, clusterName);
+export async function atRest(run: ComparedTrial): Promise<void> {
+  if (run.by === 'operator') {
+    await waitUntilSettled(run, clusterName);
     return;
   }
   await until('all Pods to be Ready', async () => {
-    const waiting = (await memberPods(trial, clusterName)).filter((pod) => !isReady(pod));
+    const waiting = (await memberPods(run, clusterName)).filter((pod) => !isReady(pod));
     return waiting.length === 0 ? { is: true } : { seen: `${namesOf(waiting).join()} not Ready` };
   });
 }
 
 /** The longest time without an acknowledged write since then, in milliseconds. */
-export async function gapSince(trial: ScenarioRun & { readonly writer: Writer }, from: number): Promise<number> {
+export async function gapSince(run: ScenarioRun & { readonly writer: Writer }, from: number): Promise<number> {
   const window = { from, to: Date.now() };
   // Two seconds more, so that the record also has what the last step does to clients.
-  await trial.writer.waitForWrites(400);
-  const record = `/api/v1/namespaces/${trial.namespace}/pods/${clusterName}-writer:8080/proxy/record`;
-  return longestGap(await trial.api.raw('GET', record), window).ms;
+  await run.writer.waitForWrites(400);
+  const record = `/api/v1/namespaces/${run.namespace}/pods/${clusterName}-writer:8080/proxy/record`;
+  return longestGap(await run.api.raw('GET', record), window).ms;
 }

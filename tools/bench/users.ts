@@ -8,21 +8,21 @@ import type { ComparisonRow, Timing } from './page.ts';
 import { gapSince, inNamespace, type LocalEnv, type LocalTrial } from './trial.ts';
 
 export async function measureUsers(
-  ground: LocalEnv,
+  env: LocalEnv,
   runs: number,
   report: (line: string) => void,
 ): Promise<ComparisonRow> {
   const operator: Timing[] = [];
   for (let run = 0; run < runs; run += 1)
-    operator.push(await inNamespace(ground, `bench-users-${run}`, report, measureOnce));
+    operator.push(await inNamespace(env, `bench-users-${run}`, report, measureOnce));
   return { title: `${manyUsersCount} EtcdUsers with certificates, under writes`, operator, hand: [] };
 }
 
-async function measureOnce(trial: LocalTrial): Promise<Timing> {
-  await applyCluster(trial, clusterName, { size: 3, tls: requireTLS, auth: authDelegatingTo(`${trial.namespace}-*`) });
-  await waitUntilSettled(trial, clusterName);
-  const writer = await startWriter(trial, clusterName, { rate: 200 });
+async function measureOnce(run: LocalTrial): Promise<Timing> {
+  await applyCluster(run, clusterName, { size: 3, tls: requireTLS, auth: authDelegatingTo(`${run.namespace}-*`) });
+  await waitUntilSettled(run, clusterName);
+  const writer = await startWriter(run, clusterName, { rate: 200 });
   const from = Date.now();
-  const { ms } = await createManyUsers(trial, 'crowd');
-  return { ms, gapMs: await gapSince({ ...trial, writer }, from) };
+  const { ms } = await createManyUsers(run, 'crowd');
+  return { ms, gapMs: await gapSince({ ...run, writer }, from) };
 }

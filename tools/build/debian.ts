@@ -9,7 +9,7 @@ import { cacheFolder } from './catalog.mjs';
 const run = promisify(execFile);
 
 /** The folder with the programs of a package. */
-export async function debianPrograms(name: 'prometheus' | 'lua5.4'): Promise<string> {
+export async function debianPrograms(name: 'prometheus' | 'lua5.4' | 'rclone'): Promise<string> {
   const folder = join(cacheFolder(), 'deb', name);
   if (!existsSync(folder)) await unpack([name], folder);
   return join(folder, 'usr/bin');

@@ -28,7 +28,7 @@ export async function clusterCommand(argv: readonly string[]): Promise<number> {
 
 const commandsWithoutArgs: Record<CommandWithoutArgs, (name: string) => Promise<number>> = { up, down, status };
 
-const commandsWithArgs: Record<CommandWithArgs, (cluster: Cluster, words: readonly string[]) => Promise<number>> = {
+const commandsWithArgs: Record<CommandWithArgs, (cluster: Cluster, text: readonly string[]) => Promise<number>> = {
   load,
   kubectl,
   run,

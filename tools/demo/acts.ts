@@ -13,66 +13,66 @@ import { repeatInBackground } from './story.ts';
 const cluster = 'etcd';
 const sample = 'manifests/samples/cluster.yaml';
 
-export async function playActs(trial: ScenarioRun, screen: Screen): Promise<void> {
-  await createThree(trial, screen);
-  const writer = await startWriting(trial, screen);
+export async function playActs(run: ScenarioRun, screen: Screen): Promise<void> {
+  await createThree(run, screen);
+  const writer = await startWriting(run, screen);
   try {
     await using _ = repeatInBackground(async () =>
       screen.live(`writer   ${formatWriterProgress(await writer.progress())}`),
     );
-    await growToFive(trial, writer, screen);
-    await killLeader(trial, writer, screen);
+    await growToFive(run, writer, screen);
+    await killLeader(run, writer, screen);
   } finally {
     screen.live('');
   }
-  await verifyWrites(trial, writer, screen);
+  await verifyWrites(run, writer, screen);
 }
 
-async function createThree(trial: ScenarioRun, screen: Screen): Promise<void> {
+async function createThree(run: ScenarioRun, screen: Screen): Promise<void> {
   screen.chapter('A cluster of three members, each with a volume of its own');
-  await runKubectl(trial, screen, ['apply', '-f', sample], ['apply', '--filename', join(checkout, sample)]);
-  const { status } = await waitUntilSettled(trial, cluster);
+  await runKubectl(run, screen, ['apply', '-f', sample], ['apply', '--filename', join(checkout, sample)]);
+  const { status } = await waitUntilSettled(run, cluster);
   screen.done(
     `Three voters of etcd ${status?.version} serve after ${screen.seconds().toFixed(1)} s; one of them may fail.`,
   );
 }
 
-async function startWriting(trial: ScenarioRun, screen: Screen): Promise<Writer> {
+async function startWriting(run: ScenarioRun, screen: Screen): Promise<Writer> {
   screen.chapter('Four clients write 200 times a second through the Service, and note every answer');
-  const writer = await startWriter(trial, cluster, { rate: 200 });
+  const writer = await startWriter(run, cluster, { rate: 200 });
   screen.done(`It writes: ${formatWriterProgress(await writer.progress())}.`);
   return writer;
 }
 
-async function growToFive(trial: ScenarioRun, writer: Writer, screen: Screen): Promise<void> {
+async function growToFive(run: ScenarioRun, writer: Writer, screen: Screen): Promise<void> {
   screen.chapter('Growing to five, while it writes');
-  await runKubectl(trial, screen, ['scale', 'etcdclusters.etcdoperator.dev', cluster, '--replicas=5']);
-  await waitUntilSettled(trial, cluster);
+  await runKubectl(run, screen, ['scale', 'etcdclusters.etcdoperator.dev', cluster, '--replicas=5']);
+  await waitUntilSettled(run, cluster);
   screen.done(`Five voters after ${screen.seconds().toFixed(1)} s; two of them may fail.`);
   await writer.waitForWrites(100);
   screen.done(`So far ${formatWriterProgress(await writer.progress())}.`);
 }
 
-async function killLeader(trial: ScenarioRun, writer: Writer, screen: Screen): Promise<void> {
+async function killLeader(run: ScenarioRun, writer: Writer, screen: Screen): Promise<void> {
   screen.chapter('The Pod of the leader is deleted, while it writes');
-  const leader = (await getCluster(trial, cluster)).status?.leader ?? '';
-  const at = { namespace: trial.namespace, name: leader };
-  const { uid } = (await trial.api.get(podKind, at)).metadata;
-  await runKubectl(trial, screen, ['delete', 'pod', leader], ['delete', 'pod', leader, '--wait=false']);
+  const leader = (await getCluster(run, cluster)).status?.leader ?? '';
+  const at = { namespace: run.namespace, name: leader };
+  const { uid } = (await run.api.get(podKind, at)).metadata;
+  await runKubectl(run, screen, ['delete', 'pod', leader], ['delete', 'pod', leader, '--wait=false']);
   await until(`${leader} to be back`, async () => {
-    const pod = await trial.api.get(podKind, at);
+    const pod = await run.api.get(podKind, at);
     return pod.metadata.uid !== uid && isReady(pod) ? { is: true } : { seen: `not yet, ${pod.status?.phase}` };
   });
-  await waitUntilSettled(trial, cluster);
+  await waitUntilSettled(run, cluster);
   screen.done(`Healed after ${screen.seconds().toFixed(1)} s: the same member on the same volume, in a new Pod.`);
   await writer.waitForWrites(100);
   screen.done(`So far ${formatWriterProgress(await writer.progress())}.`);
 }
 
-async function verifyWrites(trial: ScenarioRun, writer: Writer, screen: Screen): Promise<void> {
+async function verifyWrites(run: ScenarioRun, writer: Writer, screen: Screen): Promise<void> {
   screen.chapter('The writing ends. Is every acknowledged write on every member?');
   const verdict = await writer.verify(5);
-  const found = await memberPods(trial, cluster);
+  const found = await memberPods(run, cluster);
   for (const { endpoint, keys = 0, revision = 0 } of verdict.members) {
     const pod = found.find(({ metadata }) => endpoint.includes(`//${metadata.name}.`));
     const what = `${keys.toLocaleString('en')} keys at revision ${revision.toLocaleString('en')}`;
@@ -86,7 +86,7 @@ async function verifyWrites(trial: ScenarioRun, writer: Writer, screen: Screen):
     `${maybe} ${maybe === 1 ? 'write' : 'writes'} got no answer and may have happened (on all members, or on none).`,
   );
   screen.line(`The longest time without an acknowledged write was ${longestGap.ms} ms.`);
-  await trial.api.delete(podKind, { namespace: trial.namespace, name: `${cluster}-writer` });
+  await run.api.delete(podKind, { namespace: run.namespace, name: `${cluster}-writer` });
 }
 
 function formatWriterProgress({ acknowledged, maybe, longestGap }: WriterProgress): string {
@@ -94,7 +94,7 @@ function formatWriterProgress({ acknowledged, maybe, longestGap }: WriterProgres
 }
 
 /** Shows a kubectl command and runs it. `really` is what is run where the user would type less. */
-async function runKubectl(trial: ScenarioRun, screen: Screen, words: readonly string[], really = words): Promise<void> {
-  screen.command(`kubectl -n ${trial.namespace} ${words.join(' ')}`);
-  await trial.kubectl(['--namespace', trial.namespace, ...really]);
+async function runKubectl(run: ScenarioRun, screen: Screen, words: readonly string[], really = words): Promise<void> {
+  screen.command(`kubectl -n ${run.namespace} ${words.join(' ')}`);
+  await run.kubectl(['--namespace', run.namespace, ...really]);
 }

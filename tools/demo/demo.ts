@@ -47,26 +47,24 @@ export async function runDemo(options: DemoOptions, screen: Screen): Promise<num
 }
 
 async function runInEnv(options: DemoOptions, screen: Screen, interrupted: Promise<never>): Promise<void> {
-  await using ground = await Promise.race([envFor(options, screen), interrupted]);
+  await using env = await Promise.race([envFor(options, screen), interrupted]);
   screen.done(`The operator runs, two replicas, after ${screen.seconds().toFixed(1)} s.`);
-  const namespace = await newNamespace(ground);
+  const namespace = await newNamespace(env);
   // The last act checks all writes itself, so no check is left for the end.
-  const trial: ScenarioRun = { ...ground, namespace, logProgress: () => undefined, atEnd: () => undefined };
+  const run: ScenarioRun = { ...env, namespace, logProgress: () => undefined, atEnd: () => undefined };
   try {
-    await using _ = narrate(trial, screen);
-    await Promise.race([(options.record === true ? record : playActs)(trial, screen), interrupted]);
+    await using _ = narrate(run, screen);
+    await Promise.race([(options.record === true ? record : playActs)(run, screen), interrupted]);
   } catch (error) {
     if (error instanceof Interrupted) screen.plain('\nInterrupted.');
-    else screen.plain(`\nObjects and logs of the failure are in ${await saveDiagnostics(trial, 'demo', error)}`);
+    else screen.plain(`\nObjects and logs of the failure are in ${await saveDiagnostics(run, 'demo', error)}`);
     throw error;
   } finally {
     screen.plain(
-      options.keep
-        ? keptClusterHelp(namespace, ground.kubeconfig, ground.local?.kubectlPath)
-        : '\nRemoving what was made …',
+      options.keep ? keptClusterHelp(namespace, env.kubeconfig, env.local?.kubectlPath) : '\nRemoving what was made …',
     );
     // The local cluster goes with everything in it.
-    if (!options.keep && ground.local === undefined) await removeNamespace(ground.api, namespace);
+    if (!options.keep && env.local === undefined) await removeNamespace(env.api, namespace);
   }
 }
 

@@ -19,29 +19,29 @@ import type { Screen } from './screen.ts';
 const cluster = 'shop';
 const file = 'docs/recording.svg';
 
-export async function record(trial: ScenarioRun, screen: Screen): Promise<void> {
+export async function record(run: ScenarioRun, screen: Screen): Promise<void> {
   screen.chapter(`The recording for ${file}`);
-  const { writer } = await createClusterWithWriter(trial, cluster, { size: 3 }, { rate: 200 });
+  const { writer } = await createClusterWithWriter(run, cluster, { size: 3 }, { rate: 200 });
   const texts: string[] = [];
   /** Looks each second, until the cluster is healthy as it should be. */
   const show = async (title: string, isDone: (status: EtcdCluster['status']) => boolean): Promise<void> => {
     let found: EtcdCluster;
     do {
-      found = await getCluster(trial, cluster);
+      found = await getCluster(run, cluster);
       texts.push(await frameText(title, found, writer));
       await sleep(1000);
     } while (found.status?.phase !== 'Healthy' || !isDone(found.status));
   };
   await show('Three members, and a client that writes', () => texts.length > 3);
 
-  const { leader } = (await getCluster(trial, cluster)).status ?? {};
-  const [follower] = (await memberPods(trial, cluster)).filter(({ metadata }) => metadata.name !== leader);
+  const { leader } = (await getCluster(run, cluster)).status ?? {};
+  const [follower] = (await memberPods(run, cluster)).filter(({ metadata }) => metadata.name !== leader);
   if (follower === undefined) throw new Error('all members lead');
   const { name } = follower.metadata;
-  await loseClaim(trial, follower);
+  await loseClaim(run, follower);
   await show(`The volume of ${name} is lost`, (now) => now?.members?.every((member) => member.name !== name) === true);
 
-  await applyCluster(trial, cluster, { size: 5 });
+  await applyCluster(run, cluster, { size: 5 });
   await show('From three members to five', (now) => now?.membersReady === '5/5');
 
   const { acknowledged } = await writer.verify(5);

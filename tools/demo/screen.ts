@@ -50,12 +50,12 @@ export class Screen {
   }
 
   /** A command, as the user could have typed it. */
-  command(words: string): void {
-    this.#write(`   ${this.#style('dim', `$ ${words}`)}`);
+  command(text: string): void {
+    this.#write(`   ${this.#style('dim', `$ ${text}`)}`);
   }
 
-  line(words: string): void {
-    this.#write(this.#wrap(`   ${words}`, 3));
+  line(text: string): void {
+    this.#write(this.#wrap(`   ${text}`, 3));
   }
 
   story({ tone, members, subject, words }: StoryLine): void {
@@ -67,44 +67,44 @@ export class Screen {
     this.#write(this.#style('dim', start) + styled);
   }
 
-  done(words: string): void {
-    this.#write(this.#wrap(`   ${this.#style(['green', 'bold'], '✓')} ${words}`, 5));
+  done(text: string): void {
+    this.#write(this.#wrap(`   ${this.#style(['green', 'bold'], '✓')} ${text}`, 5));
   }
 
-  failed(words: string): void {
-    this.#write(`\n${this.#wrap(`   ${this.#style(['red', 'bold'], '✗')} ${words}`, 5)}`);
+  failed(text: string): void {
+    this.#write(`\n${this.#wrap(`   ${this.#style(['red', 'bold'], '✗')} ${text}`, 5)}`);
   }
 
-  plain(words: string): void {
-    this.#write(words);
+  plain(text: string): void {
+    this.#write(text);
   }
 
   /** Replaces the status line at the bottom; an empty text removes it. */
-  live(words: string): void {
+  live(text: string): void {
     if (!this.#out.isTTY) return;
-    this.#live = words === '' ? '' : this.#style('dim', `   ${words}`.slice(0, this.#out.columns - 1));
+    this.#live = text === '' ? '' : this.#style('dim', `   ${text}`.slice(0, this.#out.columns - 1));
     this.#out.write(`\r\u001B[2K${this.#live}`);
   }
 
-  #write(words: string): void {
+  #write(text: string): void {
     const [clear, again] = this.#live === '' ? ['', ''] : ['\r\u001B[2K', this.#live];
-    this.#out.write(`${clear}${words}\n${again}`);
+    this.#out.write(`${clear}${text}\n${again}`);
   }
 
-  #style(style: Style, words: string): string {
-    return styleText(style, words, { stream: this.#out });
+  #style(style: Style, text: string): string {
+    return styleText(style, text, { stream: this.#out });
   }
 
-  #wrap(words: string, indent: number): string {
-    return this.#out.isTTY ? wrap(words, this.#out.columns, indent) : words;
+  #wrap(text: string, indent: number): string {
+    return this.#out.isTTY ? wrap(text, this.#out.columns, indent) : text;
   }
 }
 
 /** Breaks at spaces; further lines begin at the indent. What is narrower than the indent allows stays whole. */
-export function wrap(words: string, columns: number, indent: number): string {
+export function wrap(text: string, columns: number, indent: number): string {
   const lines = [''];
   // The first word keeps the spaces before it.
-  for (const word of words.match(/^\s*\S+|\s+\S+/g) ?? []) {
+  for (const word of text.match(/^\s*\S+|\s+\S+/g) ?? []) {
     const last = lines.length - 1;
     const line = lines[last] ?? '';
     if (line !== '' && line.length + word.length >= columns && indent + 20 < columns) {

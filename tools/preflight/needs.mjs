@@ -27,6 +27,7 @@ export function needsOf(command, args) {
   if (command === 'demo' && args.includes('--existing')) return { ...nothing, kubectl: true };
   const startsCluster =
     command === 'demo' ||
+    (command === 'robustness' && !args.includes('--print')) ||
     (command === 'cluster' && clusterVerb(args) === 'up') ||
     (command === 'bench' && !measuresNothing(args));
   return startsCluster

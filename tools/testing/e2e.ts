@@ -11,28 +11,29 @@ import type { TestOptions } from './options.ts';
 import { indent, type StepResult } from './stage.ts';
 
 type Report = (line: string) => void;
+type ChosenScenarios = Pick<TestSelection, 'scenarios' | 'builds'>;
 
 /** Runs the chosen scenarios. One that could not start counts as failed. */
-export async function runE2e(options: TestOptions, choice: TestSelection, tell: Report): Promise<StepResult> {
+export async function runE2e(options: TestOptions, choice: ChosenScenarios, tell: Report): Promise<StepResult> {
   const verdicts: ScenarioVerdict[] = [];
-  const trouble = await runOnClusters(options, choice, verdicts, tell).catch((error: unknown) => formatError(error));
+  const problem = await runOnClusters(options, choice, verdicts, tell).catch((error: unknown) => formatError(error));
   const passed = verdicts.filter((verdict) => verdict.passed).length;
   const failed = choice.scenarios.length - passed;
   const words = [
     ...verdicts.filter((one) => !one.passed || one.flaky).map(formatVerdict),
-    ...(trouble ? [trouble] : []),
+    ...(problem ? [problem] : []),
   ];
-  return { passed, failed: failed === 0 && trouble ? 1 : failed, words: words.join('\n') };
+  return { passed, failed: failed === 0 && problem ? 1 : failed, words: words.join('\n') };
 }
 
 /** Runs the scenarios on clusters side by side: one that mostly waits leaves the machine to the other. Each takes the next waiting scenario. */
 async function runOnClusters(
   options: TestOptions,
-  { scenarios: chosen, builds }: TestSelection,
+  { scenarios: chosen, builds }: ChosenScenarios,
   verdicts: ScenarioVerdict[],
   tell: Report,
 ): Promise<undefined> {
-  await using grounds = new AsyncDisposableStack();
+  await using envs = new AsyncDisposableStack();
   const running: Promise<unknown>[] = [];
   const waiting = [...chosen];
   const turn = createThrottle();
@@ -42,8 +43,8 @@ async function runOnClusters(
   };
   try {
     for (const [index, order] of laneOrdersFor(options, chosen).entries()) {
-      const ground = grounds.use(await envFor(options, builds, index + 1, tell));
-      const attempt = scenarioAttemptOn(ground, (scenario, words) => tell(`       ${scenario}: ${words}`));
+      const env = envs.use(await envFor(options, builds, index + 1, tell));
+      const attempt = scenarioAttemptOn(env, (scenario, words) => tell(`       ${scenario}: ${words}`));
       running.push(runScenarios({ waiting, order, turn, attempt, tell: told }));
     }
   } finally {

@@ -37,8 +37,8 @@ async function runStep({ name, run }: Step, tell: (line: string) => void): Promi
   return { ...result, told };
 }
 
-export function indent(words: string): string {
-  return words.replace(/^/gm, '       ').trimEnd();
+export function indent(text: string): string {
+  return text.replace(/^/gm, '       ').trimEnd();
 }
 
 function formatError(error: unknown): string {

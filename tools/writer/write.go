@@ -164,22 +164,26 @@ var connects, username, password string
 // Absent: only http. The client reads its certificate again for each connection.
 var secure *tls.Config
 
-func useTLS(folder string) {
+func loadTLS(folder string) *tls.Config {
 	file := func(name string) string { return filepath.Join(folder, name) }
 	info := transport.TLSInfo{CertFile: file("tls.crt"), KeyFile: file("tls.key"), TrustedCAFile: file("ca.crt")}
 	config, err := info.ClientConfig()
 	if err != nil {
 		fail("certificates in %s: %v", folder, err)
 	}
-	secure = config
+	return config
 }
 
 func dial(endpoints []string) (*clientv3.Client, error) {
+	return clientv3.New(clientConfig(endpoints))
+}
+
+func clientConfig(endpoints []string) clientv3.Config {
 	var loginDeadline time.Duration
 	if username != "" {
 		loginDeadline = attemptDeadline
 	}
-	return clientv3.New(clientv3.Config{
+	return clientv3.Config{
 		Username:    username,
 		Password:    password,
 		DialTimeout: loginDeadline,
@@ -193,7 +197,7 @@ func dial(endpoints []string) (*clientv3.Client, error) {
 			Backoff:           backoff.Config{BaseDelay: 100 * time.Millisecond, Multiplier: 1.6, Jitter: 0.2, MaxDelay: time.Second},
 			MinConnectTimeout: attemptDeadline,
 		})},
-	})
+	}
 }
 
 func fail(format string, values ...any) {

@@ -122,6 +122,10 @@ spec:
                 - rule: "!has(self.auth) || !self.auth.enabled || (has(self.tls) && self.tls.client.mode != 'Disabled')"
                   message: "Authentication needs client TLS: set spec.tls.client.mode to Allow or Require"
                   fieldPath: .auth.enabled
+                - rule: "!has(self.bootstrap) || !has(self.bootstrap.fromBackup) || !has(self.bootstrap.fromBackup.policy) || self.bootstrap.fromBackup.policy == 'Never' || (has(self.backup) && has(self.backup.destination))"
+                  message: bootstrap.fromBackup needs backup.destination. Set it, or set the policy to Never
+                - rule: "!has(self.bootstrap) || !has(self.bootstrap.fromBackup) || !has(self.bootstrap.fromBackup.policy) || self.bootstrap.fromBackup.policy == 'Never' || self.storage.medium != 'Memory'"
+                  message: bootstrap.fromBackup needs storage.medium Disk. Set the medium to Disk, or the policy to Never
                 - rule: "!has(self.standby) || !has(self.bootstrap) || !has(self.bootstrap.restore)"
                   message: standby replicates another etcd, and bootstrap.restore starts with a snapshot. Remove one of them
                   fieldPath: .standby
@@ -245,6 +249,8 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.medium != 'Memory' || !has(self.storageClassName)
                       message: "storage.medium Memory uses no volumes: remove storage.storageClassName"
+                    - rule: "!has(self.maxSize) || self.medium != 'Memory'"
+                      message: storage.maxSize needs storage.medium Disk. Set the medium to Disk, or remove maxSize
                     - rule: self.medium != 'Memory' || (!has(self.claimLabels) && !has(self.claimAnnotations))
                       message: "storage.medium Memory uses no PVCs: remove storage.claimLabels and storage.claimAnnotations"
                   type: object
@@ -258,6 +264,13 @@ spec:
                         - rule: (oldSelf.hasValue() && oldSelf.value() == self) || (isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('1Mi')) >= 0)
                           message: storage.size must be a quantity of at least 1Mi, such as 8Gi. Write Mi, Gi, M or G, without B or a space. A number without a unit counts bytes
                           optionalOldSelf: true
+                    maxSize:
+                      x-kubernetes-int-or-string: true
+                      description: "Volumes and quota grow by themselves up to this size: they double when the data fills half of the quota. A new quota restarts the members. If you lower or remove this, nothing shrinks. Default: no automatic growth."
+                      maxLength: 32
+                      x-kubernetes-validations:
+                        - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('1Mi')) >= 0
+                          message: storage.maxSize must be a quantity of at least 1Mi, such as 20Gi. Write Mi, Gi, M or G, without B or a space
                     storageClassName:
                       type: string
                       maxLength: 253
@@ -361,6 +374,9 @@ spec:
                           message: inheritedMetadata.annotations must have valid Kubernetes names like note or example.com/note
                 pod:
                   description: Settings of the Pods of the members.
+                  x-kubernetes-validations:
+                    - rule: "!has(self.volumeMounts) || self.volumeMounts.all(m, has(self.volumes) && self.volumes.exists(v, v.name == m.name))"
+                      message: each entry of pod.volumeMounts needs a volume with its name in pod.volumes
                   type: object
                   properties:
                     labels:
@@ -453,6 +469,114 @@ spec:
                       description: "Seconds that a member has to stop before Kubernetes kills it, from 1 to 3600. Default: 30."
                       minimum: 1
                       maximum: 3600
+                    env:
+                      type: array
+                      maxItems: 64
+                      description: More variables of the container etcd. At most 64. For settings of etcd, use etcd.extraArgs.
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys:
+                        - name
+                      items:
+                        description: A variable, as in a container.
+                        x-kubernetes-validations:
+                          - rule: "!has(self.valueFrom) || !has(self.value) || self.value == ''"
+                            message: a variable in pod.env has either value or valueFrom. Remove one of them
+                        type: object
+                        properties:
+                          name:
+                            type: string
+                            maxLength: 253
+                            description: Name of the variable.
+                            minLength: 1
+                            x-kubernetes-validations:
+                              - rule: self.matches('^[a-zA-Z_][a-zA-Z0-9_.-]*$') && !self.matches('^(ETCD_.*|ETCDCTL_.*|GOMAXPROCS|GOMEMLIMIT|MEMORY_LIMIT_MIB|OTEL_EXPORTER_OTLP_CERTIFICATE)$')
+                                message: a name in pod.env must be that of a variable, and not ETCD_*, ETCDCTL_*, GOMAXPROCS, GOMEMLIMIT or another one of the operator. Set flags of etcd in etcd.extraArgs
+                          value:
+                            type: string
+                            maxLength: 16384
+                            description: The value. Kubernetes replaces $(NAME) by an earlier variable.
+                          valueFrom:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                            description: Where the value is, as in a container. Use secretKeyRef if it has a password.
+                        required:
+                          - name
+                    volumes:
+                      type: array
+                      maxItems: 16
+                      description: More volumes, for volumeMounts. At most 16.
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys:
+                        - name
+                      items:
+                        description: A volume with one of secret, configMap and emptyDir.
+                        x-kubernetes-validations:
+                          - rule: self.name.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$') && [has(self.secret), has(self.configMap), has(self.emptyDir)].exists_one(given, given)
+                            message: each entry of pod.volumes needs a name of lower case letters, digits and dashes, and exactly one of secret, configMap and emptyDir
+                        type: object
+                        properties:
+                          name:
+                            type: string
+                            maxLength: 58
+                            description: Name of the volume.
+                            minLength: 1
+                          secret:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                            description: A Secret, as in a Pod.
+                          configMap:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                            description: A ConfigMap, as in a Pod.
+                          emptyDir:
+                            description: An empty folder, as in a Pod.
+                            type: object
+                            properties:
+                              medium:
+                                type: string
+                                enum:
+                                  - ""
+                                  - Memory
+                                description: Memory, or empty for the disk of the node.
+                              sizeLimit:
+                                x-kubernetes-int-or-string: true
+                                description: Above this size, Kubernetes evicts the member.
+                                maxLength: 32
+                        required:
+                          - name
+                    volumeMounts:
+                      type: array
+                      maxItems: 16
+                      description: More mounts of the container etcd, so that etcd.extraArgs can name a file. At most 16.
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys:
+                        - mountPath
+                      items:
+                        description: A mount, as in a container.
+                        type: object
+                        properties:
+                          name:
+                            type: string
+                            maxLength: 58
+                            description: Name of the volume.
+                            minLength: 1
+                          mountPath:
+                            type: string
+                            maxLength: 253
+                            description: The path in the container.
+                            x-kubernetes-validations:
+                              - rule: self.matches('^(/[.]?[a-zA-Z0-9_][a-zA-Z0-9_.-]*)+/?$') && !self.matches('^/((var|var/lib|etc|usr|usr/local)/?|(var/lib/etcd|etc/etcd|etc/hosts|etc/resolv[.]conf|usr/local/bin|dev|proc|sys)(/.*)?)$')
+                                message: a mountPath in pod.volumeMounts must be a plain absolute path, such as /etc/jwt, and apart from /var/lib/etcd, /etc/etcd, /usr/local/bin and the files of the system
+                          subPath:
+                            type: string
+                            maxLength: 253
+                            description: "A path in the volume. Default: all of it."
+                          readOnly:
+                            type: boolean
+                            description: "The container cannot write there. Default: false."
+                        required:
+                          - name
+                          - mountPath
                 etcd:
                   description: Settings of etcd. Fields that you leave out keep the default of etcd, or the default that the field names.
                   default:
@@ -1408,7 +1532,7 @@ spec:
                       enum:
                         - Adopt
                         - Ignore
-                      description: "What to do with the PVCs of an earlier cluster with the same name. Adopt: continue with their members and data. Ignore: start an empty cluster beside them. Default: the operator waits for your choice."
+                      description: "What to do with the PVCs of an earlier cluster with the same name. Adopt: continue with their members and data. Ignore: start a new cluster beside them. Default: the operator waits for your choice."
                     restore:
                       description: Start with the data of a snapshot. You can change this until the first member starts.
                       x-kubernetes-validations:
@@ -1419,6 +1543,9 @@ spec:
                           optionalOldSelf: true
                         - rule: (oldSelf.hasValue() && oldSelf.value() == self) || (!has(self.location) || !has(self.location.file) || !has(self.target) || self.target == 'Snapshot')
                           message: a plain file has no history. Remove target, or set location.cluster instead of location.file
+                          optionalOldSelf: true
+                        - rule: (oldSelf.hasValue() && oldSelf.value() == self) || (!has(self.acceptLoss) || !self.acceptLoss || (has(self.target) && self.target == 'Newest'))
+                          message: acceptLoss needs target Newest. Set the target, or remove acceptLoss
                           optionalOldSelf: true
                       type: object
                       properties:
@@ -1618,7 +1745,7 @@ spec:
                             file:
                               type: string
                               maxLength: 768
-                              description: "Name of a plain database file in the destination, below its prefix: what `etcdctl snapshot save` wrote, or member/snap/db of a data directory. The file can be compressed with gzip or zstd, and encrypted with age."
+                              description: "Name of a plain database file in the destination, below its prefix: what `etcdctl snapshot save` wrote, or member/snap/db of a data directory. The file can be in a tar or zip archive, compressed with gzip or zstd, and encrypted with age."
                               minLength: 1
                           required:
                             - destination
@@ -1640,6 +1767,9 @@ spec:
                           description: "For the target Revision: the last revision that the data has."
                           minimum: 1
                           maximum: 9007199254740991
+                        acceptLoss:
+                          type: boolean
+                          description: "For the newest data, if the store lacks objects, as a replicated bucket can: stop before the first missing one. status.bootstrap.reached says up to when the data is complete. A wrong key, damaged data or an ambiguity still stops the restore. Default: false."
                         decryptionSecret:
                           type: string
                           maxLength: 253
@@ -1647,7 +1777,7 @@ spec:
                         revisionJump:
                           type: integer
                           format: int32
-                          description: "Number of revisions that the restored cluster skips. Clients that watch the old cluster then notice the restore, and read everything again. 0: none. Default: 1000000000, and twice as many after each earlier restore or recovery of the same cluster. Etcd before 3.4.27 skips none. A point-in-time recovery in place always has the default."
+                          description: "Number of revisions that the restored cluster skips. Clients that watch the old cluster then notice the restore, and read everything again. 0: none. Default: 1000000000, and twice as many after each earlier restore or recovery of the same cluster. With bootstrap.fromBackup, the default follows the clock. Etcd before 3.4.27 skips none. A point-in-time recovery in place always has the default."
                           minimum: 0
                         auth:
                           type: string
@@ -1657,6 +1787,24 @@ spec:
                           description: "For a snapshot with authentication. TurnOff: the cluster starts without authentication, and keeps users and roles. Keep: users and passwords are those of the snapshot. This needs tls.client, with client certificates or with auth.enabled. Default: Keep."
                       required:
                         - source
+                    fromBackup:
+                      description: "Disaster recovery: a cluster that is created without data restores the newest state from its own folder in backup.destination. You can add, change and remove this at any time. Retained PVCs, bootstrap.restore and standby go first."
+                      type: object
+                      properties:
+                        policy:
+                          type: string
+                          enum:
+                            - Never
+                            - IfPresent
+                            - Required
+                          description: "Never: start empty. IfPresent: start empty only if the store has nothing of this cluster. Required: never start empty. Default: Never."
+                        decryptionSecret:
+                          type: string
+                          maxLength: 253
+                          description: "Name of a Secret in the same namespace, with private keys of age. The names of its keys do not matter. Default: the snapshot is not encrypted."
+                        acceptLoss:
+                          type: boolean
+                          description: "For the newest data, if the store lacks objects, as a replicated bucket can: stop before the first missing one. status.bootstrap.reached says up to when the data is complete. A wrong key, damaged data or an ambiguity still stops the restore. Default: false."
                 standby:
                   description: "Live migration: makes the new cluster a standby of another etcd. The standby replicates each write there, and serves no client until an EtcdOperation of type Switch takes over. You can set this only when you create the cluster, and remove it only after the takeover. An edit can correct each field in it."
                   x-kubernetes-validations:
@@ -2251,6 +2399,10 @@ spec:
                   type: string
                   maxLength: 32
                   description: The storage.size with which the data has room again. Absent while it has room.
+                grownSize:
+                  type: string
+                  maxLength: 32
+                  description: The size to which storage.maxSize has let the volumes grow. It counts instead of a smaller spec.storage.size.
                 volumeSize:
                   type: string
                   maxLength: 32
@@ -2573,6 +2725,10 @@ spec:
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                       description: The snapshot that the cluster starts with, as in the spec.
+                    noBackupIn:
+                      type: string
+                      maxLength: 253
+                      description: The hash of the location in which bootstrap.fromBackup has found nothing, so that the cluster starts empty.
                     survivors:
                       type: array
                       maxItems: 9
@@ -2690,6 +2846,10 @@ spec:
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                           description: The snapshot that the cluster starts with, as in the spec.
+                        noBackupIn:
+                          type: string
+                          maxLength: 253
+                          description: The hash of the location in which bootstrap.fromBackup has found nothing, so that the cluster starts empty.
                         survivors:
                           type: array
                           maxItems: 9
@@ -3058,6 +3218,9 @@ spec:
                   type: integer
                   format: int64
                   description: The highest raft index that the operator has seen, rounded down to millions. Restored data starts above it, also if a clock is wrong.
+                revisionFromClock:
+                  type: boolean
+                  description: Restored data continues at a revision that follows the clock. True once the spec has had bootstrap.fromBackup.
                 integrity:
                   description: What the operator knows about the data of the members. Absent before the first comparison.
                   type: object

@@ -150,6 +150,9 @@ spec:
                     - rule: (oldSelf.hasValue() && oldSelf.value() == self) || (!has(self.location) || !has(self.location.file) || !has(self.target) || self.target == 'Snapshot')
                       message: a plain file has no history. Remove target, or set location.cluster instead of location.file
                       optionalOldSelf: true
+                    - rule: (oldSelf.hasValue() && oldSelf.value() == self) || (!has(self.acceptLoss) || !self.acceptLoss || (has(self.target) && self.target == 'Newest'))
+                      message: acceptLoss needs target Newest. Set the target, or remove acceptLoss
+                      optionalOldSelf: true
                     - rule: (oldSelf.hasValue() && oldSelf.value() == self) || (!has(self.revisionJump) || !has(self.target) || self.target == 'Snapshot')
                       message: a point-in-time recovery in place chooses its own jump, or clients that watch keys can miss changes. Remove revisionJump
                       optionalOldSelf: true
@@ -351,7 +354,7 @@ spec:
                         file:
                           type: string
                           maxLength: 768
-                          description: "Name of a plain database file in the destination, below its prefix: what `etcdctl snapshot save` wrote, or member/snap/db of a data directory. The file can be compressed with gzip or zstd, and encrypted with age."
+                          description: "Name of a plain database file in the destination, below its prefix: what `etcdctl snapshot save` wrote, or member/snap/db of a data directory. The file can be in a tar or zip archive, compressed with gzip or zstd, and encrypted with age."
                           minLength: 1
                       required:
                         - destination
@@ -373,6 +376,9 @@ spec:
                       description: "For the target Revision: the last revision that the data has."
                       minimum: 1
                       maximum: 9007199254740991
+                    acceptLoss:
+                      type: boolean
+                      description: "For the newest data, if the store lacks objects, as a replicated bucket can: stop before the first missing one. status.bootstrap.reached says up to when the data is complete. A wrong key, damaged data or an ambiguity still stops the restore. Default: false."
                     decryptionSecret:
                       type: string
                       maxLength: 253
@@ -380,7 +386,7 @@ spec:
                     revisionJump:
                       type: integer
                       format: int32
-                      description: "Number of revisions that the restored cluster skips. Clients that watch the old cluster then notice the restore, and read everything again. 0: none. Default: 1000000000, and twice as many after each earlier restore or recovery of the same cluster. Etcd before 3.4.27 skips none. A point-in-time recovery in place always has the default."
+                      description: "Number of revisions that the restored cluster skips. Clients that watch the old cluster then notice the restore, and read everything again. 0: none. Default: 1000000000, and twice as many after each earlier restore or recovery of the same cluster. With bootstrap.fromBackup, the default follows the clock. Etcd before 3.4.27 skips none. A point-in-time recovery in place always has the default."
                       minimum: 0
                     auth:
                       type: string

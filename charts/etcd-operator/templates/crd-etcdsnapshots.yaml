@@ -325,6 +325,47 @@ spec:
                   type: integer
                   format: int32
                   description: How much of the database is in the store.
+                progress:
+                  description: How far the current step is. Absent for work that cannot be measured.
+                  type: object
+                  properties:
+                    done:
+                      type: integer
+                      format: int64
+                      description: The amount that is done.
+                    total:
+                      type: integer
+                      format: int64
+                      description: The whole amount, where it is known.
+                    unit:
+                      type: string
+                      maxLength: 253
+                      description: Bytes, Revisions, Keys, or Entries of the raft log.
+                    secondsLeft:
+                      type: integer
+                      format: int64
+                      description: Estimated time left at updateTime. Absent while the rest does not shrink.
+                    updateTime:
+                      type: string
+                      format: date-time
+                      description: When done or total changed last. They change at most every 5 s.
+                    startTime:
+                      type: string
+                      format: date-time
+                      description: When the measurement for the estimate began.
+                    leftAtStart:
+                      type: integer
+                      format: int64
+                      description: The amount that was left at startTime.
+                  required:
+                    - done
+                    - unit
+                    - updateTime
+                    - startTime
+                earlierClusterID:
+                  type: string
+                  maxLength: 32
+                  description: An earlier etcd cluster with snapshots in the same folder, whose data this cluster possibly lacks.
                 startTime:
                   type: string
                   format: date-time

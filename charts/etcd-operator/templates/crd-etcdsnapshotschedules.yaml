@@ -437,6 +437,10 @@ spec:
                   type: string
                   maxLength: 63
                   description: Name of the newest good EtcdSnapshot of the cluster.
+                earlierClusterID:
+                  type: string
+                  maxLength: 32
+                  description: An earlier etcd cluster with snapshots in the same folder, whose data this cluster possibly lacks.
                 nextScheduleTime:
                   type: string
                   format: date-time

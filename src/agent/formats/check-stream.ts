@@ -36,6 +36,11 @@ export class VerifyingSnapshotStream {
     return this.#reader.bytesRead / Math.max(this.#reader.size, 1);
   }
 
+  /** The bytes of the database that were read, and its size. */
+  get amounts(): { readonly done: number; readonly total: number } {
+    return { done: this.#reader.bytesRead, total: this.#reader.size };
+  }
+
   /** The contents, size and digest of the database. Only available after the end of the stream. */
   database(): VerifiedDatabase {
     if (this.#database === undefined) throw new Bug('the store ended before the snapshot');

@@ -31,8 +31,8 @@ export async function readManifest(name: string, store: Store, listedSize?: numb
     listedSize !== undefined &&
     Math.min(listedSize, maxManifestBytes) !== Math.min(content.length, maxManifestBytes)
   ) {
-    const words = `A manifest of ${listedSize} bytes came with ${content.length}. Check whether a proxy answers in its place`;
-    throw new StoreError('Unreachable', words);
+    const text = `A manifest of ${listedSize} bytes came with ${content.length}. Check whether a proxy answers in its place`;
+    throw new StoreError('Unreachable', text);
   }
   throw Object(value).format > 1
     ? new AgentError('SnapshotTooNew', `A newer operator has written ${name}. Upgrade this operator first.`)

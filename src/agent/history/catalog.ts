@@ -7,7 +7,7 @@ import { tryReadManifest } from '../formats/manifest.ts';
 import { possibleDataNames, dataObjectName, clusterPrefix, manifestsNewestFirst } from '../protocol/names.ts';
 import type { SnapshotManifest } from '../protocol/task.ts';
 import { hasCorruptAlarm } from '../protocol/snapshot-match.ts';
-import { historyFolderOf, hourFolder, indexFolder, parseHistoryIndex, parseSegmentName } from './names.ts';
+import { historyFolderOf, hourFolder, indexFolder, parseHistoryIndex, parseSegmentName, nextHour } from './names.ts';
 import type { HourPartition, HistoryIndex, Invalidation } from './names.ts';
 import { condenseIntoRuns, type ListedSegment, type SegmentRun } from './runs.ts';
 import type { HistoryListing, ListedSnapshot } from './continuous-ranges.ts';
@@ -23,7 +23,7 @@ export class HistoryCatalog {
   presentManifests: readonly string[] = [];
   /** Why the last list could not read the manifest of the newest snapshot. */
   newestManifestError: Error | undefined;
-  readonly #snapshotFolder: string;
+  readonly snapshotFolder: string;
   /** A cache by name: a manifest never changes. Undefined: it is damaged. */
   #manifests = new Map<string, SnapshotManifest | undefined>();
 
@@ -36,7 +36,7 @@ export class HistoryCatalog {
     this.now = now;
     this.store = store;
     this.folder = historyFolderOf(destination, cluster);
-    this.#snapshotFolder = clusterPrefix(destination, cluster);
+    this.snapshotFolder = clusterPrefix(destination, cluster);
   }
 
   /** Lists everything, of all cluster IDs. `continuousRangesOf` says what can be restored with it. */
@@ -48,8 +48,16 @@ export class HistoryCatalog {
         `A newer operator has written ${this.folder}. Upgrade this operator first.`,
       );
     }
-    const snapshots = hours.length === 0 ? [] : await this.listSnapshots();
-    return { runs: await this.listRuns(hours, boundaryRevisions(snapshots, voids)), voids, snapshots, now: this.now() };
+    const snapshots = await this.listSnapshots();
+    const runs = await this.listRuns(await this.withUnmarkedHours(hours), boundaryRevisions(snapshots, voids));
+    return { runs, voids, snapshots, now: this.now() };
+  }
+
+  /** Adds the hours after the last marker that have segments. A replicated bucket can get those before their marker. */
+  async withUnmarkedHours(hours: readonly HourPartition[]): Promise<readonly HourPartition[]> {
+    const [next] = hours.slice(-1).map(nextHour);
+    const hasSegments = next !== undefined && (await this.listSegments(next)).length > 0;
+    return hasSegments ? this.withUnmarkedHours([...hours, next]) : hours;
   }
 
   async listIndex(): Promise<HistoryIndex> {
@@ -85,7 +93,7 @@ export class HistoryCatalog {
 
   /** The snapshots that have all their data, and were not taken of a corrupt cluster. */
   async listSnapshots(): Promise<readonly ListedSnapshot[]> {
-    const sizes = new Map((await this.store.list(this.#snapshotFolder)).map(({ name, size }) => [name, size]));
+    const sizes = new Map((await this.store.list(this.snapshotFolder)).map(({ name, size }) => [name, size]));
     const names = manifestsNewestFirst([...sizes.keys()]);
     this.presentManifests = names.filter((name) => possibleDataNames(name).some((data) => sizes.has(data)));
     this.#manifests = new Map([...this.#manifests].filter(([name]) => sizes.has(name)));
@@ -103,6 +111,14 @@ export class HistoryCatalog {
         ? [{ manifestName, manifest }]
         : [];
     });
+  }
+
+  /** What the last list found wrong with a snapshot, as the end of a sentence. Undefined if it is good, unread, or only lacks its data. */
+  defectOf(manifestName: string): string | undefined {
+    if (!this.#manifests.has(manifestName)) return undefined;
+    const manifest = this.#manifests.get(manifestName);
+    if (manifest === undefined) return 'has a damaged manifest';
+    return hasCorruptAlarm(manifest.contains) ? 'was taken under the alarm CORRUPT' : undefined;
   }
 
   /** Reads a manifest into the cache. One that the store refuses, as in an archive tier, is no base: returns that error. An outage says nothing, and throws. */

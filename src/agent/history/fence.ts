@@ -12,7 +12,7 @@ import { toEtcdError } from '../../etcd/grpc-errors.ts';
 
 /** The cluster to fence. Each call must be bound to the cluster ID of the source: after a switch, the URLs of the source can lead to the standby. */
 export interface FenceTarget {
-  call(): MemberCall;
+  call(): Pick<MemberCall, 'sendUnary' | 'linearizableRead'>;
 }
 
 /** Which write fences and alarms the source cluster has. */

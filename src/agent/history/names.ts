@@ -37,6 +37,11 @@ export interface HourPartition {
 /** The name of the UTC hour that has this time, such as 20260131T09. */
 export const hourAt = (time: number): string => rfc3339(time).replace(/[-:]/g, '').slice(0, 11);
 
+export const nextHour = ({ part, hour }: HourPartition): HourPartition => ({
+  part,
+  hour: hourAt(Date.parse(hour.replace(/(....)(..)(.*)/, '$1-$2-$3:00Z')) + 3_600_000 || 0),
+});
+
 /** The folder name of a generation of backup segments: cluster ID, start time and cause. */
 export const generationName = ({ clusterID, begin, cause }: Generation): string => `${clusterID}/${begin}-${cause}`;
 

@@ -71,7 +71,7 @@ function isPossiblyNewer(other: ContinuousRange, newest: ContinuousRange): boole
 }
 
 /** The most that the timelines of a cluster and its successor can overlap. Clocks that differ by more make `BackedUp` False. */
-const maxHandoverMs = 30_000;
+export const maxHandoverMs = 30_000;
 
 /**
  * Whether `later` follows `earlier` despite a short overlap. After a restore in place, the new recorder can have a clock that is a little behind. The jump of

@@ -105,10 +105,10 @@ const segmentHash = (segment: Omit<Segment, 'hash'>, bytes: Uint8Array): string 
     .digest('hex')
     .slice(0, 16);
 
-const damagedSegmentError = (segment: Segment, words: string): AgentError =>
+const damagedSegmentError = (segment: Segment, text: string): AgentError =>
   new AgentError(
     'SnapshotDamaged',
-    `The history is damaged after revision ${segment.after}: ${words}. The segment is ${segmentName(segment)}.`,
+    `The history is damaged after revision ${segment.after}: ${text}. The segment is ${segmentName(segment)}.`,
   );
 
 /** Throws unless the entries of a segment have exactly the consecutive revisions that its name says. */

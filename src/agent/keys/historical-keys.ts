@@ -24,6 +24,8 @@ export class HistoricalKeyStore implements Disposable {
   readonly #database: DatabaseSync;
   readonly #statements: Readonly<Record<keyof typeof sqlStatements, StatementSync>>;
   #hasModifiedKeys = false;
+  /** No key was ever larger, by `estimatedKeyBytes`. */
+  #largestKeyBytes = 0;
 
   /** Creates the database. The file ends with the Pod, so it needs no journal. The Pod has no writable folder for SQLite's temporary files. */
   constructor(path: string) {
@@ -49,7 +51,9 @@ export class HistoricalKeyStore implements Disposable {
     for (const { key, put } of changes) {
       if (put === undefined) this.#statements.remove.run(key);
       else this.#statements.put.run(key, put.lease, put.value);
-      collectGarbageAfter(put?.value.length ?? 0);
+      const valueBytes = put?.value.length ?? 0;
+      this.#largestKeyBytes = Math.max(this.#largestKeyBytes, key.length + valueBytes + keyOverheadBytes);
+      collectGarbageAfter(valueBytes);
     }
   }
 
@@ -61,7 +65,10 @@ export class HistoricalKeyStore implements Disposable {
   nextBatch(last: Uint8Array | undefined, limits: BatchLimits): readonly HistoricalKey[] {
     const after = last ?? '';
     let count = limits.keys;
-    while (count > 1 && Number(this.#statements.batchBytes.get(after, count)?.['bytes']) > limits.bytes) count >>= 1;
+    const fits = () =>
+      count * this.#largestKeyBytes <= limits.bytes ||
+      Number(this.#statements.batchBytes.get(after, count)?.['bytes']) <= limits.bytes;
+    while (count > 1 && !fits()) count >>= 1;
     const row = { ...this.#statements[count === 1 ? 'single' : 'batch'].get(after, count) };
     const layout: KeyLayout[] = JSON.parse(String(row['layout'] ?? '[]'));
     const takeKey = columnReader(row['keys']);

@@ -22,8 +22,9 @@ export class KeySelection {
   }
 
   /** A prefilter on an encoded message, ten times as fast as decoding it. False: it has no key of this range. */
-  mayOccurIn({ buffer, byteOffset, byteLength }: Uint8Array): boolean {
-    return Buffer.from(buffer, byteOffset, byteLength).includes(this.key);
+  mayOccurIn(message: Uint8Array): boolean {
+    const bytes = Buffer.isBuffer(message) ? message : Buffer.from(message.buffer, message.byteOffset, message.length);
+    return bytes.includes(this.key);
   }
 
   /** Yields the changes of these keys one at a time: an entry can have a million. */

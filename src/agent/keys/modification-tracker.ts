@@ -30,11 +30,17 @@ export class ModificationTracker {
   #trackedRevision: bigint;
   #watch: AsyncGenerator<readonly Transaction[]> | undefined;
   /** The revision of this agent's last write. It never returns to those keys, so they need no mark. */
-  ownRevision = 0n;
+  #ownRevision = 0n;
 
   constructor(context: KeyRestoreContext, previewRevision: bigint) {
     this.#context = context;
     this.#trackedRevision = previewRevision;
+  }
+
+  /** As long as nobody else writes, no watch is needed. */
+  noteOwnWrite(revision: bigint): void {
+    this.#ownRevision = revision;
+    if (this.#watch === undefined && revision === this.#trackedRevision + 1n) this.#trackedRevision = revision;
   }
 
   /** Marks all keys that were modified up to this revision. Call it right after a linearizable read that had this revision. */
@@ -52,7 +58,7 @@ export class ModificationTracker {
   /** The watch has all keys, so it has each revision. */
   #onTransactions(transactions: readonly Transaction[]): void {
     for (const { revision, request } of transactions) {
-      if (revision !== this.ownRevision) this.#markKeys({ kind: 'Transaction', request });
+      if (revision !== this.#ownRevision) this.#markKeys({ kind: 'Transaction', request });
       this.#trackedRevision = revision;
     }
   }

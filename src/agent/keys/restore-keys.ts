@@ -158,7 +158,7 @@ export class KeyRestorer {
       await this.#assertFitsQuota(call, size);
       const revision = await writeKeysIfUnchanged(calls, writes);
       if (revision === undefined) return false;
-      this.#modifications.ownRevision = revision;
+      this.#modifications.noteOwnWrite(revision);
     }
     this.#uncountedBytes += size;
     for (const { key, outcome } of judged) this.#tally.add(key, outcome);

@@ -30,9 +30,9 @@ async function callFeeder(at: FeederEndpoint, path: string, milliseconds: number
     return JSON.parse(said);
   } catch (error) {
     const { code, message } = Object(error);
-    const words = signal.aborted ? 'no answer within the deadline' : (code ?? message);
+    const text = signal.aborted ? 'no answer within the deadline' : (code ?? message);
     const isBusy = body === undefined && signal.aborted && (await acceptsConnections(at.host, feederPort));
-    throw new EtcdError(isBusy ? 'DeadlineExceeded' : 'Unavailable', `the feeder at ${at.host}: ${words}`, {
+    throw new EtcdError(isBusy ? 'DeadlineExceeded' : 'Unavailable', `the feeder at ${at.host}: ${text}`, {
       cause: error,
     });
   }

@@ -67,6 +67,8 @@ export interface HistoryState {
   readonly newerVersions?: readonly { readonly from: string; readonly until: string; readonly version: string }[];
   /** Which snapshots of the cluster's folder have their data. Absent from a recorder of an earlier release. */
   readonly storedSnapshots?: StoredSnapshots;
+  /** The cluster ID of the oldest snapshot in the folder, if it is another one. */
+  readonly earlierClusterID?: string;
   /** The total size of all segments. */
   readonly bytes: number;
   /** The manifest name of the snapshot where `from` begins, or began in the last hour. No retention may delete it, and older bases are not needed. */

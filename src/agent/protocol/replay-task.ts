@@ -16,6 +16,10 @@ export type ReplayOptions = ReplayTarget & {
   readonly ofAnyCluster?: true;
   /** For an unattended restore: it brings what it can, at least a snapshot, and the answer has a warning. */
   readonly orLess?: true;
+  /** With the target Newest: the restore stops before the first missing object, and the answer has a warning. */
+  readonly acceptLoss?: true;
+  /** For `bootstrap.fromBackup`. `intervalMs`: that of the continuous backup. */
+  readonly fromBackup?: { readonly intervalMs: number };
   /** When replacing the data was requested. A later recovery target is a mistake, and must not replace the data when its time has come. */
   readonly askedTime?: string;
   /** With the target Newest: a trial, whose result nobody gets. It replays at least this long a time, if the history has that much. */

@@ -49,3 +49,9 @@ export const mixedRecipientsWarning = (recipients: readonly string[]): string | 
   new Set(recipients.map((recipient) => /^age1(tag)?pq1/.test(recipient))).size > 1
     ? 'The snapshot does not resist quantum computers: `encryption.recipients` also has a classic key.'
     : undefined;
+
+/** Of the other clusters, the one with the highest revision: it has continued the rest, or they have less data. `manifests`: the newest first. */
+export const earlierClusterIDOf = (manifests: readonly SnapshotManifest[], own: string): string | undefined =>
+  manifests
+    .filter(({ cluster: { id } }) => id !== own && /^[\da-f]{1,16}$/.test(id))
+    .sort((a, b) => Number(b.revision) - Number(a.revision))[0]?.cluster.id;

@@ -8,6 +8,7 @@ import type { RecordTask } from './record-task.ts';
 import type { KeysTask } from './keys-task.ts';
 import type { RestoredPoint, ReplayOptions, ReplayTask } from './replay-task.ts';
 import type { FeedTask, FetchBaseTask } from './feed-task.ts';
+import type { InventoryTask } from './inventory-task.ts';
 import type { RestoreVolumePaths } from './volume.ts';
 
 /** The environment variable that has the task as JSON. */
@@ -127,6 +128,8 @@ export interface FinishRestoreTask extends RestoreVolumePaths {
   readonly auth: 'Keep' | 'TurnOff' | 'Require';
   /** The highest raft index that the operator has seen in the cluster that this data replaces. */
   readonly replacedIndex?: number;
+  /** Replaces the revision jump of etcd's tool by one to the revision of the clock. */
+  readonly revisionFromClock?: true;
 }
 
 /** Copies the data of an old member to the volume of the member that will be restored. The old volume is only read. */
@@ -158,6 +161,7 @@ export type AgentTask =
   | CheckTask
   | DeletionTask
   | FindTask
+  | InventoryTask
   | FetchTask
   | FinishRestoreTask
   | CompareTask
@@ -184,6 +188,8 @@ export type AgentAnswer =
       readonly manifestName?: string;
       /** Sentences for the status: the task is done, but not all is as people expect. */
       readonly warning?: string;
+      /** Another etcd cluster with snapshots in the same folder. */
+      readonly earlierClusterID?: string;
       /** The last entry in the log of an old member. */
       readonly lastEntry?: LastRaftEntry;
       readonly reached?: RestoredPoint;
@@ -193,7 +199,7 @@ export type AgentAnswer =
       /** The member has its data. Fetch also answers this if an earlier Pod has done all: it then ends with exit code 1, so nothing follows. */
       readonly isRestored?: true;
     }
-  | { readonly ok: false; readonly reason: FailureReason; readonly message: string };
+  | { readonly ok: false; readonly reason: FailureReason; readonly message: string; readonly databaseBytes?: number };
 
 /** The last entry of a raft log. Of two logs, the one with the higher term is more up to date. With the same term, it is the one with the higher index. */
 export interface LastRaftEntry {
@@ -220,6 +226,10 @@ export type FailureReason =
   | 'SnapshotDamaged' // the store has other data than the agent has stored, or only a part of it
   | 'DecryptionFailed' // no identity of the Secret opens the snapshot
   | 'SnapshotTooNew' // a newer minor of etcd than the target has written the data
+  | 'NoBackup' // a successful listing shows nothing of the cluster
+  | 'BackupStillGrowing'
+  | 'BackupReplaced'
+  | 'BackupIncomplete'
   | 'SnapshotHasAuth'
   | 'SnapshotLacksAuth'
   | 'KeysInterrupted' // the connection to etcd has failed while the agent compared or wrote keys
@@ -228,8 +238,8 @@ export type FailureReason =
   | 'VolumeTooSmall'
   | 'VolumeInUse'; // the data directory has data that is not of this restore
 
-/** A line of the log while the agent works. A snapshot has one percentage for all its steps. */
-export type ProgressLine = Progress | { readonly progressPercent: number };
+/** A line of the log while the agent works. A snapshot adds one percentage for all its steps. */
+export type ProgressLine = Progress & { readonly progressPercent?: number };
 
 /** The JSON object beside the data of each snapshot. It is written last: a snapshot exists only when its manifest does. */
 export interface SnapshotManifest {

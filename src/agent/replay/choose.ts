@@ -10,6 +10,7 @@ import {
   type ListedSnapshot,
   type ContinuousRange,
 } from '../history/continuous-ranges.ts';
+import { backupsByCluster } from '../history/inventory.ts';
 import {
   restorableBounds,
   planRestore,
@@ -20,6 +21,7 @@ import {
 } from '../history/restore-plan.ts';
 import { olderWithHigherRevision } from '../protocol/snapshot-match.ts';
 import type { ReplayOptions, ReplayTarget } from '../protocol/replay-task.ts';
+import { assertContinuesOthers } from './lineage.ts';
 
 /** The snapshot chosen for a restore, the plan for what to replay on it, and a warning if that brings less than was asked. */
 export interface RestoreChoice {
@@ -55,14 +57,18 @@ function chooseForRestore(
   const ofCluster = continuousRangesOf(listing);
   const ranges = replay.orLess === true && replay.target === 'Newest' ? ofCluster : rangesInTimelineOf(ofCluster, own);
   const restorePlan = planRestore(ranges, parseRecoveryTarget(replay));
-  if (restorePlan.kind !== 'Way') return fallBackToSnapshot(unrestorableError(restorePlan, ranges), replay, named);
+  if (restorePlan.kind !== 'Way')
+    return (
+      newestSnapshotIfLossAccepted(restorePlan, listing, replay) ??
+      fallBackToSnapshot(unrestorableError(restorePlan, ranges), replay, named)
+    );
   if (isTargetAfterRequest(replay)) throw futureTargetError(ranges);
   if (replay.target !== 'Newest') return { snapshot: restorePlan.base, restorePlan };
   return chooseNewest(restorePlan, ranges, ranges.at(-1) === ofCluster.at(-1) ? trustedSnapshots(listing) : [], replay);
 }
 
 /** Narrows a listing of the history to the segments and snapshots of one etcd cluster ID. */
-const filterByClusterID = (listing: HistoryListing, id: string): HistoryListing => ({
+export const filterByClusterID = (listing: HistoryListing, id: string): HistoryListing => ({
   ...listing,
   runs: listing.runs.filter(({ part }) => part.clusterID === id),
   snapshots: listing.snapshots.filter(({ manifest }) => manifest.cluster.id === id),
@@ -85,6 +91,20 @@ function rangesInTimelineOf(
   return own === undefined ? ranges : ranges.filter(({ timeline }) => timeline === own.timeline);
 }
 
+/** With `acceptLoss`: the newest snapshot, if no segments continue any. Throws if an older one possibly has more. */
+function newestSnapshotIfLossAccepted(
+  { kind }: Unrestorable,
+  listing: HistoryListing,
+  { acceptLoss }: ReplayOptions,
+): RestoreChoice | undefined {
+  const clusters = acceptLoss === true && kind === 'Outside' ? backupsByCluster(listing) : [];
+  const chosen = clusters.findLast(({ snapshots }) => snapshots.length > 0);
+  const snapshot = chosen?.snapshots[0];
+  if (chosen === undefined || snapshot === undefined) return undefined;
+  assertContinuesOthers(chosen, clusters);
+  return { snapshot, warning: 'Only the snapshot was restored: no writes in the store continue it.' };
+}
+
 /** Chooses the named snapshot alone, with a warning, if the restore accepts less than its target. Otherwise throws `why`. */
 function fallBackToSnapshot(
   why: AgentError,
@@ -100,7 +120,7 @@ function chooseNewest(
   restorePlan: RestorePlan,
   ranges: readonly ContinuousRange[],
   snapshots: readonly ListedSnapshot[],
-  { orLess }: ReplayOptions,
+  replay: ReplayOptions,
 ): RestoreChoice {
   const { part, last, timeline } = restorePlan.range;
   const later = laterSnapshot(restorePlan.range, ranges, snapshots);
@@ -112,9 +132,11 @@ function chooseNewest(
   if (ranges.at(-1)?.timeline === timeline && timeline.last === last)
     return { snapshot: restorePlan.base, restorePlan };
   const gap = `The history is interrupted after ${end}, and later writes have no snapshot`;
-  if (orLess !== true) throw notCoveredError(`${gap}. Set \`target\` to Revision`);
+  if (!acceptsGap(replay)) throw notCoveredError(`${gap}. Set \`acceptLoss\``);
   return { snapshot: restorePlan.base, restorePlan, warning: `${gap}, so they are lost.` };
 }
+
+const acceptsGap = ({ orLess, acceptLoss }: ReplayOptions): boolean => orLess === true || acceptLoss === true;
 
 /** A snapshot that is newer than the end of this range. In one timeline the revision tells what is later: the clock of the recorder can be ahead. */
 function laterSnapshot(
@@ -202,7 +224,7 @@ function describeRestorableRange(ranges: readonly ContinuousRange[]): string {
 }
 
 /** The error MomentNotCovered: the history does not have the recovery target. */
-const notCoveredError = (words: string): AgentError => new AgentError('MomentNotCovered', `${words}.`);
+const notCoveredError = (text: string): AgentError => new AgentError('MomentNotCovered', `${text}.`);
 
 /** The last time and revision of a continuous range of the history. */
 const endPointOf = ({ until, last }: ContinuousRange): RestorablePoint => ({ time: until, revision: last });

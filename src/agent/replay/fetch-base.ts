@@ -24,6 +24,7 @@ import { chooseRestore, type RestoreChoice } from './choose.ts';
 import { listOnceTargetRecorded } from './wait-for-segment.ts';
 import { newestSnapshotAfter } from './passwords.ts';
 import type { ReplayOptions } from '../protocol/replay-task.ts';
+import { backupFingerprint, planFromBackup } from './from-backup.ts';
 import { fetchFirstUsableBase } from './usable-base.ts';
 
 /** The plan that the Fetch container leaves for the Replay container. */
@@ -31,6 +32,8 @@ export interface ReplayPlan extends RestoreChoice {
   readonly replay: ReplayOptions;
   /** Has the passwords, unless the base is the newest snapshot. */
   readonly newest: ListedSnapshot | undefined;
+  /** For `bootstrap.fromBackup`: of the backup, before it was listed. */
+  readonly fingerprint?: string | undefined;
   /** Where the history is. */
   readonly place: Pick<FetchTask, 'destination'> & Required<Pick<FetchTask, 'cluster'>>;
 }
@@ -57,12 +60,13 @@ export async function fetchReplayBase(task: FetchTask, replay: ReplayOptions, to
   const given = await readNamedSnapshot(task, store);
   const waiting = { now: Date.now, pause: () => delay(2_000, undefined, { signal: tools.stopping }) };
   const catalog = new HistoryCatalog(store, place.destination, place.cluster);
+  const fingerprint = replay.fromBackup && (await backupFingerprint(catalog));
   const listing = await listOnceTargetRecorded(catalog, replay, waiting);
-  const choice = await downloadBase(
-    task,
-    await checkForSuccessor(catalog, replay, chooseRestore(listing, replay, given)),
-    tools,
-  );
+  const chosen =
+    replay.fromBackup === undefined
+      ? chooseRestore(listing, replay, given)
+      : await planFromBackup(catalog, listing, replay);
+  const choice = await downloadBase(task, await checkForSuccessor(catalog, replay, chosen), tools);
   const path = restorePaths(task.folder).snapshot;
   // With an alarm, the replaying etcd would refuse all writes.
   await clearBlockingState(path, { auth: false });
@@ -74,6 +78,7 @@ export async function fetchReplayBase(task: FetchTask, replay: ReplayOptions, to
     ...choice,
     replay,
     place,
+    fingerprint,
     newest: newestSnapshotAfter(choice.snapshot, listing.snapshots),
   };
   await writeReplayPlan(replay.copy, plan);
@@ -86,13 +91,14 @@ export async function fetchReplayBase(task: FetchTask, replay: ReplayOptions, to
  */
 async function checkForSuccessor(
   catalog: HistoryCatalog,
-  { target, orLess, trialMs }: ReplayOptions,
+  { target, orLess, trialMs, fromBackup }: ReplayOptions,
   choice: RestoreChoice,
 ): Promise<RestoreChoice> {
   const isForNewest = target === 'Newest' && trialMs === undefined;
   const by = isForNewest ? await readSuccessor(catalog, choice.snapshot.manifest.cluster.id) : undefined;
   if (by === undefined) return choice;
   const later = `Later writes are only in EtcdCluster ${by.name} (cluster ID ${by.clusterID}), which has taken over.`;
+  if (fromBackup !== undefined) throw new AgentError('BackupReplaced', later);
   if (orLess === true) throw new AgentError('MomentNotCovered', later);
   return { ...choice, warning: `${later} ${choice.warning ?? ''}`.trim() };
 }

@@ -173,7 +173,7 @@ export class FollowerGroup implements Disposable {
   #timeoutError(): LeadershipError {
     const { peerURL, error } = this.all.find(({ isSilent }) => isSilent) ?? {};
     const who = peerURL === undefined ? 'The standby' : `The member of the standby at ${peerURL}`;
-    const words = `${who} did not answer for ${this.#settings.patienceMs / 1000} s`;
-    return new LeadershipError('Silent', `${words}${error === undefined ? '' : `: ${error}`}.`);
+    const text = `${who} did not answer for ${this.#settings.patienceMs / 1000} s`;
+    return new LeadershipError('Silent', `${text}${error === undefined ? '' : `: ${error}`}.`);
   }
 }

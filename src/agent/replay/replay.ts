@@ -27,6 +27,7 @@ import { readReplayPlan, type ReplayPlan } from './fetch-base.ts';
 import { applyNewestPasswords } from './passwords.ts';
 import { HistoryPlayer } from './player.ts';
 import type { RestoredPoint, ReplayTask } from '../protocol/replay-task.ts';
+import { assertBackupUnchanged } from './from-backup.ts';
 
 /** The dependencies for replaying a history: the store, decryption keys, and the address and timeouts of the temporary etcd. */
 export type ReplayTools = FetchTools & SaveCloneTools;
@@ -37,10 +38,12 @@ export async function replayHistory(task: ReplayTask, tools: ReplayTools): Promi
   const { snapshot, restorePlan, warning, newest } = route;
   const { revision, startTime, cluster } = snapshot.manifest;
   const ofSnapshot = { revision, time: startTime, clusterID: cluster.id };
-  const replayed = restorePlan && (await replayOntoSnapshot(task, { ...route, restorePlan }, tools));
+  const replayed = await (restorePlan === undefined
+    ? skipReplay(task, tools)
+    : replayOntoSnapshot(task, { ...route, restorePlan }, tools));
   const path = restorePaths(task.folder).snapshot;
   const ofPasswords = newest && (await applyNewestPasswords(path, newest, tools));
-  const warnings = [warning, replayed?.warning, ofPasswords].filter((each) => each !== undefined);
+  const warnings = [warning, replayed.warning, ofPasswords].filter((each) => each !== undefined);
   const reached = withoutUndefined<RestoredPoint>({
     ...ofSnapshot,
     ...replayed,
@@ -48,9 +51,21 @@ export async function replayHistory(task: ReplayTask, tools: ReplayTools): Promi
   });
   const { contains } = await inspectDatabaseFile(path);
   if (contains.includes('Auth') && !task.acceptsAuth) throw snapshotHasAuthError();
+  if (route.fingerprint !== undefined) await assertBackupUnchanged(catalogOf(route, tools), route.fingerprint);
   const source = { manifestName: snapshot.manifestName, reached };
   await writeRestoreSource(task, source);
   return { ok: true, ...source };
+}
+
+const catalogOf = ({ place }: ReplayPlan, { store }: ReplayTools): HistoryCatalog =>
+  new HistoryCatalog(store, place.destination, place.cluster);
+
+/** Leaves the download as it is. The temporary etcd has a copy of it, and the volume has room for only two. */
+async function skipReplay(task: ReplayTask, tools: ReplayTools): Promise<Partial<RestoredPoint>> {
+  if (await hasRoomForRestore(task)) return {};
+  using copy = await ReplayEtcd.open(task.copy, await databaseSize(restorePaths(task.folder).snapshot), tools);
+  await copy.freeDiskSpace();
+  return {};
 }
 
 /** A recovery plan that has history to replay, and not only a snapshot. */
@@ -79,9 +94,14 @@ async function replayOntoSnapshot(
   using _ = startFileReports(tools, path, copy.size);
   await copy.saveSnapshot(path);
   const reached = { ...ended, revision: String(copy.revision), ...player.compared };
-  const { bavail, bsize } = await statfs(task.folder);
-  if (bavail * bsize < (await databaseSize(path)) + walReserveBytes) await copy.freeDiskSpace();
+  if (!(await hasRoomForRestore(task))) await copy.freeDiskSpace();
   return reached;
+}
+
+/** Whether etcd's tool can copy the snapshot to a data directory. */
+async function hasRoomForRestore({ folder }: ReplayTask): Promise<boolean> {
+  const { bavail, bsize } = await statfs(folder);
+  return bavail * bsize >= (await databaseSize(restorePaths(folder).snapshot)) + walReserveBytes;
 }
 
 /** The room that etcd's tool needs for a WAL, beside that for the database. */
@@ -93,9 +113,9 @@ async function playToTarget(
   plan: PlanWithReplay,
   tools: ReplayTools,
 ): Promise<Pick<RestoredPoint, 'time' | 'warning'>> {
-  const { place, restorePlan, replay } = plan;
+  const { restorePlan, replay } = plan;
   const { base, range, moment: target } = restorePlan;
-  const catalog = new HistoryCatalog(tools.store, place.destination, place.cluster);
+  const catalog = catalogOf(plan, tools);
   const total = Number(highestRevisionOf(restorePlan) - base.revision);
   using _ = startProgressReports(tools, () => ({
     done: Number(player.appliedRevision - base.revision),

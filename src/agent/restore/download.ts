@@ -11,7 +11,7 @@ import type { FoundSnapshot } from '../formats/manifest.ts';
 import { dataObjectName } from '../protocol/names.ts';
 import { failIfDiskFull } from '../formats/restored-volume.ts';
 import type { SnapshotManifest } from '../protocol/task.ts';
-import { StreamDigest, readObject, type ReadTools } from '../snapshot/transfer.ts';
+import { readObject, type ReadTools } from '../snapshot/transfer.ts';
 
 /** The dependencies for downloading a snapshot: the store, progress reports, the shutdown signal and decryption keys. */
 export interface FetchTools extends ReadTools {
@@ -32,11 +32,16 @@ export async function downloadVerifiedSnapshot(
   tools: FetchTools,
 ): Promise<void> {
   const { object, database } = manifest;
-  const measure = new StreamDigest();
-  using _ = startProgressReports(tools, () => ({ done: measure.size, total: object.size, unit: 'Bytes' }));
+  let done = 0;
+  using _ = startProgressReports(tools, () => ({ done, total: object.size, unit: 'Bytes' }));
   const name = dataObjectName(manifestName, manifest);
-  const packed = measure.passThrough(readObject(name, tools));
-  const content = decryptAndDecompress(packed, object, tools.identities);
+  async function* counted(): AsyncGenerator<Uint8Array> {
+    for await (const chunk of readObject(name, tools)) {
+      done += chunk.length;
+      yield chunk;
+    }
+  }
+  const content = decryptAndDecompress(counted(), object, tools.identities);
   const written = writeFile(path, verifyDigest(content, database, tools.stopping), { flag: 'wx', mode: 0o600 });
   const failed = await failIfDiskFull(written, 'the snapshot').catch(catchStoreError);
   if (failed === undefined) return;
@@ -58,7 +63,7 @@ async function* decryptAndDecompress(
 /** Decompresses a stream, with zstd unless another transform is given. */
 export function decompress(
   source: AsyncIterable<Uint8Array>,
-  through: Transform = createZstdDecompress({ chunkSize: 128 * 1024 }),
+  through: Transform = createZstdDecompress({ chunkSize: 1024 * 1024 }),
 ): AsyncIterable<Uint8Array> {
   const input = Readable.from(source, { objectMode: false, highWaterMark: 256 * 1024 });
   // The reader of the output gets the errors.
@@ -91,5 +96,5 @@ async function* verifyDigest(
   }
 }
 
-const damagedSnapshotError = (words: string, options?: ErrorOptions): AgentError =>
-  new AgentError('SnapshotDamaged', `The snapshot in the store is damaged: ${words}.`, options);
+const damagedSnapshotError = (text: string, options?: ErrorOptions): AgentError =>
+  new AgentError('SnapshotDamaged', `The snapshot in the store is damaged: ${text}.`, options);

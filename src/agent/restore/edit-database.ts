@@ -77,5 +77,5 @@ export const pageValue = (page: Buffer, name: string): Buffer | undefined =>
   leafEntries(page).find(([key]) => key.toString() === name)?.[1];
 
 /** Writes a bbolt page back to its place in the file. */
-const writePage = (file: FileHandle, { at, bytes }: BoltPage): Promise<unknown> =>
+export const writePage = (file: FileHandle, { at, bytes }: BoltPage): Promise<unknown> =>
   file.write(bytes, 0, bytes.length, at);

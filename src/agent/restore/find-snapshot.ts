@@ -1,8 +1,7 @@
 // Finds the snapshot to restore in a store, and refuses it if the new member cannot use it.
 import { Bug, StoreError } from '../../errors.ts';
 import type { Store } from '../../stores/store.ts';
-import { formatBytes } from '../../values/quantity.ts';
-import { AgentError, catchStoreRefusal, catchStoreError, errorClause } from '../failure.ts';
+import { AgentError, catchStoreRefusal, catchStoreError, errorClause, DatabaseTooLargeError } from '../failure.ts';
 import { isReadableBy, snapshotDataVersion } from '../protocol/usable-bases.ts';
 import { readManifest, type FoundSnapshot } from '../formats/manifest.ts';
 import { dataObjectName, clusterPrefix } from '../protocol/names.ts';
@@ -34,8 +33,8 @@ export async function findSnapshotByName(manifestName: string, store: Store): Pr
   const data = listed.find((object) => object.name === name);
   if (data === undefined) throw missingDataError(name);
   if (data.size === manifest.object.size) return { manifest, manifestName };
-  const words = `${name} has ${data.size} bytes instead of ${manifest.object.size}`;
-  throw new AgentError('SnapshotDamaged', `The snapshot in the store is damaged: ${words}.`);
+  const text = `${name} has ${data.size} bytes instead of ${manifest.object.size}`;
+  throw new AgentError('SnapshotDamaged', `The snapshot in the store is damaged: ${text}.`);
 }
 
 /** The SnapshotNotFound error for a data object that the store does not have. */
@@ -67,18 +66,11 @@ export function assertRestorable(
   const { version, quota, acceptsAuth } = task;
   const { database, contains } = manifest;
   if (!isReadableBy(manifest, version)) {
-    const words = `Etcd ${version} cannot read the snapshot: etcd ${snapshotDataVersion(manifest)} has written it.`;
-    throw new AgentError('SnapshotTooNew', words);
+    const text = `Etcd ${version} cannot read the snapshot: etcd ${snapshotDataVersion(manifest)} has written it.`;
+    throw new AgentError('SnapshotTooNew', text);
   }
   if (contains.includes('Auth') && !acceptsAuth) throw snapshotHasAuthError();
-  if (database.size >= quota) {
-    const size = formatBytes(database.size);
-    const room = formatBytes(quota);
-    throw new AgentError(
-      'VolumeTooSmall',
-      `The snapshot has ${size}, and the database quota of the member is ${room}.`,
-    );
-  }
+  if (database.size >= quota) throw new DatabaseTooLargeError(database.size, quota);
 }
 
 /** The error for a snapshot with authentication on, when the new cluster is not set up for that. */

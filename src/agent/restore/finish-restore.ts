@@ -4,10 +4,12 @@ import { dirname, join } from 'node:path';
 import { restorePaths } from '../../etcd/restore.ts';
 import { fsyncPath } from '../../stores/volume-files.ts';
 import { AgentError } from '../failure.ts';
+import { inspectDatabaseFile } from '../formats/database-contents.ts';
 import { raiseRaftIndex } from './raft-index.ts';
 import { assertAuthEnabled } from './require-auth.ts';
 import { listFolder, readRestoreSource, answerIfAlreadyRestored } from '../formats/restored-volume.ts';
 import type { AgentAnswer, FinishRestoreTask } from '../protocol/task.ts';
+import { clockRevision, moveRevisionJump } from './clock-revision.ts';
 import { clearBlockingState, clearLeaseCheckpoints } from './edit-database.ts';
 
 /** The last step of a restore: clears alarms, raises the raft index, and atomically renames the data into the member's data directory. */
@@ -26,6 +28,8 @@ export async function finishRestore(task: FinishRestoreTask, now: () => number =
   await clearBlockingState(database, { auth: auth === 'TurnOff' });
   await clearLeaseCheckpoints(database);
   await raiseRaftIndex(task, now());
+  const revision = task.revisionFromClock && clockRevision((await inspectDatabaseFile(snapshot)).revision, now());
+  if (revision !== undefined) await moveRevisionJump(database, revision);
   await syncRecursively(data);
   await rm(snapshot, { force: true });
   if (copy !== undefined) await rm(copy, { recursive: true, force: true });

@@ -10,6 +10,8 @@ import { inspectDatabaseFile } from '../formats/database-contents.ts';
 import { startFileReports } from '../progress.ts';
 import { decompress, recreateFolder, type FetchTools } from './download.ts';
 import { AgentError, catchStoreError, errorClause } from '../failure.ts';
+import type { ArchiveSpace } from '../formats/archive.ts';
+import { describeFileType, isDatabase, peek, type ByteStream } from '../formats/file-type.ts';
 import { missingDataError, assertRestorable, readRefusedError } from './find-snapshot.ts';
 import type { RestoredPoint } from '../protocol/replay-task.ts';
 import { writeRestoreSource, failIfDiskFull } from '../formats/restored-volume.ts';
@@ -22,7 +24,7 @@ export async function fetchPlainFile(task: FetchTask, file: string, tools: Fetch
   const name = objectNameOf(task, file);
   const path = restorePaths(task.folder).snapshot;
   await recreateFolder(task.folder);
-  await downloadFile(name, path, tools);
+  await downloadFile(name, path, { ...tools, folder: task.folder, quota: task.quota });
   const { size, hasDigest } = await verifyComplete(path);
   const { revision, version = task.version, contains } = await inspectDatabaseFile(path).catch(throwDamaged);
   assertRestorable({ etcdVersion: version, contains, database: { size } }, task);
@@ -54,7 +56,7 @@ function objectNameOf({ destination: { prefix } }: FetchTask, file: string): str
 }
 
 /** Downloads a plain database file from the store, and decrypts and decompresses it on the way. */
-async function downloadFile(name: string, path: string, tools: FetchTools): Promise<void> {
+async function downloadFile(name: string, path: string, tools: DecodeTools): Promise<void> {
   using _ = startFileReports(tools, path);
   const written = writeFile(path, decodeLayers(readObject(name, tools), tools), { flag: 'wx', mode: 0o600 });
   const failed = await failIfDiskFull(written, 'the file').catch(catchStoreError);
@@ -63,75 +65,42 @@ async function downloadFile(name: string, path: string, tools: FetchTools): Prom
   throw failed.code === 'Refused' ? await readRefusedError('data', name, failed, tools.store) : failed;
 }
 
-type ByteStream = AsyncIterable<Uint8Array>;
+type DecodeTools = FetchTools & ArchiveSpace;
 
-/** The decoders for gzip, zstd and age, by the first bytes of a file as Latin-1: the extension of a name says little. */
-const decodersByMagic: readonly (readonly [
+/** The decoders for gzip, zstd, age, tar and zip, each with its magic bytes and their offset. */
+const decoders: readonly (readonly [
   string,
-  (content: ByteStream, tools: FetchTools) => ByteStream | Promise<ByteStream>,
+  number,
+  (content: ByteStream, tools: DecodeTools) => ByteStream | Promise<ByteStream>,
 ])[] = [
-  ['\x1f\x8b', (content) => decompress(content, createGunzip({ chunkSize: 128 * 1024 }))],
-  ['\x28\xb5\x2f\xfd', (content) => decompress(content)],
+  ['\x1f\x8b', 0, (content) => decompress(content, createGunzip({ chunkSize: 128 * 1024 }))],
+  ['\x28\xb5\x2f\xfd', 0, (content) => decompress(content)],
+  ['ustar', 257, async (content, space) => (await import('../formats/archive.ts')).databaseInTar(content, space)],
+  ['PK', 0, async (content, space) => (await import('../formats/archive.ts')).databaseInZip(content, space)],
   [
     'age-encryption',
+    0,
     async (content, { identities }) => (await import('../formats/decryption.ts')).decrypt(content, identities),
   ],
 ];
 
-/** How many layers are decoded: encrypted and compressed, and once more by a tool on the way. */
-const maxEncodingLayers = 3;
+/** How many layers are decoded: archived, compressed and encrypted, and once more by a tool on the way. */
+const maxEncodingLayers = 4;
 
-/** Removes gzip, zstd and age layers from a stream, by their magic bytes. Throws unless a bbolt database remains. */
-async function* decodeLayers(source: ByteStream, tools: FetchTools, depth = 0): AsyncGenerator<Uint8Array> {
+/** Removes all layers from a stream. Throws unless a bbolt database remains. */
+async function* decodeLayers(source: ByteStream, tools: DecodeTools, depth = 0): AsyncGenerator<Uint8Array> {
   try {
     const { head, whole } = await peek(source);
-    const [, unwrap] = decodersByMagic.find(([first]) => head.startsWith(first)) ?? [];
-    if (unwrap !== undefined && depth < maxEncodingLayers)
+    const [, , unwrap] = decoders.find(([magic, offset]) => head.startsWith(magic, offset)) ?? [];
+    if (isDatabase(head)) yield* whole;
+    else if (unwrap !== undefined && depth < maxEncodingLayers)
       yield* decodeLayers(await unwrap(whole, tools), tools, depth + 1);
-    else if (head.startsWith(bboltMagic, 16)) yield* whole;
     else throw new AgentError('SnapshotDamaged', `The file is ${describeFileType(head)}.`);
   } catch (error) {
     if (error instanceof AgentError || error instanceof StoreError || tools.stopping.aborted) throw error;
     throw damagedFileError(errorClause(error));
   }
 }
-
-const bboltMagic = '\xed\xda\x0c\xed';
-/** How many bytes at the start of a file are read to detect its type. */
-const headSize = 512;
-
-/** Reads the first bytes of a stream, and returns them with a stream that still has everything. */
-async function peek(source: ByteStream): Promise<{ readonly head: string; readonly whole: ByteStream }> {
-  const pieces = source[Symbol.asyncIterator]();
-  let first = Buffer.alloc(0);
-  while (first.length < headSize) {
-    const next = await pieces.next();
-    if (next.done === true) break;
-    first = Buffer.concat([first, next.value]);
-  }
-  async function* whole(): AsyncGenerator<Uint8Array> {
-    yield first;
-    yield* { [Symbol.asyncIterator]: () => pieces };
-  }
-  return { head: first.toString('latin1', 0, headSize), whole: whole() };
-}
-
-/** The advice in the error message for a file that is a tar or zip archive. */
-const extractAdvice = 'Take the database out of it, and set `location.file` to that';
-
-/** Patterns for the first bytes of files that are no etcd database, each with its description for the error message. */
-const otherFileTypes: readonly (readonly [RegExp, string])[] = [
-  [/^$/, 'empty'],
-  [/^.{257}ustar/s, `a tar archive. ${extractAdvice}`],
-  [/^PK/, `a zip archive. ${extractAdvice}`],
-  [/^(BZh|.7zXZ)/s, 'compressed with bzip2 or xz. Decompress it, or use gzip or zstd'],
-  [/^\s*</, 'a page of HTML or XML. Probably its download has failed'],
-  [/^\s*\{/, 'JSON, and no database. For a manifest, set `location.manifest` instead'],
-  [/^SQLite format/, 'a database of SQLite, as kine makes it. Etcd cannot read that'],
-];
-
-const describeFileType = (head: string): string =>
-  otherFileTypes.find(([form]) => form.test(head))?.[1] ?? 'no database of etcd';
 
 /** Throws if the file is truncated or has a wrong digest. Pages have a multiple of 512 bytes, so 32 more are a digest. Etcd's tool detects it the same way. */
 async function verifyComplete(path: string): Promise<{ readonly size: number; readonly hasDigest: boolean }> {
@@ -153,5 +122,5 @@ function throwDamaged(error: unknown): never {
   throw damagedFileError(errorClause(error));
 }
 
-const damagedFileError = (words: string): AgentError =>
-  new AgentError('SnapshotDamaged', `The file is damaged: ${words}.`);
+const damagedFileError = (text: string): AgentError =>
+  new AgentError('SnapshotDamaged', `The file is damaged: ${text}.`);

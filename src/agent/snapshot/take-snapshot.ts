@@ -14,6 +14,7 @@ import { snapshotObjectNames } from '../protocol/names.ts';
 import type { AgentAnswer, SnapshotManifest, SnapshotTask } from '../protocol/task.ts';
 import { uploadDatabase, verifyObject, type UploadedObject, type TransferTools } from './transfer.ts';
 import { mixedRecipientsWarning, shortenRecipient } from '../protocol/snapshot-match.ts';
+import { findEarlierClusterID } from './earlier-cluster.ts';
 
 /** The dependencies of `takeSnapshot`. */
 export interface SnapshotTools extends TransferTools, MemberTools {
@@ -33,7 +34,9 @@ export async function takeSnapshot(task: SnapshotTask, tools: SnapshotTools): Pr
   if (task.verify !== 'None') await verifyObject(object, tools);
   const manifest = { ...buildManifest(task, member, database, object), ...hash, completionTime: rfc3339(now()) };
   await writeManifest(names.manifest, manifest, store);
-  return successAnswer({ manifest, manifestName: names.manifest }, [earlier.warning, warning]);
+  const found = { manifest, manifestName: names.manifest };
+  const earlierClusterID = await findEarlierClusterID(found, store);
+  return successAnswer({ ...found, ...(earlierClusterID && { earlierClusterID }) }, [earlier.warning, warning]);
 }
 
 /** The agent's result for a stored snapshot, with all warnings joined. */

@@ -53,7 +53,11 @@ export async function uploadDatabase(
   );
   const measure = new StreamDigest();
   const done = task.verify === 'None' ? 100 : storedPercent;
-  using _ = startProgressReports(tools, () => ({ progressPercent: Math.floor(checked.progress * done) }));
+  using _ = startProgressReports(tools, () => ({
+    ...checked.amounts,
+    unit: 'Bytes',
+    progressPercent: Math.floor(checked.progress * done),
+  }));
   try {
     await store.write(name, measure.passThrough(compressAndEncrypt(checked, task)), size);
   } finally {
@@ -111,6 +115,9 @@ function compress(source: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> 
 export async function verifyObject(object: UploadedObject, tools: TransferTools): Promise<void> {
   const measure = new StreamDigest();
   using _ = startProgressReports(tools, () => ({
+    done: measure.size,
+    total: object.size,
+    unit: 'Bytes',
     progressPercent: Math.floor(storedPercent + (measure.size / object.size) * (100 - storedPercent)),
   }));
   try {

@@ -84,7 +84,7 @@ const needsHTTPSError = ({ url }: ClientAddress): RetryableError =>
   new RetryableError('NeedsHTTPS', `${url} speaks TLS. Write https in ${endpointsField('urls')}.`);
 
 /** Explains a failed connection to the source by a TLS cause: name, trust, client certificate or scheme. Undefined for other causes. */
-async function diagnoseTLS(at: ClientAddress, code: string, words: string): Promise<RetryableError | undefined> {
+async function diagnoseTLS(at: ClientAddress, code: string, text: string): Promise<RetryableError | undefined> {
   const { url, isSecure } = at;
   const urls = endpointsField('urls');
   const secret = endpointsField('tlsSecret');
@@ -96,7 +96,7 @@ async function diagnoseTLS(at: ClientAddress, code: string, words: string): Prom
   if (/^(?:CERT_|UNABLE_TO_|DEPTH_ZERO_|SELF_SIGNED_|INVALID_)/.test(code))
     return new RetryableError(
       'SourceNotTrusted',
-      `The certificate at ${url} is not trusted: ${words.split(';')[0]}. Check ca.crt in ${secret}.`,
+      `The certificate at ${url} is not trusted: ${text.split(';')[0]}. Check ca.crt in ${secret}.`,
     );
   const hasTLS = await speaksTLS(at);
   if (!isSecure) return hasTLS ? needsHTTPSError(at) : undefined;

@@ -1,14 +1,12 @@
 // The fence of one attempt to switch, raised and ended in order through the feeder's connection to the source.
 // Danger avoided: a feeder that was cut off or frozen fences a source that its successor has opened, or opens one that its successor has fenced.
 import { attemptAlarmID } from '../../etcd/fence-alarms.ts';
-import type { SourceClient } from './source-client.ts';
-import { endFence, FenceRefusedError, keepFence, raiseFence } from '../history/fence.ts';
-import type { SourceConnection } from './source-connection.ts';
+import { endFence, FenceRefusedError, keepFence, raiseFence, type FenceTarget } from '../history/fence.ts';
+import type { FeederPorts } from './ports.ts';
 import type { Mutex } from '../waiting.ts';
 
-/** The source client and the mutex for raising and ending write fences. */
-export interface FenceTools {
-  readonly source: SourceClient;
+/** The source client, the clock and the mutex for raising and ending write fences. */
+export interface FenceTools extends Pick<FeederPorts, 'source' | 'clock'> {
   /** Serializes the calls that raise or end a fence, of all switches. So no raising overtakes an end. */
   readonly atFence: Mutex;
 }
@@ -39,14 +37,14 @@ export class AttemptFence {
 
   /** Extends the expiry after a repeated order Fence. `ageMs`: how long the order has been in transit. */
   renew(ageMs: number): void {
-    this.#expiresAt = Math.max(this.#expiresAt, performance.now() + fenceOrderLifetimeMs - ageMs);
+    this.#expiresAt = Math.max(this.#expiresAt, this.#tools.clock.monotonic() + fenceOrderLifetimeMs - ageMs);
   }
 
   /** Raises the fence, and resolves to the last revision of the source. Checks the expiry before each call, because the process can freeze between two. */
   raise(signal: AbortSignal): Promise<bigint> {
     return this.#runRaise((connection) => {
       const call = () => {
-        if (performance.now() > this.#expiresAt) throw new FenceOrderExpiredError();
+        if (this.#tools.clock.monotonic() > this.#expiresAt) throw new FenceOrderExpiredError();
         return connection.call();
       };
       return raiseFence({ call }, this.#standbyID, this.#alarm);
@@ -62,7 +60,7 @@ export class AttemptFence {
     return endAttemptFences(this.#tools, this.#standbyID, [this.#alarm], signal);
   }
 
-  async #runRaise<T>(calls: (connection: SourceConnection) => Promise<T>, signal: AbortSignal): Promise<T> {
+  async #runRaise<T>(calls: (connection: FenceTarget) => Promise<T>, signal: AbortSignal): Promise<T> {
     const { source, atFence } = this.#tools;
     const answer = await source.withConnection((connection) =>
       atFence.runExclusive(async () => {
@@ -89,7 +87,7 @@ export async function endAttemptFences(
   alarms: readonly string[],
   signal: AbortSignal,
 ): Promise<void> {
-  const end = (connection: SourceConnection) =>
+  const end = (connection: FenceTarget) =>
     atFence.runExclusive(async () => {
       signal.throwIfAborted();
       await endFence(connection, copy, ...alarms);

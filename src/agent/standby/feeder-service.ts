@@ -5,12 +5,10 @@ import { randomUUID } from 'node:crypto';
 import { parseTimeMs } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import { endAttemptFences } from './attempt-fence.ts';
-import { BaseSnapshotter, type TakenBase } from './base.ts';
-import { StandbySession } from './session.ts';
+import type { BaseSnapshotter, TakenBase } from './base.ts';
+import type { FeederPorts, MonitorPort, SessionPort } from './ports.ts';
 import type { AddressedOrder, StandbyTarget, FeederState, FeederOrder } from '../protocol/feed-task.ts';
-import { SourceMonitor } from './source-monitor.ts';
 import { SwitchAttempt, type SwitchTools } from './switch.ts';
-import type { FeederContext } from './tools.ts';
 import {
   incomparableHistoryError,
   HaltError,
@@ -28,8 +26,8 @@ const orderResponseTimeoutMs = 2_000;
 const endFenceTimeoutMs = 10_000;
 
 /** The time since the feeder state on which the operator has based this order. Zero if the order does not say. */
-const orderAgeMs = ({ stateTime }: AddressedOrder): number =>
-  stateTime === undefined ? 0 : Math.max(0, Date.now() - parseTimeMs(stateTime));
+const orderAgeMs = ({ stateTime }: AddressedOrder, now: number): number =>
+  stateTime === undefined ? 0 : Math.max(0, now - parseTimeMs(stateTime));
 
 /** A cutover command of the operator to the feeder: Fence, TakeOver or TakeBack. */
 type SwitchOrder = Extract<FeederOrder, { readonly operation: string }>;
@@ -38,19 +36,19 @@ type SwitchOrder = Extract<FeederOrder, { readonly operation: string }>;
 export class FeederService implements Disposable {
   readonly #runID = randomUUID();
   readonly #tools: SwitchTools;
-  readonly #monitor: SourceMonitor;
+  readonly #monitor: MonitorPort;
   /** Bases that another one has replaced, and operations that were taken back. */
   readonly #retired = new Set<string>();
   #base: BaseSnapshotter | undefined;
-  #session: StandbySession | undefined;
+  #session: SessionPort | undefined;
   #switch: SwitchAttempt | undefined;
 
-  constructor(tools: FeederContext, stopping: AbortSignal) {
-    this.#monitor = new SourceMonitor(tools, {
+  constructor(ports: FeederPorts, stopping: AbortSignal) {
+    this.#monitor = ports.createMonitor({
       following: () => (this.#session?.replicator?.hasBegun === true && !this.#isSwitching ? this.#session : undefined),
       isSwitching: () => this.#isSwitching,
     });
-    this.#tools = { ...tools, atFence: new Mutex(), look: () => this.#monitor.poll(), stopping };
+    this.#tools = { ...ports, atFence: new Mutex(), look: () => this.#monitor.poll(), stopping };
     void this.#monitor.run(stopping);
   }
 
@@ -62,9 +60,9 @@ export class FeederService implements Disposable {
   get state(): FeederState {
     const problem = this.#problem;
     return withoutUndefined<FeederState>({
-      number: this.#tools.task.number,
+      number: this.#tools.number,
       run: this.#runID,
-      time: new Date().toISOString(),
+      time: new Date(this.#tools.clock.now()).toISOString(),
       ...this.#monitor.state(this.#session?.copy.base),
       base: (this.#base ?? this.#session?.base)?.state,
       copy: this.#session?.state,
@@ -80,7 +78,7 @@ export class FeederService implements Disposable {
     if (order.kind === 'Begin') this.#begin(order);
     else if (order.kind === 'Follow') this.#follow(order.copy);
     else if (order.kind === 'EndFence') await this.#endFence(order);
-    else await this.#handleSwitchOrder(order, orderAgeMs(order));
+    else await this.#handleSwitchOrder(order, orderAgeMs(order, this.#tools.clock.now()));
     return this.state;
   }
 
@@ -133,10 +131,10 @@ export class FeederService implements Disposable {
     this.#disposeBaseAndSession();
     this.#tools.source.setExpectedPosition(origin);
     this.#monitor.reset();
-    this.#base = new BaseSnapshotter(this.#tools, origin);
+    this.#base = this.#tools.startBase(origin);
   }
 
-  #follow(standby: StandbyTarget): StandbySession {
+  #follow(standby: StandbyTarget): SessionPort {
     const { source } = this.#tools;
     if (this.#session?.copy.base === standby.base) return this.#session;
     const base = this.#base?.taken?.base.id === standby.base ? this.#base : undefined;
@@ -146,14 +144,14 @@ export class FeederService implements Disposable {
       this.#monitor.reset();
     }
     this.#base = undefined;
-    this.#session = new StandbySession(standby, this.#tools, base);
+    this.#session = this.#tools.startSession(standby, base);
     return this.#session;
   }
 
   /** Executes the order EndFence. An error is the answer to the order. */
   async #endFence({ clusterID, alarms }: Extract<FeederOrder, { readonly kind: 'EndFence' }>): Promise<void> {
-    await endAttemptFences(this.#tools, clusterID, alarms, AbortSignal.timeout(endFenceTimeoutMs));
-    await this.#tools.source.withConnection((line) => this.#tools.users.fingerprint(line, true));
+    await endAttemptFences(this.#tools, clusterID, alarms, this.#tools.clock.timeout(endFenceTimeoutMs));
+    await this.#tools.refreshUsers();
     await this.#monitor.poll();
   }
 
@@ -174,7 +172,9 @@ export class FeederService implements Disposable {
     else running.takeOver(copying, BigInt(order.revision));
     const isDone = () => !['Fencing', 'TakingOver', 'TakingBack'].includes(running.state.phase);
     // After the timeout, the answer has the phase and the last failure.
-    await this.#tools.notifier.waitUntil(isDone, AbortSignal.timeout(orderResponseTimeoutMs)).catch(() => undefined);
+    await this.#tools.notifier
+      .waitUntil(isDone, this.#tools.clock.timeout(orderResponseTimeoutMs))
+      .catch(() => undefined);
   }
 
   #disposeBaseAndSession(): void {

@@ -219,7 +219,7 @@ export class Replicator {
       await notifier.waitUntil(() => hasWork() || members.fatalError !== undefined, signal);
       if (members.fatalError !== undefined) throw members.fatalError;
       const dueAt = performance.now() + batchDelayMs;
-      await notifier.waitUntil(() => this.#isSwitching || spool.batchCount !== 1 || performance.now() >= dueAt, signal);
+      await notifier.waitUntil(() => this.#isSwitching || !spool.isNextBatchOpen || performance.now() >= dueAt, signal);
       await this.#mutexes.members.runExclusive(next);
     }
   }

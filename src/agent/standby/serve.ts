@@ -12,6 +12,7 @@ import { SourceClient } from './source-client.ts';
 import { feederFolders, feederKeyFile, feederPort, type FeederState, type FeedTask } from '../protocol/feed-task.ts';
 import { FeederService } from './feeder-service.ts';
 import { baseHeaderName } from './fetch-base.ts';
+import { feederPorts } from './ports.ts';
 import { createPskServer } from '../protocol/psk-tls.ts';
 import { SourceUsers } from './source-users.ts';
 import { defaultSpoolLimits } from './spool.ts';
@@ -39,7 +40,8 @@ export async function runFeeder(task: FeedTask, { root, say, stopping }: FeederS
   const source = new SourceClient(task.source, root);
   const notifier = new Notifier();
   const users = new SourceUsers(source, folder);
-  using feed = new FeederService({ task, root, folder, source, users, notifier, limits: defaultSpoolLimits }, stopping);
+  const ports = feederPorts({ task, root, folder, source, users, notifier, limits: defaultSpoolLimits });
+  using feed = new FeederService(ports, stopping);
   const server = createPskServer(
     () => readPreSharedKey(root),
     (question, answer) => {

@@ -22,10 +22,13 @@ import { abortableSleep } from '../waiting.ts';
 /** How often each check runs. Each survey opens a connection to each address, and each comparison makes each member read all its keys. */
 const intervalsMs = { look: 1_000, survey: 3_000, surveyInSwitch: 500, findings: 10_000, members: 3_600_000 };
 
+/** What the checks before a cutover need of the standby. */
+type MonitoredStandby = Pick<StandbySession, 'copy' | 'leaderHashes'>;
+
 /** What the monitor of the source asks the feeder: which standby follows, and whether a cutover runs. */
 export interface MonitorContext {
   /** The standby. Undefined unless its members follow, and no switch runs. */
-  readonly following: () => StandbySession | undefined;
+  readonly following: () => MonitoredStandby | undefined;
   readonly isSwitching: () => boolean;
 }
 
@@ -204,7 +207,7 @@ export class SourceMonitor {
     }
   }
 
-  async #findingsOf({ copy: { base, members }, leaderHashes }: StandbySession): Promise<ObstacleCheckResult> {
+  async #findingsOf({ copy: { base, members }, leaderHashes }: MonitoredStandby): Promise<ObstacleCheckResult> {
     const { source, task } = this.#tools;
     const given = { urls: task.source.urls, clientNames: task.clientNames ?? [] };
     using connection = await source.connect();

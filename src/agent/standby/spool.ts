@@ -48,6 +48,11 @@ export class Spool implements Disposable {
     return this.#pieces.length;
   }
 
+  /** Whether the next batch can still take entries, so that waiting for them pays. */
+  get isNextBatchOpen(): boolean {
+    return this.#pieces.length === 1 && this.#pieces.every(({ bytes }) => bytes < this.#limits.batch);
+  }
+
   /** The disk takes no more, so the caller must add nothing until batches are taken. */
   get isFull(): boolean {
     return this.#bytes.memory > this.#limits.memory + this.#limits.batch;

@@ -3,16 +3,14 @@
 // Danger avoided: the source accepts a write that the standby does not get.
 import { errorClause } from '../failure.ts';
 import { AttemptFence, FenceOrderExpiredError, type FenceTools } from './attempt-fence.ts';
-import type { StandbySession } from './session.ts';
+import type { FeederPorts, ReplicatorPort, SessionPort } from './ports.ts';
 import type { SwitchFailure, SwitchState } from '../protocol/feed-task.ts';
-import type { Replicator } from './replicator.ts';
 import { FenceRefusedError } from '../history/fence.ts';
-import type { FeederContext } from './tools.ts';
 import { HaltError, isWrongSourceHalt, toSourceError, toReportedError, RetryableError } from './errors.ts';
-import { abortableSleep, raceWithAbort } from '../waiting.ts';
+import { raceWithAbort, type Notifier } from '../waiting.ts';
 
 /** The dependencies of a cutover in the feeder. */
-export interface SwitchTools extends FeederContext, FenceTools {
+export interface SwitchTools extends FeederPorts, FenceTools {
   /** Brings the state of the source up to date. */
   readonly look: () => Promise<void>;
   readonly stopping: AbortSignal;
@@ -62,13 +60,13 @@ export class SwitchAttempt {
   }
 
   /** Starts fencing, or renews the order. `ageMs`: how long it has been in transit. */
-  fence(session: StandbySession, ageMs: number): void {
+  fence(session: SessionPort, ageMs: number): void {
     this.#attemptFence.renew(ageMs);
     if (this.phase === undefined)
       void this.#runPhase('Fencing', 'Equal', (signal) => this.#fence(session, signal), session);
   }
 
-  takeOver(session: StandbySession, revision: bigint): void {
+  takeOver(session: SessionPort, revision: bigint): void {
     if (this.isPastPointOfNoReturn) return;
     this.#revision = revision;
     void this.#runPhase('TakingOver', 'TakenOver', (signal) => this.#takeOver(session, revision, signal)).then(() =>
@@ -93,7 +91,7 @@ export class SwitchAttempt {
     phase: SwitchState['phase'],
     done: SwitchState['phase'],
     work: (signal: AbortSignal) => Promise<void>,
-    session?: StandbySession,
+    session?: SessionPort,
   ): Promise<void> {
     this.#order.abort();
     this.#order = new AbortController();
@@ -102,7 +100,7 @@ export class SwitchAttempt {
     for (
       let pauseMs = retryStepMs;
       !signal.aborted;
-      await abortableSleep(Math.min((pauseMs += retryStepMs), 500), signal)
+      await this.#tools.clock.sleep(Math.min((pauseMs += retryStepMs), 500), signal)
     ) {
       try {
         await raceWithAbort(signal, work(signal));
@@ -125,7 +123,7 @@ export class SwitchAttempt {
     this.#tools.notifier.notify();
   }
 
-  async #fence(session: StandbySession, signal: AbortSignal): Promise<void> {
+  async #fence(session: SessionPort, signal: AbortSignal): Promise<void> {
     const { source, notifier } = this.#tools;
     const feeding = await this.#waitForReplication(session, signal);
     // All that can take long comes before the outage.
@@ -149,14 +147,14 @@ export class SwitchAttempt {
     this.#revision = revision;
   }
 
-  async #waitForReplication(session: StandbySession, signal: AbortSignal): Promise<Replicator> {
+  async #waitForReplication(session: SessionPort, signal: AbortSignal): Promise<ReplicatorPort> {
     const isOver = () => session.halt !== undefined || session.isTakenOver;
     await this.#tools.notifier.waitUntil(() => session.replicator?.hasBegun === true || isOver(), signal);
     if (session.replicator === undefined || isOver()) throw notFollowingError(session);
     return session.replicator;
   }
 
-  async #takeOver(session: StandbySession, revision: bigint, signal: AbortSignal): Promise<void> {
+  async #takeOver(session: SessionPort, revision: bigint, signal: AbortSignal): Promise<void> {
     const isLed = () => session.members?.revision !== undefined && session.members.fatalError === undefined;
     await this.#tools.notifier.waitUntil(() => session.isTakenOver || isLed(), signal);
     const { members } = session;
@@ -174,19 +172,19 @@ export class SwitchAttempt {
   }
 
   /** Fences again and replicates any last writes. The order can come long after the comparison, and somebody can have ended the alarm in between. */
-  async #replicateLastWrites(session: StandbySession, signal: AbortSignal): Promise<void> {
-    const { notifier } = this.#tools;
-    const late = AbortSignal.any([signal, AbortSignal.timeout(sourceTimeoutMs)]);
+  async #replicateLastWrites(session: SessionPort, signal: AbortSignal): Promise<void> {
+    const { notifier, clock } = this.#tools;
+    const late = AbortSignal.any([signal, clock.timeout(sourceTimeoutMs)]);
     const found = await this.#refenceAndReadRevision(late, signal);
     if (session.halt !== undefined) return;
     if (found === undefined)
-      return session.replicator?.flush(AbortSignal.any([signal, AbortSignal.timeout(sourceTimeoutMs)]));
+      return session.replicator?.flush(AbortSignal.any([signal, clock.timeout(sourceTimeoutMs)]));
     const { wasOpen, last } = found;
     if (wasOpen || last > (session.members?.revision ?? 0n)) {
       const feeding = await this.#waitForReplication(session, signal);
       feeding.enterSwitch(this.#forward.signal);
       // The next attempt goes on, unless the source has gone.
-      const patience = AbortSignal.any([signal, AbortSignal.timeout(sourceTimeoutMs)]);
+      const patience = AbortSignal.any([signal, clock.timeout(sourceTimeoutMs)]);
       await whileReplicating(session, feeding, notifier, patience, (inputs) =>
         feeding.syncToFinalRevision(last, inputs),
       );
@@ -203,7 +201,7 @@ export class SwitchAttempt {
       wasOpen: await this.#keepFence(signal),
       last: await this.#tools.source.withConnection((connection) => connection.call().linearizableRead()),
     });
-    for (; !late.aborted; await abortableSleep(retryStepMs, late)) {
+    for (; !late.aborted; await this.#tools.clock.sleep(retryStepMs, late)) {
       // The takeover goes on without the source. Afterwards, the guard reports an error that stays.
       const found = await raceWithAbort(late, ask()).catch(() => undefined);
       if (found !== undefined) return found;
@@ -219,8 +217,8 @@ export class SwitchAttempt {
 
   /** Keeps the fence up after the takeover, for as long as the source answers. Its operator or a person can end the alarm. */
   async #guardFence(): Promise<void> {
-    const { stopping } = this.#tools;
-    for (; !stopping.aborted; await abortableSleep(fenceGuardIntervalMs, stopping)) {
+    const { stopping, clock } = this.#tools;
+    for (; !stopping.aborted; await clock.sleep(fenceGuardIntervalMs, stopping)) {
       try {
         await this.#keepFence(stopping);
         this.#failure = undefined;
@@ -231,14 +229,14 @@ export class SwitchAttempt {
   }
 
   async #takeBack(signal: AbortSignal): Promise<void> {
-    const { source, users } = this.#tools;
+    const { clock, refreshUsers, look } = this.#tools;
     await this.#attemptFence.end(signal);
-    const refreshed = source.withConnection((connection) => users.fingerprint(connection, true)).then(this.#tools.look);
+    const refreshed = refreshUsers().then(look);
     // Only makes the answer current. The next poll does the same, and reports its error.
-    await raceWithAbort(AbortSignal.timeout(fenceGuardIntervalMs), refreshed).catch(() => undefined);
+    await raceWithAbort(clock.timeout(fenceGuardIntervalMs), refreshed).catch(() => undefined);
     if (!this.#attemptFence.hasUnansweredCall) return;
     // If this fails, the state shows the fence, and the operator orders EndFence.
-    void abortableSleep(lateCallWindowMs, signal).then(() => this.#attemptFence.end(signal).catch(() => undefined));
+    void clock.sleep(lateCallWindowMs, signal).then(() => this.#attemptFence.end(signal).catch(() => undefined));
   }
 }
 
@@ -246,14 +244,14 @@ export class SwitchAttempt {
 class NotFollowingError extends Error {}
 
 /** The error for a cutover whose standby does not replicate, with the current problem as its message. */
-const notFollowingError = ({ problem }: StandbySession): Error =>
+const notFollowingError = ({ problem }: SessionPort): Error =>
   new NotFollowingError(problem?.message ?? 'The standby does not follow.');
 
 /** Runs the work with a signal that is also aborted when this replicator ends. Then it rejects. */
 async function whileReplicating(
-  session: StandbySession,
-  replicator: Replicator,
-  notifier: FeederContext['notifier'],
+  session: SessionPort,
+  replicator: ReplicatorPort,
+  notifier: Notifier,
   signal: AbortSignal,
   work: (signal: AbortSignal) => Promise<void>,
 ): Promise<void> {

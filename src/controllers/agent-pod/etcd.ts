@@ -1,5 +1,6 @@
 // What a Pod needs to try a restore: a temporary volume, and the programs of the etcd that the members run. Pure.
 import type { V1Container, V1PersistentVolumeClaimSpec, V1Volume, V1VolumeMount } from '@kubernetes/client-node';
+import { withGrownSize } from '../../crd/helpers/grown-size.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { containerSecurityContextOf } from '../../crd/helpers/pod-security.ts';
 import type { RestoreCommand } from '../../etcd/restore.ts';
@@ -13,7 +14,8 @@ export const verificationContainerName = 'etcd';
 export const scratchDataMount: V1VolumeMount = { name: 'data', mountPath: '/var/lib/etcd' };
 
 /** A temporary volume like the PVC of a member: a restore needs as much room, and policies demand the same labels. It is deleted with the Pod. */
-export function scratchDataVolume({ spec: { storage } }: EtcdCluster): Raw<V1Volume> {
+export function scratchDataVolume(cluster: EtcdCluster): Raw<V1Volume> {
+  const { storage } = withGrownSize(cluster.spec, cluster.status?.grownSize);
   if (storage.medium === 'Memory') return { name: scratchDataMount.name, emptyDir: {} };
   const spec = withoutUndefined<V1PersistentVolumeClaimSpec>({
     accessModes: ['ReadWriteOnce'],

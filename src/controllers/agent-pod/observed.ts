@@ -1,10 +1,11 @@
 // What a Pod of an agent tells: its state, its progress, and its answer. Pure.
 import type { AgentAnswer } from '../../agent/protocol/task.ts';
+import type { Progress } from '../../crd/schema/progress.ts';
 import { annotations } from '../../crd/labels.ts';
 import type { Pod } from '../../kube/objects.ts';
 import { parseTimeMs } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
-import { parseAgentAnswer, parseJsonAs } from './answer.ts';
+import { parseAgentAnswer, parseJsonAs, parseProgressLine } from './answer.ts';
 import { verificationContainerName } from './etcd.ts';
 import { isInterruption, outOfMemoryOf } from './memory.ts';
 import {
@@ -32,6 +33,8 @@ export interface ObservedAgent {
   readonly end?: string;
   readonly answer?: AgentAnswer;
   readonly progressPercent?: number;
+  /** Of the current step. */
+  readonly progress?: Progress;
 }
 
 /** The names of an agent Pod's containers that run one after another, in their order. */
@@ -45,6 +48,7 @@ export const observeAgentPod = (pod: Pod, lastLine: string, steps: Steps): Obser
     end: hasAgentEnded(pod, steps) ? formatTermination(pod, steps) : undefined,
     answer: answerOf(pod, steps),
     progressPercent: parseJsonAs(lastLine, isProgress)?.progressPercent,
+    progress: parseProgressLine(lastLine),
   });
 
 /** The name, UID, timestamps and task hash of an agent's Pod. */

@@ -32,7 +32,7 @@ export async function resolveAgentProgram(
 }
 
 /** The command that runs an agent in the image of a release. A test compares it with this image. */
-const releasedCommand = ['/nodejs/bin/node', '--max-semi-space-size=2', '/app/agent.js'];
+export const releasedCommand = ['/nodejs/bin/node', '--max-semi-space-size=2', '/app/agent.js'];
 
 /** As the manifests and the chart name it. Other tools add containers. */
-const operatorContainerName = 'operator';
+export const operatorContainerName = 'operator';

@@ -225,16 +225,16 @@ function publishTrustBundle(
   return kube.create(configMapKind, { apiVersion: 'v1', kind: 'ConfigMap', metadata, data });
 }
 
-/** Writes Kubernetes' refusal (`words`) into an annotation of the trust ConfigMap. Its CAs stay, and the next good reconcile removes the annotation. */
+/** Writes Kubernetes' refusal (`text`) into an annotation of the trust ConfigMap. Its CAs stay, and the next good reconcile removes the annotation. */
 export async function recordCertificateRefusal(
   kube: Kube,
   cluster: EtcdCluster,
   found: ConfigMap | undefined,
-  words: string,
+  text: string,
 ): Promise<unknown> {
-  const notes = { [annotations.certificateRefusal]: words };
+  const notes = { [annotations.certificateRefusal]: text };
   if (found !== undefined) {
-    if (!isOwnedBy(cluster, found) || certificateRefusalOf(found) === words) return undefined;
+    if (!isOwnedBy(cluster, found) || certificateRefusalOf(found) === text) return undefined;
     return kube.patch(configMapKind, nameAndNamespaceOf(found), {
       metadata: withPreconditions(found, { annotations: notes }),
     });

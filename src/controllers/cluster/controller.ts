@@ -23,6 +23,7 @@ import { unsharded, type Shards } from '../../kube/sharding/owned-shards.ts';
 import type { WatchChangeType, WatchTarget } from '../../kube/watcher.ts';
 import type { OperatorMetrics } from '../../process/metrics.ts';
 import type { OperatorSettings } from '../../process/settings.ts';
+import { hash } from '../../values/hash.ts';
 import { namespaceOfKey, joinKey } from '../../values/object-key.ts';
 import type { AgentImageSource } from '../agent-pod/program.ts';
 import {
@@ -351,8 +352,8 @@ function onNodeChange(
   };
 }
 
-/** The fields of a Node that affect decisions, as a string to compare. */
+/** The fields of a Node that affect decisions, as a string to compare. A spec can name any label. */
 function nodeFingerprint(node: NodeObject): string {
   const taints = (node.spec?.taints ?? []).map(({ key, value = '', effect }) => `${key}=${value}:${effect}`).sort();
-  return JSON.stringify([nodeFacts(node), taints, node.metadata?.deletionTimestamp]);
+  return JSON.stringify([nodeFacts(node), taints, hash(node.metadata?.labels), node.metadata?.deletionTimestamp]);
 }

@@ -227,13 +227,16 @@ export class ClusterMemory {
     for (const entry of this.#entries.values()) Object.assign(entry, { reads: undefined, changed: true });
   }
 
-  /** Why the operator could not execute this plan, or one that waits behind this plan. */
+  /** Why the operator could not execute this plan, one that waits behind it, or the refused one just before it. */
   lastFailure(key: string, { kind, reason, held }: Plan): ReportedFailure | undefined {
-    const { refusal, previousRefusal } = this.#entries.get(key) ?? {};
+    const { refusal, previousRefusal, failingSince } = this.#entries.get(key) ?? {};
     if (kind !== 'act' || refusal === undefined) return undefined;
-    if (refusal.plan === reason) return refusal;
-    if (previousRefusal?.plan === reason) return previousRefusal;
-    return refusal.degrades && held.some((h) => h.reason === refusal.plan) ? refusal : undefined;
+    const own = [refusal, previousRefusal].filter((each) => each?.plan === reason);
+    // A transient failure does not show that a refusal has ended.
+    if (own.length > 0) return own.find((each) => each?.degrades === true) ?? own[0];
+    const isCurrent =
+      (failingSince !== undefined && passesToNextAct(refusal)) || held.some((h) => h.reason === refusal.plan);
+    return refusal.degrades && isCurrent ? refusal : undefined;
   }
 
   /** Records a failed reconcile, and returns for how long reconciles have failed. After `patienceMs`, the status shows the failure. */
@@ -325,6 +328,10 @@ export class ClusterMemory {
     return entry;
   }
 }
+
+/** Whether the next act can meet the same refusal: another rule finishes a half-done act. Refused image checks are skipped instead. */
+const passesToNextAct = ({ isRefused, plan }: RecordedFailure): boolean =>
+  isRefused === true && plan !== 'PullingImages';
 
 /** The addresses of the queried members. */
 const hostsOf = (asked: readonly MemberTarget[]): readonly string[] => asked.map(({ host }) => host);

@@ -16,7 +16,7 @@ import { splitKey } from '../../values/object-key.ts';
 import { deepEqual } from '../../values/same.ts';
 import { parseTimeMs } from '../../values/time.ts';
 import { observeAgainMs } from '../runtime/generic-controller.ts';
-import { writeStatus } from '../runtime/status.ts';
+import { writeStatusWithCRDFallback } from '../runtime/status.ts';
 import { runBackgroundAct } from './background.ts';
 import { clusterName } from './assess/identity.ts';
 import { decide } from './decide.ts';
@@ -286,7 +286,7 @@ async function writeStatusRecordingAccess(
   { cluster, status }: StatusReport,
 ): Promise<EtcdCluster> {
   try {
-    const written = await writeStatusWithCRDFallback(ports, cluster, status);
+    const written = await writeStatusWithCRDFallback(ports.actors, etcdClusters, cluster, status, withoutNewerFields);
     ports.onAccess(key, undefined);
     return written;
   } catch (error) {
@@ -295,28 +295,12 @@ async function writeStatusRecordingAccess(
   }
 }
 
-/**
- * Writes the status, and retries without some newer fields if it is invalid. An operator that is not allowed to read CRDs can run on those of an
- * earlier release. No safety rule depends on these fields.
- */
-async function writeStatusWithCRDFallback(
-  ports: Ports,
-  cluster: EtcdCluster,
-  status: EtcdClusterStatus,
-): Promise<EtcdCluster> {
-  try {
-    return await writeStatus(ports.actors, etcdClusters, cluster, status);
-  } catch (error) {
-    const older = withoutNewerFields(status);
-    if (!(error instanceof KubeError) || error.code !== 'Invalid' || deepEqual(older, status)) throw error;
-    return writeStatus(ports.actors, etcdClusters, cluster, older);
-  }
-}
-
+/** The status as the CRD of an earlier release accepts it. No safety rule depends on the missing fields. */
 function withoutNewerFields(status: EtcdClusterStatus): EtcdClusterStatus {
   const older = structuredClone(status);
   delete older.externalEndpoints;
   delete older.nodePort;
+  delete older.grownSize;
   delete older.rollout?.hop;
   delete older.standby?.leaderCheck;
   delete older.switch?.services;

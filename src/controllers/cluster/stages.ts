@@ -9,6 +9,7 @@ import { latchesRule } from './rules/startup/latches.ts';
 import { podsRule } from './rules/startup/pods.ts';
 import { restoreRule } from './rules/startup/restore.ts';
 import { authenticationRule } from './rules/change/authentication.ts';
+import { growthRule } from './rules/change/growth.ts';
 import { imagesRule } from './rules/change/images.ts';
 import { protectionRule } from './rules/change/protection.ts';
 import { rolloutRule } from './rules/change/rollout.ts';
@@ -216,6 +217,7 @@ export const stages: readonly Stage[] = [
     rules: [
       { rule: protectionRule, needs: 'nothing' },
       { rule: imagesRule, needs: [] },
+      { rule: growthRule, needs: [] },
       { rule: storageRule, needs: [] },
       { rule: rolloutRule, needs: needsToRestartMembers },
       {

@@ -23,7 +23,8 @@ export function nextHistoryNote(o: ObservedHistory, refused: StepRefusals): Hist
   const before = parseHistoryNote(o.published);
   const backup = backupOf(o, refused);
   const verdict = historyVerdictOf(o, refused);
-  const facts = { replacedBy: storedReplacement(o), hasOutdatedRecorder: hasOutdatedRecorder(o) };
+  const earlierClusterID = (trustedState(o) ?? before)?.earlierClusterID;
+  const facts = { earlierClusterID, replacedBy: storedReplacement(o), hasOutdatedRecorder: hasOutdatedRecorder(o) };
   const note = withoutUndefined<HistoryNote>({ at: o.now, backup, verdict, ...facts });
   if (before === undefined || Math.abs(o.now - before.at) >= historyNoteIntervalMs) return note;
   if (!deepEqual(significantFields(before), significantFields(note))) return note;
@@ -47,6 +48,7 @@ const significantFields = ({
 }: HistoryNote) => [
   note.hasOutdatedRecorder ?? 'unknown',
   replacedBy ?? '',
+  note.earlierClusterID ?? '',
   from === undefined,
   interruptions ?? [],
   newerVersions?.length ?? 0,

@@ -15,10 +15,10 @@ import { restoreTestContainers } from './trial-pod.ts';
 export type RestoreTestOutcome = Omit<TrialStatus, 'time' | 'lastSuccessTime'>;
 
 /** The outcome of a failed restore test, with its message cut to size. */
-export const failedTrialOutcome = (reason: string, words: string): RestoreTestOutcome => ({
+export const failedTrialOutcome = (reason: string, text: string): RestoreTestOutcome => ({
   result: 'Failed',
   reason,
-  message: withFullStop(words.slice(0, 1000)),
+  message: withFullStop(text.slice(0, 1000)),
 });
 
 /** Names a field of a schedule's snapshot template, for a message. */

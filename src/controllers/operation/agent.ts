@@ -44,9 +44,9 @@ export function progressIfAgentStuck(
   wanted: PodVariants,
 ): OperationProgress | undefined {
   const wait = agentWaitOf(pod, steps);
-  const trouble = wait === undefined ? '' : describeWaitProblem(wait, now);
-  if (wait === undefined || trouble === '') return undefined;
-  return { ...agentNotStarted(trouble), ...(shouldReplaceWaitingPod(wait, wanted.pod, now) ? { ends: [pod] } : {}) };
+  const problem = wait === undefined ? '' : describeWaitProblem(wait, now);
+  if (wait === undefined || problem === '') return undefined;
+  return { ...agentNotStarted(problem), ...(shouldReplaceWaitingPod(wait, wanted.pod, now) ? { ends: [pod] } : {}) };
 }
 
 /** The progress of an operation whose agent Pod does not start. */

@@ -143,12 +143,12 @@ const cleanupProgress = (o: ObservedOperation, cluster: EtcdCluster, check: Chec
 });
 
 /** The progress while the operator deletes the keys that a performance test has written. */
-function keyDeletionProgress(cluster: EtcdCluster, words: string): OperationProgress {
-  if (cluster.spec.size === 0) return inProgress('ClusterHibernated', `${words} when you set spec.size.`);
+function keyDeletionProgress(cluster: EtcdCluster, text: string): OperationProgress {
+  if (cluster.spec.size === 0) return inProgress('ClusterHibernated', `${text} when you set spec.size.`);
   const isUsual = cluster.status?.plan?.reason === 'DeletingCheckKeys';
   return isUsual
-    ? inProgress('DeletingCheckKeys', `${words}.`)
-    : progressWithClusterPlan(cluster, 'DeletingCheckKeys', `${words}.`);
+    ? inProgress('DeletingCheckKeys', `${text}.`)
+    : progressWithClusterPlan(cluster, 'DeletingCheckKeys', `${text}.`);
 }
 
 /** Completes a CheckPerformance: it succeeds with the verdict Good or Slow, and fails otherwise. */

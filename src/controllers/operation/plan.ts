@@ -116,8 +116,8 @@ const stalled = (reason: string, message: string): OperationProgress => ({ kind:
 /** Computes the progress of a CheckIntegrity operation. */
 function checkIntegrityProgress(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
   const obstacle = hasOperationBegun(o) ? undefined : whyClusterUnavailable(cluster);
-  const words = 'The operator compares the data. This takes about 3 s for each GB.';
-  return finishedComparison(o, cluster) ?? obstacle ?? inProgress('ComparingData', words);
+  const text = 'The operator compares the data. This takes about 3 s for each GB.';
+  return finishedComparison(o, cluster) ?? obstacle ?? inProgress('ComparingData', text);
 }
 
 /** The success of a CheckIntegrity, once the members' data hashes were compared after its creation. Undefined until then. */

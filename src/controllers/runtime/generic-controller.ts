@@ -18,7 +18,7 @@ import {
   type LoopOptions,
 } from './loop.ts';
 import type { ControllerOptions } from './options.ts';
-import { writeStatus, type GuardedWriter } from './status.ts';
+import { writeStatusWithCRDFallback, type GuardedWriter } from './status.ts';
 
 /** What a controller reconciles, as logs and metrics call it, such as `snapshot` or `user`. */
 type Subject = LoopOptions['subject'];
@@ -178,11 +178,17 @@ async function writeReport<K extends Subject, O extends Record<K, WithConditions
   const object = o[subject];
   const status = report(o, plan);
   if (deepEqual(status, object.status)) return o;
-  const written = await writeStatus(ports, kind, object, status);
+  const written = await writeStatusWithCRDFallback(ports, kind, object, status, withoutNewerFields);
   const news = conditionsFingerprint(status) === conditionsFingerprint(object.status) ? undefined : event(plan, status);
   for (const told of [news, foreignEndpointEvent(object.status, status)])
     if (told !== undefined) ports.onNews(object, told);
   return { ...o, [subject]: written };
+}
+
+/** The CRDs of earlier releases lack these fields. */
+function withoutNewerFields<S>(status: S): S {
+  const { progress: _, earlierClusterID: __, ...older } = Object(status);
+  return older;
 }
 
 /** The types, statuses and reasons of all conditions as one string, to detect a change. */

@@ -1,10 +1,12 @@
 // Writes the status of an object under the resourceVersion that was read. This protects two operators from each other: the one with the older
 // view gets a Conflict, and observes again.
 import { annotations } from '../../crd/labels.ts';
+import { KubeError } from '../../errors.ts';
 import { orAbsent, ignoreRefusal } from '../../kube/absent.ts';
 import type { Kube } from '../../kube/kube.ts';
 import type { Kind, KubeObject, ObjectMeta } from '../../kube/objects.ts';
 import { withoutManagedFields } from '../../kube/trimmed.ts';
+import { deepEqual } from '../../values/same.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 
 /** A Kubernetes client for writes, with the check that this replica is still allowed to write. */
@@ -35,6 +37,20 @@ export async function writeStatus<T extends KubeObject & { readonly status?: unk
     'status',
   );
   return withoutManagedFields({ ...object, metadata: written.metadata, status: written.status });
+}
+
+/** Writes the status, and retries without newer fields if it is invalid. An operator that is not allowed to read CRDs can run on those of an earlier release. */
+export async function writeStatusWithCRDFallback<
+  T extends KubeObject & { readonly status?: unknown },
+  S extends T['status'],
+>(writer: GuardedWriter, kind: Kind<T>, object: T, status: S, withoutNewerFields: (status: S) => S): Promise<T> {
+  try {
+    return await writeStatus(writer, kind, object, status);
+  } catch (error) {
+    const older = withoutNewerFields(status);
+    if (!(error instanceof KubeError) || error.code !== 'Invalid' || deepEqual(older, status)) throw error;
+    return writeStatus(writer, kind, object, older);
+  }
 }
 
 /**

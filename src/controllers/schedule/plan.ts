@@ -162,10 +162,10 @@ function lastRun({ now, schedule: { status } }: ObservedSchedule): number | unde
 
 /** Whether a schedule is ready or failing, by its running and its last finished snapshot. */
 function healthOf(o: ObservedSchedule): SchedulePlan {
-  const trouble = activeSnapshotProblem(o);
-  if (trouble !== undefined) {
+  const problem = activeSnapshotProblem(o);
+  if (problem !== undefined) {
     // The operator still tries, so its next attempt follows a correction.
-    const { reason, message } = trouble;
+    const { reason, message } = problem;
     return { state: 'failing', reason: isReason(reason) ? reason : 'SnapshotFailed', message };
   }
   const last = lastFinishedSnapshot(o);

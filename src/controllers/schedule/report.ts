@@ -37,6 +37,7 @@ function lastSnapshotFields(o: ObservedSchedule) {
     lastSuccessfulTime: good && rfc3339(snapshotTakenAt(good)),
     lastVerifiedTime: verified && rfc3339(snapshotTakenAt(verified)),
     lastSnapshot: good?.metadata?.name,
+    earlierClusterID: good?.status?.earlierClusterID,
   };
 }
 

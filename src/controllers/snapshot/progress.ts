@@ -1,6 +1,7 @@
 // What a plan for a snapshot consists of: its progress for the status, and the steps.
 import type { SnapshotManifest } from '../../agent/protocol/task.ts';
 import type { EtcdSnapshotStatus } from '../../crd/schema/etcdsnapshot.ts';
+import type { Progress } from '../../crd/schema/progress.ts';
 import type { Reason } from '../../crd/reasons.ts';
 import type { ConfigMap } from '../../kube/objects.ts';
 import type { PodVariants } from '../agent-pod/pod.ts';
@@ -15,6 +16,8 @@ export interface SnapshotProgress {
   readonly reason: Reason;
   readonly message: string;
   readonly percent?: number;
+  /** How far the current step is. */
+  readonly measured?: Progress | undefined;
   /** An attempt that has failed now. */
   readonly failure?: AttemptFailure;
   readonly stored?: StoredSnapshot;
@@ -28,6 +31,7 @@ export interface SnapshotProgress {
 export interface StoredSnapshot {
   readonly manifest: SnapshotManifest;
   readonly location: NonNullable<EtcdSnapshotStatus['location']>;
+  readonly earlierClusterID?: string | undefined;
 }
 
 /** One write that the EtcdSnapshot controller plans: for its finalizer, an annotation, an agent Pod, or the kept agent settings. */

@@ -3,6 +3,7 @@ import { dataObjectName } from '../../agent/protocol/names.ts';
 import { buildCondition, type ConditionState } from '../../crd/conditions.ts';
 import type { EtcdSnapshot, EtcdSnapshotStatus } from '../../crd/schema/etcdsnapshot.ts';
 import { rediscoveryReason } from '../../crd/helpers/origin.ts';
+import { progressStatusOf } from '../../crd/helpers/progress.ts';
 import type { Condition } from '../../crd/schema/status.ts';
 import { formatBytes } from '../../values/quantity.ts';
 import { truncate } from '../../values/sentence.ts';
@@ -69,7 +70,7 @@ function progressStatus({ snapshot, now, isSought }: ObservedSnapshot, progress:
     ...content,
     ...earlierFailureFields(snapshot),
     ...completionFields(progress, now),
-    ...(progress.percent === undefined ? {} : { progressPercent: progress.percent }),
+    ...progressFields(snapshot, progress, now),
     observedGeneration: snapshot.metadata?.generation ?? 0,
     message,
     startTime: progress.stored?.manifest.startTime ?? rfc3339(startedAt(snapshot, now)),
@@ -77,6 +78,16 @@ function progressStatus({ snapshot, now, isSought }: ObservedSnapshot, progress:
     conditions: verdicts.map(([type, verdict]) => buildCondition(snapshot, now, type, verdict)),
   });
 }
+
+/** The percentage of the whole snapshot, and the amounts and time left of the current step. */
+const progressFields = (
+  { status }: EtcdSnapshot,
+  { percent, measured }: SnapshotProgress,
+  now: number,
+): StatusFields => ({
+  ...(percent === undefined ? {} : { progressPercent: percent }),
+  progress: measured && progressStatusOf(measured, status?.progress, now),
+});
 
 /** The message, with the last failure appended: while the next attempt runs, its cause is probably still there. */
 function withLastError(snapshot: EtcdSnapshot, progress: SnapshotProgress, now: number): string {
@@ -149,7 +160,8 @@ function conditionsOf(
 }
 
 /** The status fields of a stored snapshot, from its manifest: URI, sizes, checksum, revision and more. */
-const manifestFields = ({ manifest, location }: StoredSnapshot): Partial<EtcdSnapshotStatus> => ({
+const manifestFields = ({ manifest, location, earlierClusterID }: StoredSnapshot): StatusFields => ({
+  earlierClusterID,
   uri: uriOf(location.destination, dataObjectName(location.manifest, manifest)),
   location,
   size: formatBytes(manifest.object.size),

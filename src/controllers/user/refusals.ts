@@ -118,8 +118,8 @@ function secretTakenState({ user, secret }: ObservedUser): UserCondition | undef
 }
 
 /** The stalled state of an EtcdUser whose Secret Kubernetes refuses. */
-export const secretRefusedState = (words: string): UserCondition =>
-  stalledState('SecretRefused', `Kubernetes refuses the Secret, and the operator tries again: ${withFullStop(words)}`);
+export const secretRefusedState = (text: string): UserCondition =>
+  stalledState('SecretRefused', `Kubernetes refuses the Secret, and the operator tries again: ${withFullStop(text)}`);
 
 /** Why no login works now, if the cluster serves no clients. An alarm does not count: it stops only writes. */
 export function clusterOutageOf(cluster: EtcdCluster): UserCondition | undefined {

@@ -15,6 +15,8 @@ export interface HistoryNote {
   readonly verdict: ConditionState;
   /** The store says that another cluster has taken over. In the form of the annotation `replaced-by`. */
   readonly replacedBy?: string;
+  /** Another etcd cluster with snapshots in the same folder. */
+  readonly earlierClusterID?: string;
   /** A recorder Pod exists, possibly terminating, that this operator would not create. Absent in the notes of earlier releases. */
   readonly hasOutdatedRecorder?: boolean;
 }

@@ -20,6 +20,25 @@ export const restoreReasons = {
     'The snapshot to restore is not complete yet.',
     'Nothing: the restore begins when the snapshot is complete. The status of the EtcdSnapshot has its progress.',
   ),
+  StartingEmpty: work(
+    'The store has nothing of this cluster, so with `bootstrap.fromBackup.policy: IfPresent` it starts empty.',
+  ),
+  NoBackup: person(
+    'The store has nothing of this cluster, and `bootstrap.fromBackup.policy` is Required.',
+    'Compare bucket, prefix, namespace and name with those of the lost cluster. For a new cluster, set the policy to IfPresent.',
+  ),
+  BackupStillGrowing: waiting(
+    'The backup was written a moment ago, or has a future date, so the original cluster possibly still runs.',
+    'Stop the original cluster. The restore begins by itself about two minutes later. For a drill, use `bootstrap.restore` and another name.',
+  ),
+  BackupReplaced: person(
+    'Another cluster has taken over from this one in a live migration, and has the later writes.',
+    'Restore the cluster that the message names. To get the old data anyway, use `bootstrap.restore`.',
+  ),
+  BackupIncomplete: person(
+    'Objects in the store are missing or damaged, so the newest writes cannot be restored.',
+    'Wait for the replication of the bucket, or bring the objects back. To start without these writes, set `bootstrap.fromBackup.acceptLoss`.',
+  ),
   DataDamaged: person(
     'The data of the member that is left is damaged.',
     'Its PVC stays. To go back to a snapshot, delete the EtcdCluster, and create it again with `bootstrap.restore`.',

@@ -83,7 +83,7 @@ export const snapshotReasons = {
     'Run the operator in a Pod with the variables POD_NAME and POD_NAMESPACE, and allow it to read this Pod. The manifests and the chart do both. Outside of a Pod, set `--agent-image`.',
   ),
   SnapshotFailed: person(
-    'The snapshot was not complete before its `timeout`.',
+    'The snapshot was not complete before its `timeout`, or before its version change ended.',
     'Fix what the message names, and create another EtcdSnapshot. Or change the spec of this one: the operator then tries again.',
   ),
 } as const;

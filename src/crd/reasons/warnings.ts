@@ -89,6 +89,22 @@ export const warningReasons = {
     'The certificate of the members names the user server. Through the JSON gateway, each EtcdUser with a password can act as this user.',
     'Give the user server in `auth.users` another name.',
   ),
+  EarlierBackups: warning(
+    'This cluster has started empty, and its folder in the store has backups of an earlier cluster.',
+    'Restore them with the command in the status. If you do not need them, move them away, or set another `prefix`.',
+  ),
+  FromBackupBlocked: warning(
+    'After a disaster, `bootstrap.fromBackup` would not restore the newest backup. Another source goes first, or a field is missing.',
+    'Change the field that the message names, also in Git.',
+  ),
+  BackupVolumeCanBeEmpty: warning(
+    'After a disaster, the PVC with the backups can come back empty. With the policy IfPresent, the cluster would then start empty.',
+    'After the first backup, set `bootstrap.fromBackup.policy` to Required.',
+  ),
+  StorageGrowthBlocked: warning(
+    'Volumes or quota cannot grow by themselves: the limit, the StorageClass, a pause or a maintenance window is in the way.',
+    'Change what the message names, before the database is full.',
+  ),
   PrefixWithoutEnd: warning(
     'A delegated prefix also opens longer names, as /shop opens /shopping/.',
     'End each prefix in `auth.delegations` with a slash.',

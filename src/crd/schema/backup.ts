@@ -1,5 +1,5 @@
 // The schema of `spec.backup` of an EtcdCluster: what all its snapshots share, unless a snapshot says otherwise.
-import type { V1EnvVarSource, V1Toleration } from '@kubernetes/client-node';
+import type { V1Toleration } from '@kubernetes/client-node';
 import { Type, type Static } from '@sinclair/typebox';
 import type { Raw } from '../../kube/objects.ts';
 import { destinationSchema } from './destination.ts';
@@ -7,6 +7,7 @@ import { historySchema } from './history.ts';
 import { messages } from './messages.ts';
 import { annotationsSchema, labelsSchema } from './metadata.ts';
 import { patterns } from './patterns.ts';
+import { envVarSchema } from './pod-additions.ts';
 import { flag, list, memoryUnitRule, object, opaque, quantities, strings, text, unlessStored } from './schema.ts';
 
 /** The age recipients for which snapshots are encrypted. Each one can open them alone. */
@@ -21,19 +22,9 @@ export const encryptionSchema = object('Who can open the snapshots.', {
   ),
 });
 
-const envVarSchema = object(
-  'A variable, as in a container.',
-  {
-    name: text('Name of the variable.', {
-      minLength: 1,
-      rules: [{ rule: "self != 'ETCD_OPERATOR_TASK'", message: messages.agentVariable }],
-    }),
-    value: Type.Optional(text('The value. Kubernetes replaces $(NAME) by an earlier variable.', { maxLength: 16384 })),
-    valueFrom: Type.Optional(
-      opaque<Raw<V1EnvVarSource>>('Where the value is, as in a container. Use secretKeyRef if it has a password.'),
-    ),
-  },
-  { rules: [{ rule: "!has(self.valueFrom) || !has(self.value) || self.value == ''", message: messages.agentValue }] },
+const agentVariableSchema = envVarSchema(
+  { rule: "self != 'ETCD_OPERATOR_TASK'", message: messages.agentVariable },
+  messages.agentValue,
 );
 
 /** The schema of `spec.backup.agent`: the Pods that save, restore and delete backups. */
@@ -54,7 +45,7 @@ const agentSchema = object('The Pods that save, restore and delete snapshots, an
     ),
   ),
   env: Type.Optional(
-    list('Variables of the containers that use the store, such as HTTPS_PROXY. At most 64.', envVarSchema, 64, [
+    list('Variables of the containers that use the store, such as HTTPS_PROXY. At most 64.', agentVariableSchema, 64, [
       'name',
     ]),
   ),

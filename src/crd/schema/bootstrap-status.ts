@@ -20,6 +20,11 @@ export const bootstrapStatusSchema = object(
       storageClassName: Type.Optional(text('The StorageClass. Absent: the default class.', { maxLength: 253 })),
     }),
     restore: Type.Optional(opaque<Restore>('The snapshot that the cluster starts with, as in the spec.')),
+    noBackupIn: Type.Optional(
+      text(
+        'The hash of the location in which bootstrap.fromBackup has found nothing, so that the cluster starts empty.',
+      ),
+    ),
     survivors: Type.Optional(
       list(
         'After a loss of quorum: the old members with data. The cluster starts with the data of the one that has most.',

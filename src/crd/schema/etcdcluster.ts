@@ -14,7 +14,7 @@ import { networkPolicySchema } from './network-policy.ts';
 import { maxClusterNameLength, patterns, allowedClusterSizes, versionPattern } from './patterns.ts';
 import { podSettingsSchema } from './pod.ts';
 import { quorumLossSpecSchema } from './quorum-loss.ts';
-import { bootstrapRestoreSchema } from './restore.ts';
+import { bootstrapRestoreSchema, fromBackupSchema } from './restore.ts';
 import {
   choice,
   flag,
@@ -108,6 +108,9 @@ const quota = 'string(self.etcd.backendQuota)';
 /** CEL for `storage.size` as a string. */
 const volume = 'string(self.storage.size)';
 
+const withoutFromBackupCEL =
+  "!has(self.bootstrap) || !has(self.bootstrap.fromBackup) || !has(self.bootstrap.fromBackup.policy) || self.bootstrap.fromBackup.policy == 'Never'";
+
 /** The CEL rules that span several fields of an EtcdCluster's spec. */
 const specRules: readonly CELRule[] = [
   {
@@ -138,6 +141,11 @@ const specRules: readonly CELRule[] = [
     message: messages.authTLS,
     fieldPath: '.auth.enabled',
   },
+  {
+    rule: `${withoutFromBackupCEL} || (has(self.backup) && has(self.backup.destination))`,
+    message: messages.fromBackupDestination,
+  },
+  { rule: `${withoutFromBackupCEL} || self.storage.medium != 'Memory'`, message: messages.fromBackupMemory },
   ...standbyConflictRules,
 ];
 
@@ -199,11 +207,12 @@ const clusterSpecSchema = object(
       object('How the operator creates the cluster.', {
         retainedClaims: Type.Optional(
           choice(
-            'What to do with the PVCs of an earlier cluster with the same name. Adopt: continue with their members and data. Ignore: start an empty cluster beside them. Default: the operator waits for your choice.',
+            'What to do with the PVCs of an earlier cluster with the same name. Adopt: continue with their members and data. Ignore: start a new cluster beside them. Default: the operator waits for your choice.',
             ['Adopt', 'Ignore'],
           ),
         ),
         restore: Type.Optional(bootstrapRestoreSchema),
+        fromBackup: Type.Optional(fromBackupSchema),
       }),
     ),
     standby: Type.Optional(standbySchema),

@@ -1,5 +1,6 @@
 // EtcdSnapshot: one snapshot of a cluster, in a store. The only source of its types and its CRD.
 import { Type, type Static } from '@sinclair/typebox';
+import { progressSchema } from './progress.ts';
 import type { KubeObject } from '../../kube/objects.ts';
 import { encryptionSchema } from './backup.ts';
 import { destinationSchema, type Destination } from './destination.ts';
@@ -78,6 +79,12 @@ const snapshotStatusSchema = object(
     result: Type.Optional(openEnum<SnapshotResult>('Succeeded or Failed. Absent until then.')),
     message: Type.Optional(text('The progress, and what the snapshot waits for.', { maxLength: 4096 })),
     progressPercent: Type.Optional(integer('How much of the database is in the store.')),
+    progress: Type.Optional(progressSchema),
+    earlierClusterID: Type.Optional(
+      text('An earlier etcd cluster with snapshots in the same folder, whose data this cluster possibly lacks.', {
+        maxLength: 32,
+      }),
+    ),
     startTime: Type.Optional(time('When the operator began. A change of the spec after a failure starts this again.')),
     completionTime: Type.Optional(time('When the snapshot was complete, or had failed.')),
     lastFailure: Type.Optional(failureSchema),

@@ -98,6 +98,11 @@ const scheduleStatusSchema = object(
     ),
     lastVerifiedTime: Type.Optional(time('The same for the newest verified snapshot.')),
     lastSnapshot: Type.Optional(text('Name of the newest good EtcdSnapshot of the cluster.', { maxLength: 63 })),
+    earlierClusterID: Type.Optional(
+      text('An earlier etcd cluster with snapshots in the same folder, whose data this cluster possibly lacks.', {
+        maxLength: 32,
+      }),
+    ),
     nextScheduleTime: Type.Optional(time('When the next snapshot is due.')),
     active: Type.Optional(list('EtcdSnapshots that are not complete yet.', text('The name.', { maxLength: 63 }), 32)),
     conditions: Type.Optional(

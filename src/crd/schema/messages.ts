@@ -39,6 +39,8 @@ export const messages = {
   repository:
     'image.repository must be a name without tag and digest, such as gcr.io/etcd-development/etcd. The tag is always v and the version. A digest belongs into image.digest',
   digest: 'image.digest must be sha256: followed by 64 hexadecimal digits in lower case',
+  maxSize: `storage.maxSize must be a quantity of at least 1Mi, such as 20Gi. ${sizeUnits}`,
+  memoryMaxSize: 'storage.maxSize needs storage.medium Disk. Set the medium to Disk, or remove maxSize',
   storageSize: `storage.size must be a quantity of at least 1Mi, such as 8Gi. ${sizeUnits}. A number without a unit counts bytes`,
   memoryUnit:
     'memory in resources must be at least 1Mi, such as 512Mi. The unit m means a thousandth: 512m is half a byte',
@@ -54,6 +56,14 @@ export const messages = {
   inheritedLabelForm: labelForm('inheritedMetadata.labels'),
   inheritedAnnotations: annotationsReserved('inheritedMetadata.annotations'),
   inheritedAnnotationForm: annotationForm('inheritedMetadata.annotations'),
+  podVariable:
+    'a name in pod.env must be that of a variable, and not ETCD_*, ETCDCTL_*, GOMAXPROCS, GOMEMLIMIT or another one of the operator. Set flags of etcd in etcd.extraArgs',
+  podValue: 'a variable in pod.env has either value or valueFrom. Remove one of them',
+  podVolume:
+    'each entry of pod.volumes needs a name of lower case letters, digits and dashes, and exactly one of secret, configMap and emptyDir',
+  podMountPath:
+    'a mountPath in pod.volumeMounts must be a plain absolute path, such as /etc/jwt, and apart from /var/lib/etcd, /etc/etcd, /usr/local/bin and the files of the system',
+  podMountName: 'each entry of pod.volumeMounts needs a volume with its name in pod.volumes',
   podLabels: labelsReserved('pod.labels'),
   podAnnotations: annotationsReserved('pod.annotations'),
   labelForm: labelForm('pod.labels'),
@@ -201,6 +211,9 @@ export const messages = {
   standbySecret:
     'standby.endpoints names a Secret in the namespace of the cluster, such as etcd, and a key such as etcd-root-password. Copy a Secret of another namespace first',
   standbyService: 'standby.services must be names of Services in the namespace of the cluster, such as etcd',
+  restoreLoss: 'acceptLoss needs target Newest. Set the target, or remove acceptLoss',
+  fromBackupDestination: 'bootstrap.fromBackup needs backup.destination. Set it, or set the policy to Never',
+  fromBackupMemory: 'bootstrap.fromBackup needs storage.medium Disk. Set the medium to Disk, or the policy to Never',
   standbyRestore: 'standby replicates another etcd, and bootstrap.restore starts with a snapshot. Remove one of them',
   standbyMemory:
     'standby needs storage.medium Disk. To keep the data in memory, remove standby after the takeover first',

@@ -1,4 +1,4 @@
-// The progress of long work, in the plan of an EtcdCluster and in the status of an EtcdOperation.
+// The progress of long work, in the plan of an EtcdCluster and in the status of an EtcdOperation or EtcdSnapshot.
 import { Type, type Static } from '@sinclair/typebox';
 import { integer, object, openEnum, time } from './schema.ts';
 

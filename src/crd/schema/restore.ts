@@ -3,7 +3,7 @@ import { Type, type Static } from '@sinclair/typebox';
 import { destinationSchema } from './destination.ts';
 import { messages } from './messages.ts';
 import { maxClusterNameLength, maxScheduleNameLength } from './patterns.ts';
-import { choice, integer, object, text, time, unlessStored } from './schema.ts';
+import { choice, flag, integer, object, text, time, unlessStored } from './schema.ts';
 
 /** The schema of the namespace and name of the cluster whose backup is restored. */
 const savedClusterSchema = object(
@@ -28,7 +28,7 @@ const locationSchema = object(
     cluster: Type.Optional(savedClusterSchema),
     file: Type.Optional(
       text(
-        'Name of a plain database file in the destination, below its prefix: what `etcdctl snapshot save` wrote, or member/snap/db of a data directory. The file can be compressed with gzip or zstd, and encrypted with age.',
+        'Name of a plain database file in the destination, below its prefix: what `etcdctl snapshot save` wrote, or member/snap/db of a data directory. The file can be in a tar or zip archive, compressed with gzip or zstd, and encrypted with age.',
         { minLength: 1, maxLength: 768 },
       ),
     ),
@@ -41,6 +41,18 @@ const locationSchema = object(
       }),
     ],
   },
+);
+
+const acceptLossField = Type.Optional(
+  flag(
+    'For the newest data, if the store lacks objects, as a replicated bucket can: stop before the first missing one. status.bootstrap.reached says up to when the data is complete. A wrong key, damaged data or an ambiguity still stops the restore. Default: false.',
+  ),
+);
+
+const decryptionSecretField = Type.Optional(
+  text(
+    'Name of a Secret in the same namespace, with private keys of age. The names of its keys do not matter. Default: the snapshot is not encrypted.',
+  ),
 );
 
 /** The fields of the recovery target. None has a default: that would change stored objects, and the Pod of a restore that is under way. */
@@ -75,6 +87,7 @@ const recoveryTargetRules = [
     rule: "!has(self.location) || !has(self.location.file) || !has(self.target) || self.target == 'Snapshot'",
     message: messages.restoreFile,
   },
+  { rule: `!has(self.acceptLoss) || !self.acceptLoss || ${isTargetCEL('Newest')}`, message: messages.restoreLoss },
 ].map(unlessStored);
 
 /** Forbids `revisionJump` in a point-in-time restore in place: clients of the cluster have seen later revisions than the target has. */
@@ -100,14 +113,11 @@ const buildRestoreSchema = (description: string, ...rules: readonly (typeof defa
       ),
       location: Type.Optional(locationSchema),
       ...recoveryTargetFields,
-      decryptionSecret: Type.Optional(
-        text(
-          'Name of a Secret in the same namespace, with private keys of age. The names of its keys do not matter. Default: the snapshot is not encrypted.',
-        ),
-      ),
+      acceptLoss: acceptLossField,
+      decryptionSecret: decryptionSecretField,
       revisionJump: Type.Optional(
         integer(
-          'Number of revisions that the restored cluster skips. Clients that watch the old cluster then notice the restore, and read everything again. 0: none. Default: 1000000000, and twice as many after each earlier restore or recovery of the same cluster. Etcd before 3.4.27 skips none. A point-in-time recovery in place always has the default.',
+          'Number of revisions that the restored cluster skips. Clients that watch the old cluster then notice the restore, and read everything again. 0: none. Default: 1000000000, and twice as many after each earlier restore or recovery of the same cluster. With bootstrap.fromBackup, the default follows the clock. Etcd before 3.4.27 skips none. A point-in-time recovery in place always has the default.',
           { minimum: 0 },
         ),
       ),
@@ -137,6 +147,20 @@ export const bootstrapRestoreSchema = buildRestoreSchema(
 export const inPlaceRestoreSchema = buildRestoreSchema(
   'For the type Restore: the snapshot that replaces the data.',
   defaultJumpOnlyRule,
+);
+
+export const fromBackupSchema = object(
+  'Disaster recovery: a cluster that is created without data restores the newest state from its own folder in backup.destination. You can add, change and remove this at any time. Retained PVCs, bootstrap.restore and standby go first.',
+  {
+    policy: Type.Optional(
+      choice(
+        'Never: start empty. IfPresent: start empty only if the store has nothing of this cluster. Required: never start empty. Default: Never.',
+        ['Never', 'IfPresent', 'Required'],
+      ),
+    ),
+    decryptionSecret: decryptionSecretField,
+    acceptLoss: acceptLossField,
+  },
 );
 
 const shortTextField = (description: string) => text(description, { maxLength: 32 });

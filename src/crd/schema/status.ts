@@ -235,6 +235,11 @@ export const clusterStatusSchema = object(
     neededStorageSize: Type.Optional(
       size('The storage.size with which the data has room again. Absent while it has room.'),
     ),
+    grownSize: Type.Optional(
+      size(
+        'The size to which storage.maxSize has let the volumes grow. It counts instead of a smaller spec.storage.size.',
+      ),
+    ),
     volumeSize: Type.Optional(
       size('Size that the smallest volume of a voter was requested with. spec.storage.size cannot be lower.'),
     ),
@@ -267,6 +272,11 @@ export const clusterStatusSchema = object(
       list('The last 16 times that the data of the cluster was replaced.', recoveryRecordSchema, 16),
     ),
     highestRaftIndex: highestRaftIndexSchema,
+    revisionFromClock: Type.Optional(
+      flag(
+        'Restored data continues at a revision that follows the clock. True once the spec has had bootstrap.fromBackup.',
+      ),
+    ),
     integrity: Type.Optional(integrityStatusSchema),
     lastSnapshot: Type.Optional(lastSnapshotSchema),
     backup: Type.Optional(backupStatusSchema),

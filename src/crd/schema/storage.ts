@@ -7,10 +7,12 @@ import { choice, object, quantity, text, unlessStored, type CELRule } from './sc
 
 const claimRetentionPolicies = ['Retain', 'Delete'] as const;
 
+const atLeastOneMiCEL = "isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('1Mi')) >= 0";
+
 /** The CEL rule that `storage.size` is a quantity of at least 1Mi. */
 const sizeRules: readonly CELRule[] = [
   unlessStored({
-    rule: "isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('1Mi')) >= 0",
+    rule: atLeastOneMiCEL,
     message: messages.storageSize,
   }),
 ];
@@ -59,6 +61,7 @@ export const storageTransitionRules: readonly CELRule[] = [
 /** The CEL rules that forbid PVC settings for storage in memory. */
 const storageRules: readonly CELRule[] = [
   { rule: "self.medium != 'Memory' || !has(self.storageClassName)", message: messages.memoryClass },
+  { rule: "!has(self.maxSize) || self.medium != 'Memory'", message: messages.memoryMaxSize },
   {
     rule: "self.medium != 'Memory' || (!has(self.claimLabels) && !has(self.claimAnnotations))",
     message: messages.memoryClaims,
@@ -93,6 +96,12 @@ export const storageSchema = object(
     size: quantity(
       'Size of the volume of each member. You can raise the size later. You can reduce it only to status.volumeSize, because volumes never shrink. Volumes grow one at a time while the members run, if their StorageClass allows it. With medium Memory, the size counts against the memory limit of the member. Default: 8Gi.',
       { default: '8Gi', maxLength: 32, rules: sizeRules },
+    ),
+    maxSize: Type.Optional(
+      quantity(
+        'Volumes and quota grow by themselves up to this size: they double when the data fills half of the quota. A new quota restarts the members. If you lower or remove this, nothing shrinks. Default: no automatic growth.',
+        { maxLength: 32, rules: [{ rule: atLeastOneMiCEL, message: messages.maxSize }] },
+      ),
     ),
     storageClassName: Type.Optional(
       text(

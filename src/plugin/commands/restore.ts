@@ -1,8 +1,10 @@
 // Restores a snapshot or a point in time: into a new cluster, or into the cluster that was saved.
+import { withGrownSize } from '../../crd/helpers/grown-size.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { apiVersion, etcdClusters, etcdSnapshots, group } from '../../crd/kinds.ts';
 import type { Restore } from '../../crd/schema/restore.ts';
+import { storeOptions } from '../backups/saved-cluster.ts';
 import {
   getNamedCluster,
   pluginCommandFor,
@@ -10,12 +12,14 @@ import {
   yesOption,
   type Invocation,
   type Command,
+  clusterResource,
 } from '../command.ts';
 import { CliError, nameArgument } from '../kubectl.ts';
 import { waitForClusterIfAsked, waitOption } from '../wait.ts';
 import { sizeBeforeHibernation } from './hibernate.ts';
 import { runKeyRestore } from './keys.ts';
 import { decryptionOf, resolvePointInTimeSource, type CliRestoreSource } from './restore-at.ts';
+import { resolveStoredSource, storedSourceOptions } from './restore-stored.ts';
 import { createOperation } from './tasks.ts';
 
 export const restoreCliCommand: Command = {
@@ -25,6 +29,10 @@ export const restoreCliCommand: Command = {
   options: {
     at: { type: 'string', does: "'10 minutes ago', 'yesterday 10:15', RFC 3339, a revision, newest" },
     'in-place': { type: 'boolean', does: 'replace the data of the saved cluster. Clients lose later writes' },
+    'cluster-id': { type: 'string', does: 'restore this etcd cluster of NAME, as `backups` lists it' },
+    snapshot: { type: 'string', does: 'restore this manifest of NAME, as `backups` lists it' },
+    'accept-loss': { type: 'boolean', does: 'for the newest state: stop before the first missing object' },
+    ...storeOptions,
     prefix: { type: 'string', does: 'bring missing keys with this prefix back into NAME, after a preview' },
     key: { type: 'string', does: 'like --prefix, for one key' },
     overwrite: { type: 'boolean', does: 'with --prefix: also set keys back that have another value now' },
@@ -33,27 +41,93 @@ export const restoreCliCommand: Command = {
     ...waitOption,
     'decryption-secret': { type: 'string', does: 'the Secret with the private key, if the data is encrypted' },
   },
-  run: (call) =>
-    (call.options['prefix'] ?? call.options['key']) === undefined ? restoreCluster(call) : runKeyRestore(call),
+  async run(call) {
+    if ((call.options['prefix'] ?? call.options['key']) === undefined) return restoreCluster(call);
+    const stray = [...storedSourceOptions, 'accept-loss'].find((option) => option in call.options);
+    if (stray !== undefined)
+      throw new CliError(`--${stray} does not work with --prefix or --key. Nothing has changed.`);
+    return runKeyRestore(call);
+  },
 };
 
 async function restoreCluster(call: Invocation): Promise<void> {
   // Somebody who writes --dry-run must not get a restore.
   const stray = ['overwrite', 'dry-run'].find((option) => call.options[option] === true);
   if (stray !== undefined) throw new CliError(`--${stray} needs --prefix or --key. Nothing has changed.`);
+  const source = await resolveSource(call);
+  const { cluster, data } = source;
+  const acceptsLoss = call.options['accept-loss'] === true && source.restore.target === 'Newest';
+  const restore = acceptsLoss ? { ...source.restore, acceptLoss: true } : source.restore;
+  const restored = await requestRestore(call, cluster, restore);
+  if (restored === undefined) return;
+  const follow = `${pluginCommandFor(restored, 'status')} -w`;
+  call.say(`The operator creates ${restored.metadata?.name ?? ''} with the data of ${data}. To follow it: ${follow}\n`);
+  await waitForClusterIfAsked(call, restored);
+}
+
+const readsStore = ({ options }: Invocation): boolean => storedSourceOptions.some((option) => option in options);
+
+function resolveSource(call: Invocation): Promise<CliRestoreSource> {
   const { at } = call.options;
-  const { cluster, restore, data } =
-    typeof at === 'string' ? await resolvePointInTimeSource(call, at) : await snapshotSource(call);
-  const name = parseNewName(call, typeof at === 'string' ? cluster.metadata?.name : undefined);
-  if (name === undefined) {
-    const clusterID = cluster.status?.clusterID ?? '';
-    return createOperation(call, cluster, { type: 'Restore', ignoreWindow: false, clusterID, restore });
+  if (readsStore(call)) return resolveStoredSource(call);
+  return typeof at === 'string' ? resolvePointInTimeSource(call, at) : snapshotSource(call);
+}
+
+/** Resolves to the cluster that starts with the data. Undefined for an EtcdOperation, which reports by itself. */
+async function requestRestore(
+  call: Invocation,
+  cluster: EtcdCluster,
+  restore: Restore,
+): Promise<EtcdCluster | undefined> {
+  const { name: saved = '', resourceVersion } = { ...cluster.metadata };
+  const create = (manifest: object) =>
+    call.kubectl.json<EtcdCluster>(['create', namespaceFlagOf(cluster), '--filename=-'], {
+      input: JSON.stringify(manifest),
+    });
+  // The dry run of a manifest has no resourceVersion if the cluster does not exist.
+  const isLost = 'filename' in call.options && resourceVersion === undefined;
+  if (isLost && (call.words[1] ?? saved) === saved) return create(recreatedClusterManifest(cluster, restore));
+  const name = parseNewName(call, saved);
+  return name === undefined
+    ? restoreInPlace(call, cluster, restore)
+    : create(restoredClusterManifest(cluster, name, restore));
+}
+
+/** A cluster that has not started has no data to replace, and gets the restore in its spec. */
+async function restoreInPlace(
+  call: Invocation,
+  cluster: EtcdCluster,
+  restore: Restore,
+): Promise<EtcdCluster | undefined> {
+  const { clusterID = '' } = { ...cluster.status };
+  if (clusterID === '' && readsStore(call)) {
+    const patch = JSON.stringify([
+      { op: 'add', path: '/spec/bootstrap', value: { ...cluster.spec.bootstrap, restore } },
+    ]);
+    return call.kubectl.json([
+      'patch',
+      namespaceFlagOf(cluster),
+      clusterResource,
+      nameArgument(cluster.metadata?.name ?? ''),
+      '--type=json',
+      `--patch=${patch}`,
+    ]);
   }
-  const input = JSON.stringify(restoredClusterManifest(cluster, name, restore));
-  const created = await call.kubectl.json<EtcdCluster>(['create', namespaceFlagOf(cluster), '--filename=-'], { input });
-  const follow = `${pluginCommandFor(created, 'status')} -w`;
-  call.say(`The operator creates ${name} with the data of ${data}. To follow it: ${follow}\n`);
-  await waitForClusterIfAsked(call, created);
+  await createOperation(call, cluster, { type: 'Restore', ignoreWindow: false, clusterID, restore });
+  return undefined;
+}
+
+/** The manifest of a lost cluster under its own name, with its addresses and tenants. */
+function recreatedClusterManifest({ metadata, spec }: EtcdCluster, restore: Restore): object {
+  const { namespace, name, labels } = { ...metadata };
+  // `kubectl create` would write the restore into this annotation, and the next `kubectl apply` would then remove it.
+  const { 'kubectl.kubernetes.io/last-applied-configuration': _, ...annotations } = { ...metadata?.annotations };
+  return {
+    apiVersion,
+    kind: etcdClusters.kind,
+    metadata: { namespace, name, labels, annotations },
+    spec: { ...spec, standby: undefined, bootstrap: { ...spec.bootstrap, restore } },
+  };
 }
 
 /** The name of the new cluster. Undefined: in place. `saved`: the name of the saved cluster, which the user can have left out. */
@@ -88,7 +162,8 @@ async function snapshotSource(call: Invocation): Promise<CliRestoreSource> {
 
 /** The manifest of the new cluster: the spec of the saved one, without what only one cluster can have, such as an address, or the tenants. */
 export function restoredClusterManifest(cluster: EtcdCluster, name: string, restore: Restore): object {
-  const { metadata, spec } = cluster;
+  const { metadata, status } = cluster;
+  const spec = withGrownSize(cluster.spec, status?.grownSize);
   const { service: _, bootstrap: _bootstrap, standby: _standby, deletionProtection: _protection, auth, ...rest } = spec;
   const same = auth === undefined ? rest : { ...rest, auth: { ...auth, delegations: undefined } };
   return {

@@ -37,8 +37,8 @@ export interface ConnectionInfo {
 export function userConnectionInfo(user: EtcdUser): ConnectionInfo {
   const { namespace = '', name = '' } = user.metadata ?? {};
   const { binding, login, certificateExpiryTime } = { ...user.status };
-  const trouble = userNotReadyMessage(user);
-  const problems = trouble === undefined ? [] : [trouble];
+  const problem = userNotReadyMessage(user);
+  const problems = problem === undefined ? [] : [problem];
   if (binding === undefined)
     throw new CliError([`EtcdUser ${namespace}/${name} has no Secret yet.`, ...problems].join(' '));
   const cluster = clusterOfUser(user);
@@ -51,7 +51,7 @@ export function userConnectionInfo(user: EtcdUser): ConnectionInfo {
     address: `https://${cluster.name}-client.${cluster.namespace}.svc:2379`,
     endpoints: at('endpoints'),
     tls: { secret, hasCertificate: login !== 'Password' || certificateExpiryTime !== undefined },
-    notes: trouble === undefined ? keyNotes(user) : [`The EtcdUser is not ready. ${trouble}`],
+    notes: problem === undefined ? keyNotes(user) : [`The EtcdUser is not ready. ${problem}`],
   };
   if (login !== 'Password') return info;
   const notes = [...info.notes, 'After a new password, restart the application within an hour.'];

@@ -81,8 +81,11 @@ const droppedFlags: readonly DroppedFlags[] = [
 
 const stemOf = (flag: string): string => flag.replace(/^experimental-/, '');
 
+/** Whether this is a flag of etcd that the manifest lacks. */
+export const isDroppedFlag = (flag: string): boolean => droppedFlags.some(({ names }) => names.test(stemOf(flag)));
+
 export const isKnownFlag = (flag: string): boolean =>
-  [carriedFlags, irrelevantFlags, ...droppedFlags.map(({ names }) => names)].some((names) => names.test(stemOf(flag)));
+  isDroppedFlag(flag) || [carriedFlags, irrelevantFlags].some((names) => names.test(stemOf(flag)));
 
 /** The password of root, which is carried over, and variables that only etcdctl, a shell or the start script of Bitnami's image reads. */
 const irrelevantVariables = anyOf(`
@@ -93,7 +96,7 @@ const irrelevantVariables = anyOf(`
 const recoveryVariable = 'ETCD_DISASTER_RECOVERY';
 
 /** The variables that are no flag of etcd, no field of the Pod, and no input of another setting. */
-function unknownVariables(
+export function unknownVariables(
   { held }: SourceInstallation,
   { container, variables }: SourceEtcdSettings,
 ): readonly string[] {

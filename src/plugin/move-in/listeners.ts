@@ -7,11 +7,13 @@ import type { MigrationNote, SourceInstallation, SpecWithNotes } from './install
 import { hostsOf, memberHostPattern } from './services.ts';
 import { clientListener, clientSchemesOf, listenersOf, remoteURLsOf, type SourceEtcdSettings } from './settings.ts';
 
+const isAdvertisable = (url: string): boolean => new RegExp(patterns.advertiseURL).test(url) && URL.canParse(url);
+
 /** The advertised URLs that all old members share, and that outlive them. */
 function stableURLsOf(installation: SourceInstallation, settings: SourceEtcdSettings): readonly string[] {
   const pods = statefulSetPodNames(installation.set);
   return remoteURLsOf(settings, 'advertise-client-urls').filter((url) => {
-    if (!new RegExp(patterns.advertiseURL).test(url) || !URL.canParse(url)) return false;
+    if (!isAdvertisable(url)) return false;
     const host = hostOfURL(url);
     const isOfMember =
       pods.some((pod) => host.includes(pod)) ||
@@ -33,6 +35,27 @@ export const areMembersDiscoverable = (installation: SourceInstallation, setting
   (clientListener(settings).port === clientPort &&
     listenersOf(settings, 'initial-advertise-peer-urls').some(({ port }) => port === peerPort));
 
+/** Notes on the addresses of single old members, which the new ones do not advertise. */
+function discoveryNotes(installation: SourceInstallation, settings: SourceEtcdSettings): readonly MigrationNote[] {
+  const stable = stableURLsOf(installation, settings);
+  const external = remoteURLsOf(settings, 'advertise-client-urls')
+    .filter((url) => isAdvertisable(url) && !stable.includes(url))
+    .filter((url) => /\.[a-z]/.test(hostOfURL(url)) && !memberHostPattern(installation).test(hostOfURL(url)));
+  return [
+    ...noteIf(
+      !advertisesNoMember(installation, settings),
+      'Access',
+      'Clients that discover members lose the old ones at the switch. First restart Vault with `sync = "false"`, Patroni with `use_proxies: true`, and Go clients without AutoSyncInterval. The new members advertise only what spec.service says.',
+    ),
+    ...listNote(
+      external,
+      'Access',
+      (list) =>
+        `No longer advertised: ${list}, and the same for the other Pods. Set a shared address in spec.service.advertiseURLs.`,
+    ),
+  ];
+}
+
 /**
  * The spec.service with which clients that discover members learn only lasting addresses, with the scheme of the source. `isCertified`: the old
  * certificate has this name.
@@ -43,11 +66,7 @@ export function advertisedSpecOf(
   cluster: string,
   isCertified: (host: string) => boolean,
 ): SpecWithNotes<object> {
-  const notes = noteIf(
-    !advertisesNoMember(installation, settings),
-    'Access',
-    'Clients that discover members lose the old ones at the switch. First restart Vault with `sync = "false"`, Patroni with `use_proxies: true`, and Go clients without AutoSyncInterval. The new members advertise only what spec.service says.',
-  );
+  const notes = discoveryNotes(installation, settings);
   const stable = stableURLsOf(installation, settings);
   const internal = installation.services.flatMap((service) => hostsOf(installation, settings, metadataNameOf(service)));
   if (stable.some((url) => !internal.includes(hostOfURL(url)))) {

@@ -2,9 +2,11 @@
 import { apiVersion, etcdClusters } from '../../crd/kinds.ts';
 import { allowedClusterSizes } from '../../crd/schema/patterns.ts';
 import { quoteIfUnusual } from '../../values/sentence.ts';
+import { indented } from '../../values/table.ts';
 import { CliError } from '../kubectl.ts';
 import { wrapText } from '../text.ts';
 import { yamlComment, yamlDocument } from '../yaml.ts';
+import { proposedAdditions } from './additions.ts';
 import { clientTLSSpecOf, feederSecret, sourceTLSOf, tlsSpecOf } from './certificates.ts';
 import { clientNotes } from './clients.ts';
 import { flagNotes } from './flags.ts';
@@ -28,6 +30,8 @@ import { compactionOf, etcdLimitsOf, placementOf, storageAndQuotaFor, targetVers
 export interface MigrationManifest {
   readonly object: object;
   readonly notes: readonly MigrationNote[];
+  /** A part of a spec that the user can add. */
+  readonly additions: object | undefined;
 }
 
 export function buildMigrationManifest(
@@ -55,6 +59,7 @@ export function buildMigrationManifest(
   };
   return {
     object: { apiVersion, kind: etcdClusters.kind, metadata: { name, namespace: namespaceOf(set) }, spec },
+    additions: proposedAdditions(installation, settings),
     notes: [
       ...clientNotes(installation),
       ...flagNotes(installation, settings),
@@ -110,8 +115,18 @@ const headings = {
   Differs: 'DIFFERENT FROM TODAY',
 } as const;
 
+const additionsHeading = [
+  'OPTIONAL',
+  'To keep these variables and files, add this to the spec, and flags that name a file to',
+  'spec.etcd.extraArgs. Its Secrets and ConfigMaps must outlast the old installation.',
+];
+
 /** The notes for the user, as YAML comments. */
-export function formatManifestNotes({ notes }: MigrationManifest, { set }: SourceInstallation, name: string): string {
+export function formatManifestNotes(
+  { notes, additions }: MigrationManifest,
+  { set }: SourceInstallation,
+  name: string,
+): string {
   const parts = Object.entries(headings).flatMap(([kind, heading]) => {
     const texts = notes.filter((note) => note.kind === kind).map(({ text }) => wrapText(text, 92));
     const lines = texts.flatMap((text) => text.map((line, index) => `${index === 0 ? '-' : ' '} ${line}`));
@@ -121,6 +136,9 @@ export function formatManifestNotes({ notes }: MigrationManifest, { set }: Sourc
     `${name} replicates the etcd of the StatefulSet ${metadataNameOf(set)}. Nothing changes there until the switch.`,
     'With more than 64 MiB of data, its writes pause once for a hash: 3 to 30 s for each GB.',
     ...parts,
+    ...(additions === undefined
+      ? []
+      : ['', ...additionsHeading, ...indented(yamlDocument(additions).trimEnd().split('\n'))]),
     '',
     `Apply this file. Then follow the move: kubectl etcdc status ${name} -n ${namespaceOf(set)} -w`,
   ];

@@ -48,7 +48,10 @@ export function sourceSettingsOf(installation: SourceInstallation, container: Co
   const words = [...(container.command ?? []), ...(container.args ?? [])].map((word) =>
     expandKubeVariables(word, values),
   );
-  const { variables, commands } = expandStartScripts(installation, container, { variables: values, commands: [words] });
+  const { variables, commands } = expandStartScripts(installation, container, {
+    variables: new Map([...values, ...variablesOfEnvCommand(words)]),
+    commands: [words],
+  });
   const given = new Map([...flagsOfVariables(variables), ...commands.flatMap(flagsOfCommand)]);
   const { flags, notes } = applyConfigFile(installation, container, given);
   const unread = envFromObjectsOf(container).filter((source) => findDataObject(installation, source) === undefined);
@@ -66,6 +69,13 @@ export function sourceSettingsOf(installation: SourceInstallation, container: Co
     notes: [...unknown, ...notes, ...commandNotes(commands), ...branchNotes(commands)],
   };
 }
+
+/** The variables that a command such as `env GOGC=50 etcd` sets. */
+const variablesOfEnvCommand = ([program = '', ...rest]: readonly string[]) =>
+  (/(^|\/)env$/.test(program) ? rest : []).flatMap((word) => {
+    const [, name, value = ''] = /^(\w+)=([^]*)$/.exec(word) ?? [];
+    return name === undefined ? [] : [[name, value] as const];
+  });
 
 /** Flags whose next word is certainly their value. After a boolean flag, it can be more flags. */
 const takesValue = /^-[^=]*(name|urls|dir|file|initial-cluster|state|token)$/;

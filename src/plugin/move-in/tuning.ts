@@ -113,7 +113,7 @@ function equivalentCompaction(mode: string | undefined, retention: string): Comp
   const isNumber = /^\d+$/.test(retention);
   if (mode === 'revision')
     return isNumber ? { mode: 'Revision', revisions: Math.min(Number(retention), maxRevisions) } : undefined;
-  if (mode !== undefined && mode !== 'periodic') return undefined;
+  if (!['', 'periodic'].includes(mode ?? '')) return undefined;
   const period = isNumber ? `${retention}h` : retention;
   return durationMs(period) >= 1000 && !period.endsWith('ms') ? { mode: 'Periodic', period } : undefined;
 }

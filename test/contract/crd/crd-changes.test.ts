@@ -17,18 +17,18 @@ import {
   type CrdTestEnv,
 } from '../../support/environments/crd.ts';
 
-let ground: CrdTestEnv;
+let env: CrdTestEnv;
 
 beforeAll(async () => {
-  ground = await startCrdTestEnv();
+  env = await startCrdTestEnv();
 }, 600_000);
-afterAll(() => ground.stop());
-beforeEach(() => ground.clear());
+afterAll(() => env.stop());
+beforeEach(() => env.clear());
 
 /** With members that have started: before that, the storage can still be corrected. */
 async function createStarted(spec: Parameters<CrdTestEnv['create']>[0]): Promise<void> {
-  await ground.create(spec);
-  await ground.patchStatus({ clusterID: 'c1' });
+  await env.create(spec);
+  await env.patchStatus({ clusterID: 'c1' });
 }
 
 describe('changes', () => {
@@ -52,12 +52,12 @@ describe('changes', () => {
   test.each(changes.filter(([, , says]) => says.length > 0))(
     '%s: refused, and nothing changes',
     async (_, spec, says) => {
-      await ground.create(born);
-      await ground.patchStatus({ bootstrap: bootstrap('3.6.16') });
-      const before = await ground.stored();
-      const answer = await ground.patchSpec(spec);
+      await env.create(born);
+      await env.patchStatus({ bootstrap: bootstrap('3.6.16') });
+      const before = await env.stored();
+      const answer = await env.patchSpec(spec);
       expect([answer.status, validationMessages(answer)]).toEqual([422, says.toSorted()]);
-      expect(await ground.stored()).toEqual(before);
+      expect(await env.stored()).toEqual(before);
     },
   );
 
@@ -66,15 +66,15 @@ describe('changes', () => {
     ['another class', { storageClassName: 'slow' }],
     ['another medium', { medium: 'Memory', storageClassName: null }],
   ])('%s is taken, as long as no member has started', async (_, storage) => {
-    await ground.create(born);
+    await env.create(born);
     const { startTime: __, ...planned } = bootstrap('3.6.16');
-    await ground.patchStatus({ bootstrap: planned });
-    expect((await ground.patchSpec({ storage })).message).toBe('');
+    await env.patchStatus({ bootstrap: planned });
+    expect((await env.patchSpec({ storage })).message).toBe('');
   });
 
   test('a class is not added later', async () => {
     await createStarted({});
-    expect(validationMessages(await ground.patchSpec({ storage: { storageClassName: 'fast' } }))).toEqual([
+    expect(validationMessages(await env.patchSpec({ storage: { storageClassName: 'fast' } }))).toEqual([
       messages.storageClass,
     ]);
   });
@@ -85,82 +85,82 @@ describe('changes', () => {
     ['no class', { updatePolicy: 'Replace', storageClassName: null }],
     ['another medium', { updatePolicy: 'Replace', medium: 'Memory', storageClassName: null }],
   ])('%s is taken, where the members may be replaced for it', async (_, storage) => {
-    await ground.create(born);
-    expect((await ground.patchSpec({ storage })).message).toBe('');
+    await env.create(born);
+    expect((await env.patchSpec({ storage })).message).toBe('');
   });
 
   test('once the members are not replaced any more, a class stays as it is', async () => {
     await createStarted({ storage: { updatePolicy: 'Replace' } });
-    expect((await ground.patchSpec({ storage: { storageClassName: 'fast' } })).message).toBe('');
-    expect((await ground.patchSpec({ storage: { updatePolicy: 'InPlace' } })).message).toBe('');
-    expect(validationMessages(await ground.patchSpec({ storage: { storageClassName: 'slow' } }))).toEqual([
+    expect((await env.patchSpec({ storage: { storageClassName: 'fast' } })).message).toBe('');
+    expect((await env.patchSpec({ storage: { updatePolicy: 'InPlace' } })).message).toBe('');
+    expect(validationMessages(await env.patchSpec({ storage: { storageClassName: 'slow' } }))).toEqual([
       messages.storageClass,
     ]);
   });
 
   test('nor is a medium', async () => {
     await createStarted({ storage: { updatePolicy: 'Replace' } });
-    expect((await ground.patchSpec({ storage: { medium: 'Memory' } })).message).toBe('');
+    expect((await env.patchSpec({ storage: { medium: 'Memory' } })).message).toBe('');
     const back = { storage: { updatePolicy: 'InPlace', medium: 'Disk' } };
-    expect(validationMessages(await ground.patchSpec(back))).toEqual([messages.storageMedium]);
-    expect((await ground.patchSpec({ storage: { medium: 'Disk' } })).message).toBe('');
+    expect(validationMessages(await env.patchSpec(back))).toEqual([messages.storageMedium]);
+    expect((await env.patchSpec({ storage: { medium: 'Disk' } })).message).toBe('');
   });
 
   test('less storage is refused also where they are replaced', async () => {
     await createStarted({ ...born, storage: { ...born.storage, updatePolicy: 'Replace' } });
-    expect(validationMessages(await ground.patchSpec({ storage: { size: '4Gi' } }))).toEqual([messages.storageShrunk]);
+    expect(validationMessages(await env.patchSpec({ storage: { size: '4Gi' } }))).toEqual([messages.storageShrunk]);
   });
 
   test('a size that the volumes never got can be set back, and not further', async () => {
     await createStarted({ storage: { size: '8Gi' } });
-    expect((await ground.patchSpec({ storage: { size: '80Gi' } })).message).toBe('');
-    expect(validationMessages(await ground.patchSpec({ storage: { size: '8Gi' } }))).toEqual([messages.storageShrunk]);
-    await ground.patchStatus({ volumeSize: '8Gi' });
-    expect(validationMessages(await ground.patchSpec({ storage: { size: '7Gi' } }))).toEqual([messages.storageShrunk]);
-    expect((await ground.patchSpec({ storage: { size: 8589934592 } })).message).toBe('');
+    expect((await env.patchSpec({ storage: { size: '80Gi' } })).message).toBe('');
+    expect(validationMessages(await env.patchSpec({ storage: { size: '8Gi' } }))).toEqual([messages.storageShrunk]);
+    await env.patchStatus({ volumeSize: '8Gi' });
+    expect(validationMessages(await env.patchSpec({ storage: { size: '7Gi' } }))).toEqual([messages.storageShrunk]);
+    expect((await env.patchSpec({ storage: { size: 8589934592 } })).message).toBe('');
   });
 
   test('the same storage in other words is taken', async () => {
-    await ground.create({});
-    expect((await ground.patchSpec({ storage: { size: '8192Mi' } })).status).toBe(200);
+    await env.create({});
+    expect((await env.patchSpec({ storage: { size: '8192Mi' } })).status).toBe(200);
   });
 
   test.each([0, 1, 5, 9])('size %d is taken, whatever it was', async (size) => {
-    await ground.create(born);
-    expect((await ground.patchSpec({ size })).status).toBe(200);
+    await env.create(born);
+    expect((await env.patchSpec({ size })).status).toBe(200);
   });
 
   test('a pause and tuning are taken', async () => {
-    await ground.create(born);
-    expect((await ground.patchSpec({ paused: true, etcd: { snapshotCount: 5000 } })).status).toBe(200);
+    await env.create(born);
+    expect((await env.patchSpec({ paused: true, etcd: { snapshotCount: 5000 } })).status).toBe(200);
   });
 
   test('size left out falls back to 3', async () => {
-    await ground.create({ size: 5 });
-    expect((await ground.patchSpec({ size: null })).object).toMatchObject({ spec: { size: 3 } });
+    await env.create({ size: 5 });
+    expect((await env.patchSpec({ size: null })).object).toMatchObject({ spec: { size: 3 } });
   });
 
   test('scale is refused as size is', async () => {
-    await ground.create({});
-    const scale = (replicas: number) => ground.api.patch(`${clustersPath}/etcd/scale`, { spec: { replicas } });
+    await env.create({});
+    const scale = (replicas: number) => env.api.patch(`${clustersPath}/etcd/scale`, { spec: { replicas } });
     expect(validationMessages(await scale(2))).toEqual([messages.size]);
     for (const size of [5, 1, 0]) {
       expect((await scale(size)).status).toBe(200);
-      expect(await ground.stored()).toMatchObject({ spec: { size } });
+      expect(await env.stored()).toMatchObject({ spec: { size } });
     }
   });
 
   test('memory is not put to sleep, by scale neither', async () => {
-    await ground.create({ storage: { medium: 'Memory' } });
-    const answer = await ground.api.patch(`${clustersPath}/etcd/scale`, { spec: { replicas: 0 } });
+    await env.create({ storage: { medium: 'Memory' } });
+    const answer = await env.api.patch(`${clustersPath}/etcd/scale`, { spec: { replicas: 0 } });
     expect([answer.status, validationMessages(answer)]).toEqual([422, [messages.memoryHibernates]]);
   });
 
   test('nor in the edit by which it leaves memory', async () => {
-    await ground.create({ storage: { medium: 'Memory', updatePolicy: 'Replace' } });
-    const answer = await ground.patchSpec({ size: 0, storage: { medium: 'Disk' } });
+    await env.create({ storage: { medium: 'Memory', updatePolicy: 'Replace' } });
+    const answer = await env.patchSpec({ size: 0, storage: { medium: 'Disk' } });
     expect([answer.status, validationMessages(answer)]).toEqual([422, [messages.memoryHibernates]]);
-    expect((await ground.patchSpec({ storage: { medium: 'Disk' } })).message).toBe('');
+    expect((await env.patchSpec({ storage: { medium: 'Disk' } })).message).toBe('');
   });
 });
 
@@ -169,53 +169,53 @@ describe('the Service', () => {
   test.each([{ loadBalancerClass: 'b' }, { loadBalancerClass: null }])(
     'keeps its class as long as it is a load balancer: %j is refused',
     async (service) => {
-      await ground.create({ service: balanced });
-      expect(validationMessages(await ground.patchSpec({ service }))).toEqual([messages.loadBalancerClassKept]);
+      await env.create({ service: balanced });
+      expect(validationMessages(await env.patchSpec({ service }))).toEqual([messages.loadBalancerClassKept]);
     },
   );
 
   test('gets no class later', async () => {
-    await ground.create({ service: { type: 'LoadBalancer' } });
-    expect(validationMessages(await ground.patchSpec({ service: { loadBalancerClass: 'a' } }))).toEqual([
+    await env.create({ service: { type: 'LoadBalancer' } });
+    expect(validationMessages(await env.patchSpec({ service: { loadBalancerClass: 'a' } }))).toEqual([
       messages.loadBalancerClassKept,
     ]);
   });
 
   test('gets another class by way of ClusterIP', async () => {
-    await ground.create({ service: balanced });
-    expect((await ground.patchSpec({ service: { type: 'ClusterIP', loadBalancerClass: null } })).message).toBe('');
-    expect((await ground.patchSpec({ service: { ...balanced, loadBalancerClass: 'b' } })).message).toBe('');
+    await env.create({ service: balanced });
+    expect((await env.patchSpec({ service: { type: 'ClusterIP', loadBalancerClass: null } })).message).toBe('');
+    expect((await env.patchSpec({ service: { ...balanced, loadBalancerClass: 'b' } })).message).toBe('');
   });
 });
 
 describe('retention', () => {
   test('given in part is filled in', async () => {
-    await ground.create({ storage: { retention: { whenDeleted: 'Delete' } } });
+    await env.create({ storage: { retention: { whenDeleted: 'Delete' } } });
     const retention = { whenDeleted: 'Delete', whenScaled: 'Delete', whenReplaced: 'Delete' };
-    expect(await ground.stored()).toMatchObject({ spec: { storage: { retention } } });
+    expect(await env.stored()).toMatchObject({ spec: { storage: { retention } } });
   });
 
   test('can be changed at any time', async () => {
-    await ground.create({});
+    await env.create({});
     for (const whenDeleted of ['Delete', 'Retain']) {
-      expect((await ground.patchSpec({ storage: { retention: { whenDeleted } } })).message).toBe('');
+      expect((await env.patchSpec({ storage: { retention: { whenDeleted } } })).message).toBe('');
     }
   });
 });
 
 describe('the version', () => {
   test('can be another one at any time: which can be reached, the operator says', async () => {
-    await ground.create({ version: '3.6.16' });
-    await ground.patchStatus({ bootstrap: bootstrap('3.6.16') });
+    await env.create({ version: '3.6.16' });
+    await env.patchStatus({ bootstrap: bootstrap('3.6.16') });
     for (const version of ['3.7.3', '3.6.15', null, '3.5.35'])
-      expect((await ground.patchSpec({ version })).message).toBe('');
+      expect((await env.patchSpec({ version })).message).toBe('');
   });
 });
 
 describe('status', () => {
   beforeEach(async () => {
-    await ground.create({});
-    await ground.patchStatus({ clusterID: 'cdf818194e3a8c32', bootstrap: bootstrap('3.6.16') });
+    await env.create({});
+    await env.patchStatus({ clusterID: 'cdf818194e3a8c32', bootstrap: bootstrap('3.6.16') });
   });
 
   const kept: readonly (readonly [string, Record<string, unknown> | null, string])[] = [
@@ -228,28 +228,28 @@ describe('status', () => {
   test('a recovery is noted with the first members that follow it', async () => {
     const recoveries = [{ clusterID: 'cdf818194e3a8c32', operation: 'back', time: '2026-01-01T00:00:00Z' }];
     const status = { clusterID: null, recoveries, bootstrap: { token: 'other' } };
-    expect((await ground.api.patch(`${clustersPath}/etcd/status`, { status })).status).toBe(200);
-    expect((await ground.api.patch(`${clustersPath}/etcd/status`, { status: { clusterID: '1' } })).status).toBe(200);
-    const again = await ground.api.patch(`${clustersPath}/etcd/status`, { status: { clusterID: '2' } });
+    expect((await env.api.patch(`${clustersPath}/etcd/status`, { status })).status).toBe(200);
+    expect((await env.api.patch(`${clustersPath}/etcd/status`, { status: { clusterID: '1' } })).status).toBe(200);
+    const again = await env.api.patch(`${clustersPath}/etcd/status`, { status: { clusterID: '2' } });
     expect(validationMessages(again)).toEqual([messages.clusterIDKept]);
   });
 
   test.each(kept)('%s is refused', async (_, status, sentence) => {
-    const before = await ground.stored();
-    const answer = await ground.api.patch(`${clustersPath}/etcd/status`, { status });
+    const before = await env.stored();
+    const answer = await env.api.patch(`${clustersPath}/etcd/status`, { status });
     expect([answer.status, validationMessages(answer)]).toEqual([422, [sentence]]);
-    expect(await ground.stored()).toEqual(before);
+    expect(await env.stored()).toEqual(before);
   });
 
   test('a status that is dropped as a whole is refused', async () => {
-    const { status: _, ...rest } = await ground.stored();
-    const answer = await ground.api.replace(`${clustersPath}/etcd/status`, rest);
+    const { status: _, ...rest } = await env.stored();
+    const answer = await env.api.replace(`${clustersPath}/etcd/status`, rest);
     expect([answer.status, answer.causes.length > 0]).toEqual([422, true]);
   });
 
   test('everything else is reported freely, unknown roles and plans too', async () => {
     const sinceTime = '2026-01-01T00:00:00Z';
-    const answer = await ground.api.patch(`${clustersPath}/etcd/status?${strictValidation}`, {
+    const answer = await env.api.patch(`${clustersPath}/etcd/status?${strictValidation}`, {
       status: {
         observedGeneration: 1,
         members: [{ name: 'etcd-abcde', role: 'witness', healthy: true, dbSize: '25Mi', sinceTime }],
@@ -262,8 +262,8 @@ describe('status', () => {
   });
 
   test('the scale subresource shows size and selector', async () => {
-    await ground.patchStatus({ size: 3, selector: 'etcdoperator.dev/cluster=etcd' });
-    const { status } = (await ground.api.get(`${clustersPath}/etcd/scale`)).object;
+    await env.patchStatus({ size: 3, selector: 'etcdoperator.dev/cluster=etcd' });
+    const { status } = (await env.api.get(`${clustersPath}/etcd/scale`)).object;
     expect(status).toEqual({ replicas: 3, selector: 'etcdoperator.dev/cluster=etcd' });
   });
 });
@@ -301,18 +301,18 @@ describe('an object that an older CRD let through', () => {
   ];
 
   test.each(cases)('with %s is still reported on, and can be mended', async (_, stored, wrong, right, refusal) => {
-    await ground.install(withoutRules(etcdClusterCrd()));
-    const created = await retryUntilStatus(() => ground.create(stored), 201);
-    await ground.install(etcdClusterCrd());
+    await env.install(withoutRules(etcdClusterCrd()));
+    const created = await retryUntilStatus(() => env.create(stored), 201);
+    await env.install(etcdClusterCrd());
     expect(created.message).toBe('');
     // The API server uses the old rules for another moment.
-    expect(validationMessages(await retryUntilStatus(() => ground.create(stored, 'new', 'dryRun=All'), 422))).toEqual([
+    expect(validationMessages(await retryUntilStatus(() => env.create(stored, 'new', 'dryRun=All'), 422))).toEqual([
       refusal,
     ]);
-    expect((await ground.patchStatus({ observedGeneration: 1, bootstrap: bootstrap('3.6.16') })).message).toBe('');
-    expect((await ground.patchSpec({ paused: true })).message).toBe('');
-    expect(validationMessages(await ground.patchSpec(wrong))).toEqual([refusal]);
-    expect((await ground.patchSpec(right)).message).toBe('');
+    expect((await env.patchStatus({ observedGeneration: 1, bootstrap: bootstrap('3.6.16') })).message).toBe('');
+    expect((await env.patchSpec({ paused: true })).message).toBe('');
+    expect(validationMessages(await env.patchSpec(wrong))).toEqual([refusal]);
+    expect((await env.patchSpec(right)).message).toBe('');
   });
 });
 

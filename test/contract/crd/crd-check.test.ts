@@ -15,18 +15,18 @@ import {
   type CrdTestEnv,
 } from '../../support/environments/crd.ts';
 
-let ground: CrdTestEnv;
+let env: CrdTestEnv;
 
 beforeAll(async () => {
-  ground = await startCrdTestEnv();
+  env = await startCrdTestEnv();
 }, 600_000);
-afterAll(() => ground.stop());
+afterAll(() => env.stop());
 
 const operations = pathsByKind['EtcdOperation'] ?? '';
 
 function create(more: object, metadata: object = { generateName: 'check-' }) {
   const spec = { clusterName: 'etcd', type: 'CheckPerformance', ...more };
-  return ground.api.create(`${operations}?${strictValidation}`, { apiVersion, kind: 'EtcdOperation', metadata, spec });
+  return env.api.create(`${operations}?${strictValidation}`, { apiVersion, kind: 'EtcdOperation', metadata, spec });
 }
 
 const both = ['StopLeader', 'KillLeader'];
@@ -50,7 +50,7 @@ test.each([
 test('a test that runs gets no other fault, and loses none', async () => {
   await create({ check: { faults: ['StopLeader'] } }, { name: 'kept' });
   for (const check of [{ faults: both }, null])
-    expect(validationMessages(await ground.api.patch(`${operations}/kept`, { spec: { check } }))).toEqual([
+    expect(validationMessages(await env.api.patch(`${operations}/kept`, { spec: { check } }))).toEqual([
       messages.operationTaskKept,
     ]);
 });

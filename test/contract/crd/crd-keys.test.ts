@@ -16,13 +16,13 @@ import {
 } from '../../support/environments/crd.ts';
 import { changes, restoreKeysOutcome } from '../../support/builders/outcomes.ts';
 
-let ground: CrdTestEnv;
+let env: CrdTestEnv;
 
 beforeAll(async () => {
-  ground = await startCrdTestEnv();
+  env = await startCrdTestEnv();
 }, 600_000);
-afterAll(() => ground.stop());
-beforeEach(() => ground.clear());
+afterAll(() => env.stop());
+beforeEach(() => env.clear());
 
 const restoring = (more: RawSpec = {}): RawSpec => ({
   type: 'RestoreKeys',
@@ -31,7 +31,7 @@ const restoring = (more: RawSpec = {}): RawSpec => ({
 });
 
 const create = (spec: RawSpec) =>
-  ground.api.create(`${operationsPath}?${strictValidation}`, {
+  env.api.create(`${operationsPath}?${strictValidation}`, {
     apiVersion: 'etcdoperator.dev/v1alpha1',
     kind: 'EtcdOperation',
     metadata: { name: 'now' },
@@ -45,8 +45,8 @@ test.each<[string, RawSpec]>([
 ])('%s is taken, with its status', async (_, spec) => {
   await create(spec);
   const status = { observedGeneration: 1, preview: restoreKeysOutcome, restored: restoreKeysOutcome, changes };
-  await ground.api.patch(`${operationsPath}/now/status?${strictValidation}`, { status });
-  expect((await ground.api.get(`${operationsPath}/now`)).object).toMatchObject({ status });
+  await env.api.patch(`${operationsPath}/now/status?${strictValidation}`, { status });
+  expect((await env.api.get(`${operationsPath}/now`)).object).toMatchObject({ status });
 });
 
 test.each<[string, RawSpec, string]>([
@@ -63,7 +63,7 @@ test.each<[string, RawSpec, string]>([
 
 test('a dry run cannot become a restore', async () => {
   await create(restoring({ dryRun: true }));
-  const answer = await ground.api.patch(`${operationsPath}/now?${strictValidation}`, {
+  const answer = await env.api.patch(`${operationsPath}/now?${strictValidation}`, {
     spec: { restoreKeys: { dryRun: false } },
   });
   expect(validationMessages(answer)).toContain(messages.operationTaskKept);

@@ -17,13 +17,13 @@ import {
   type CrdTestEnv,
 } from '../../support/environments/crd.ts';
 
-let ground: CrdTestEnv;
+let env: CrdTestEnv;
 
 beforeAll(async () => {
-  ground = await startCrdTestEnv();
+  env = await startCrdTestEnv();
 }, 600_000);
-afterAll(() => ground.stop());
-beforeEach(() => ground.clear());
+afterAll(() => env.stop());
+beforeEach(() => env.clear());
 
 const restart: RawSpec = { clusterName: 'etcd', type: 'Restart' };
 
@@ -37,18 +37,18 @@ const restore: RawSpec = {
 const replacement: RawSpec = { clusterName: 'etcd', type: 'ReplaceMember', clusterID: 'cafe', member: 'etcd-abcde' };
 
 const create = (spec: RawSpec, name = 'now') =>
-  ground.api.create(`${operationsPath}?${strictValidation}`, {
+  env.api.create(`${operationsPath}?${strictValidation}`, {
     apiVersion: 'etcdoperator.dev/v1alpha1',
     kind: 'EtcdOperation',
     metadata: { name },
     spec,
   });
-const change = (spec: RawSpec) => ground.api.patch(`${operationsPath}/now?${strictValidation}`, { spec });
-const report = (status: RawSpec) => ground.api.patch(`${operationsPath}/now/status?${strictValidation}`, { status });
-const stored = async () => (await ground.api.get(`${operationsPath}/now`)).object;
+const change = (spec: RawSpec) => env.api.patch(`${operationsPath}/now?${strictValidation}`, { spec });
+const report = (status: RawSpec) => env.api.patch(`${operationsPath}/now/status?${strictValidation}`, { status });
+const stored = async () => (await env.api.get(`${operationsPath}/now`)).object;
 
 test('the definition is established with nothing to complain of', async () => {
-  const { object } = await ground.api.get(`${crdsPath}/etcdoperations.etcdoperator.dev`);
+  const { object } = await env.api.get(`${crdsPath}/etcdoperations.etcdoperator.dev`);
   const { status }: { status: { conditions: { type: string; status: string }[]; acceptedNames: object } } = JSON.parse(
     JSON.stringify(object),
   );
@@ -109,7 +109,7 @@ describe('refused', () => {
     const answer = await create(spec);
     expect(answer.status).toBe(422);
     if (says.length > 0) expect(validationMessages(answer)).toEqual(says);
-    expect((await ground.api.get(`${operationsPath}/now`)).status).toBe(404);
+    expect((await env.api.get(`${operationsPath}/now`)).status).toBe(404);
   });
 
   test('an unknown field', async () => {

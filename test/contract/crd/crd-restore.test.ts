@@ -15,12 +15,12 @@ import {
   type CrdTestEnv,
 } from '../../support/environments/crd.ts';
 
-let ground: CrdTestEnv;
+let env: CrdTestEnv;
 beforeAll(async () => {
-  ground = await startCrdTestEnv();
+  env = await startCrdTestEnv();
 }, 120_000);
-afterEach(() => ground.clear());
-afterAll(() => ground.stop());
+afterEach(() => env.clear());
+afterAll(() => env.stop());
 
 const snapshot = { source: 'Snapshot', snapshotName: 'nightly' };
 const destination = { type: 'VolumeClaim', volumeClaim: { claimName: 'backups' } };
@@ -28,9 +28,9 @@ const at = (location: RawSpec): RawSpec => ({ source: 'Location', location: { de
 const cluster = { namespace: 'prod', name: 'etcd' };
 
 const creators = {
-  EtcdCluster: (restore: RawSpec) => ground.create({ size: 1, bootstrap: { restore } }),
+  EtcdCluster: (restore: RawSpec) => env.create({ size: 1, bootstrap: { restore } }),
   EtcdOperation: (restore: RawSpec) =>
-    ground.api.create(`${operationsPath}?${strictValidation}&dryRun=All`, {
+    env.api.create(`${operationsPath}?${strictValidation}&dryRun=All`, {
       apiVersion: 'etcdoperator.dev/v1alpha1',
       kind: 'EtcdOperation',
       metadata: { name: 'back' },
@@ -92,11 +92,33 @@ test.each<RawSpec>([snapshot, { ...snapshot, target: 'Time', time: '2026-01-31T1
     const storage = { medium: 'Disk', size: '4Gi' };
     const reached = { revision: '7000000123', time: '2026-01-31T10:14:59Z', readTime: '2026-02-01T00:00:00Z' };
     const first = { token: 't', version: '3.6.16', size: 1, members: ['etcd-aaaaa'], storage, restore, reached };
-    expect((await ground.patchStatus({ bootstrap: { ...first, startTime: reached.readTime } })).message).toBe('');
-    expect((await ground.patchSpec({ size: 3, bootstrap: { restore } })).message).toBe('');
+    expect((await env.patchStatus({ bootstrap: { ...first, startTime: reached.readTime } })).message).toBe('');
+    expect((await env.patchSpec({ size: 3, bootstrap: { restore } })).message).toBe('');
     const other = { target: 'Time', time: '2026-01-31T10:15:00Z' };
-    expect(validationMessages(await ground.patchSpec({ bootstrap: { restore: other } }))).toEqual([
-      messages.restoreKept,
-    ]);
+    expect(validationMessages(await env.patchSpec({ bootstrap: { restore: other } }))).toEqual([messages.restoreKept]);
   },
 );
+
+const fromBackup = { bootstrap: { fromBackup: { policy: 'Required' } } };
+const mountedAt = (mountPath: string) => ({
+  pod: { volumes: [{ name: 'a', emptyDir: {} }], volumeMounts: [{ name: 'a', mountPath }] },
+});
+
+test.each<readonly [RawSpec, string?]>([
+  [{ ...fromBackup, backup: { destination } }],
+  [{ bootstrap: { fromBackup: { policy: 'Never' } } }],
+  [fromBackup, messages.fromBackupDestination],
+  [{ ...fromBackup, backup: { destination }, storage: { medium: 'Memory' } }, messages.fromBackupMemory],
+  [{ bootstrap: { restore: { ...snapshot, acceptLoss: true } } }, messages.restoreLoss],
+  [{ storage: { maxSize: '20GB' } }, messages.maxSize],
+  [{ storage: { maxSize: '20Gi', medium: 'Memory' } }, messages.memoryMaxSize],
+  ...['/etc/jwt/', '/var/lib/etcd-keys', '/tmp'].map((path) => [mountedAt(path)] as const),
+  ...['/', '/var/lib/', '/var/lib/etcd/data', '/a/../etc/etcd', '//etc/etcd', '/etc/./etcd', 'etc/etcd'].map(
+    (path) => [mountedAt(path), messages.podMountPath] as const,
+  ),
+  ...['ETCD_NAME', 'GOMEMLIMIT', 'A=B'].map((name) => [{ pod: { env: [{ name }] } }, messages.podVariable] as const),
+  [{ pod: { volumes: [{ name: 'a' }] } }, messages.podVolume],
+  [{ pod: { volumeMounts: [{ name: 'data', mountPath: '/a' }] } }, messages.podMountName],
+])('the spec %j', async (...[spec, refusal]) => {
+  expect(validationMessages(await env.create({ size: 1, ...spec }))).toEqual(refusal === undefined ? [] : [refusal]);
+});

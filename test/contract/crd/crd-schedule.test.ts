@@ -18,27 +18,27 @@ import {
   type CrdTestEnv,
 } from '../../support/environments/crd.ts';
 
-let ground: CrdTestEnv;
+let env: CrdTestEnv;
 
 beforeAll(async () => {
-  ground = await startCrdTestEnv();
+  env = await startCrdTestEnv();
 }, 600_000);
-afterAll(() => ground.stop());
-beforeEach(() => ground.clear());
+afterAll(() => env.stop());
+beforeEach(() => env.clear());
 
 const apiVersion = 'etcdoperator.dev/v1alpha1';
 const create = (spec: RawSpec, name = 'nightly') =>
-  ground.api.create(`${schedulesPath}?${strictValidation}`, {
+  env.api.create(`${schedulesPath}?${strictValidation}`, {
     apiVersion,
     kind: 'EtcdSnapshotSchedule',
     metadata: { name },
     spec: { clusterName: 'etcd', schedule: '0 2 * * *', ...spec },
   });
-const change = (spec: RawSpec) => ground.api.patch(`${schedulesPath}/nightly?${strictValidation}`, { spec });
+const change = (spec: RawSpec) => env.api.patch(`${schedulesPath}/nightly?${strictValidation}`, { spec });
 
 test('a schedule gets its defaults, and data is deleted with its snapshots', async () => {
   expect((await create({})).message).toBe('');
-  const { object } = await ground.api.get(`${schedulesPath}/nightly`);
+  const { object } = await env.api.get(`${schedulesPath}/nightly`);
   expect(object).toMatchObject({
     spec: {
       suspend: false,
@@ -56,14 +56,14 @@ test('the API server takes the snapshots of a schedule, also with the longest na
   const template = { labels: { team: 'a' }, spec: { verify: 'None' } };
   expect((await create({ template }, name)).message).toBe('');
   const schedule: EtcdSnapshotSchedule = JSON.parse(
-    JSON.stringify((await ground.api.get(`${schedulesPath}/${name}`)).object),
+    JSON.stringify((await env.api.get(`${schedulesPath}/${name}`)).object),
   );
   const snapshot = {
     apiVersion,
     kind: 'EtcdSnapshot',
     ...buildScheduledSnapshot(schedule, Date.parse('2026-01-02T02:00:00Z')),
   };
-  const answer = await ground.api.create(`${snapshotsPath}?${strictValidation}`, snapshot);
+  const answer = await env.api.create(`${snapshotsPath}?${strictValidation}`, snapshot);
   expect([answer.status, answer.message]).toEqual([201, '']);
   expect(answer.object['spec']).toMatchObject({ clusterName: 'etcd', verify: 'None', deletionPolicy: 'Delete' });
 });
@@ -75,7 +75,7 @@ describe('taken', () => {
     ['a destination', { template: { spec: { destination: { type: 'S3', s3: { bucket: 'backups' } } } } }],
   ])('%s, also as an edit', async (_, spec) => {
     expect((await create(spec)).message).toBe('');
-    await ground.clear();
+    await env.clear();
     await create({});
     expect((await change({ clusterName: 'other', ...spec })).message).toBe('');
   });

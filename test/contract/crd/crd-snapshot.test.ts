@@ -17,24 +17,24 @@ import {
   type CrdTestEnv,
 } from '../../support/environments/crd.ts';
 
-let ground: CrdTestEnv;
+let env: CrdTestEnv;
 
 beforeAll(async () => {
-  ground = await startCrdTestEnv();
+  env = await startCrdTestEnv();
 }, 600_000);
-afterAll(() => ground.stop());
-beforeEach(() => ground.clear());
+afterAll(() => env.stop());
+beforeEach(() => env.clear());
 
 const create = (spec: RawSpec, name = 'now') =>
-  ground.api.create(`${snapshotsPath}?${strictValidation}`, {
+  env.api.create(`${snapshotsPath}?${strictValidation}`, {
     apiVersion: 'etcdoperator.dev/v1alpha1',
     kind: 'EtcdSnapshot',
     metadata: { name },
     spec: { clusterName: 'etcd', ...spec },
   });
-const change = (spec: RawSpec) => ground.api.patch(`${snapshotsPath}/now?${strictValidation}`, { spec });
-const report = (status: RawSpec) => ground.api.patch(`${snapshotsPath}/now/status?${strictValidation}`, { status });
-const stored = async () => (await ground.api.get(`${snapshotsPath}/now`)).object;
+const change = (spec: RawSpec) => env.api.patch(`${snapshotsPath}/now?${strictValidation}`, { spec });
+const report = (status: RawSpec) => env.api.patch(`${snapshotsPath}/now/status?${strictValidation}`, { status });
+const stored = async () => (await env.api.get(`${snapshotsPath}/now`)).object;
 
 const volume = { type: 'VolumeClaim', volumeClaim: { claimName: 'backups' } };
 const s3 = { type: 'S3', prefix: 'production/etcd', s3: { bucket: 'backups', endpoint: 'https://minio.example.com' } };
@@ -66,7 +66,7 @@ describe('taken', () => {
   ])('%s as destination, in a snapshot and in a cluster', async (_, fields) => {
     expect((await create(fields)).message).toBe('');
     const cluster = { apiVersion: 'etcdoperator.dev/v1alpha1', kind: 'EtcdCluster', metadata: { name: 'etcd' } };
-    const answer = await ground.api.create(`${clustersPath}?${strictValidation}`, {
+    const answer = await env.api.create(`${clustersPath}?${strictValidation}`, {
       ...cluster,
       spec: { backup: fields },
     });

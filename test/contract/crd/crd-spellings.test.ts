@@ -23,13 +23,13 @@ import {
 } from '../../support/environments/crd.ts';
 import { anyDuration, anySchedule } from '../../support/builders/spellings.ts';
 
-let ground: CrdTestEnv;
+let env: CrdTestEnv;
 
 beforeAll(async () => {
-  ground = await startCrdTestEnv();
+  env = await startCrdTestEnv();
 }, 600_000);
-afterAll(() => ground.stop());
-beforeEach(() => ground.clear());
+afterAll(() => env.stop());
+beforeEach(() => env.clear());
 
 type Typed = readonly [kind: string, spec: RawSpec];
 type Field = (value: unknown) => Typed;
@@ -48,7 +48,7 @@ const schedule = (spec: RawSpec): Typed => [
 /** The sentences of the API server. If it takes a cluster: those of the operator. */
 async function answerTo([kind, spec]: Typed): Promise<readonly string[]> {
   const object = { apiVersion: 'etcdoperator.dev/v1alpha1', kind, metadata: { name: 'a' }, spec };
-  const answer = await ground.api.create(`${pathsByKind[kind] ?? ''}?${strictValidation}&dryRun=All`, object);
+  const answer = await env.api.create(`${pathsByKind[kind] ?? ''}?${strictValidation}&dryRun=All`, object);
   if (answer.status !== 201) return answer.causes.length > 0 ? validationMessages(answer) : [answer.message];
   return kind === 'EtcdCluster' ? validateSpec(defaulted(spec)).map((problem) => `stored, but: ${problem}`) : [];
 }
@@ -185,18 +185,18 @@ test('windows that an earlier CRD has stored hold up neither the status nor othe
     /"rule":"[^"]*\(w[.][^"]*"/g,
     '"rule":"oldSelf.hasValue() || true"',
   );
-  await ground.install(JSON.parse(withoutRules));
-  const created = await retryUntilStatus(() => ground.create(windows(...stored)), 201);
-  await ground.install(etcdClusterCrd());
+  await env.install(JSON.parse(withoutRules));
+  const created = await retryUntilStatus(() => env.create(windows(...stored)), 201);
+  await env.install(etcdClusterCrd());
   expect(created.message).toBe('');
   // The API server uses the old rules for another moment.
-  await retryUntilStatus(() => ground.create(windows(...stored), 'new', 'dryRun=All'), 422);
-  expect((await ground.patchStatus({ observedGeneration: 1 })).message).toBe('');
-  expect((await ground.patchSpec({ size: 5 })).message).toBe('');
-  expect((await ground.patchSpec(windows({}, stored[1], { ...stored[0], duration: '1d' }))).message).toBe('');
-  expect(validationMessages(await ground.patchSpec(windows({ timeZone: 'localtime' })))).toEqual([
+  await retryUntilStatus(() => env.create(windows(...stored), 'new', 'dryRun=All'), 422);
+  expect((await env.patchStatus({ observedGeneration: 1 })).message).toBe('');
+  expect((await env.patchSpec({ size: 5 })).message).toBe('');
+  expect((await env.patchSpec(windows({}, stored[1], { ...stored[0], duration: '1d' }))).message).toBe('');
+  expect(validationMessages(await env.patchSpec(windows({ timeZone: 'localtime' })))).toEqual([
     messages.windowTimeZone,
   ]);
-  expect((await ground.patchSpec(windows({ timeZone: 'Europe/Berlin' }))).message).toBe('');
-  expect(validationMessages(await ground.patchSpec(windows(stored[0])))).toEqual([messages.windowTimeZone]);
+  expect((await env.patchSpec(windows({ timeZone: 'Europe/Berlin' }))).message).toBe('');
+  expect(validationMessages(await env.patchSpec(windows(stored[0])))).toEqual([messages.windowTimeZone]);
 }, 120_000);

@@ -8,23 +8,23 @@ import { afterAll, beforeAll, beforeEach, expect, test } from '@jest/globals';
 import { messages } from '../../../src/crd/schema/messages.ts';
 import { clustersPath, startCrdTestEnv, validationMessages, type CrdTestEnv } from '../../support/environments/crd.ts';
 
-let ground: CrdTestEnv;
+let env: CrdTestEnv;
 
 beforeAll(async () => {
-  ground = await startCrdTestEnv();
+  env = await startCrdTestEnv();
 }, 600_000);
-afterAll(() => ground.stop());
-beforeEach(() => ground.clear());
+afterAll(() => env.stop());
+beforeEach(() => env.clear());
 
 const urls = ['http://etcd.shop.svc:2379'];
 const standby = { endpoints: { urls } };
 const report = async (status: object) =>
-  validationMessages(await ground.api.patch(`${clustersPath}/etcd/status`, { status }));
+  validationMessages(await env.api.patch(`${clustersPath}/etcd/status`, { status }));
 
 test('URLs are enough', async () => {
-  await ground.create({ standby: { endpoints: { urls, passwordSecret: { name: 'old' } } } });
+  await env.create({ standby: { endpoints: { urls, passwordSecret: { name: 'old' } } } });
   const endpoints = { urls, username: 'root', passwordSecret: { name: 'old', key: 'password' } };
-  expect(await ground.stored()).toMatchObject({ spec: { standby: { source: 'Endpoints', endpoints } } });
+  expect(await env.stored()).toMatchObject({ spec: { standby: { source: 'Endpoints', endpoints } } });
 });
 
 test.each([
@@ -39,7 +39,7 @@ test.each([
   [{ urls, passwordSecret: { name: 'shop/etcd' } }, [messages.standbySecret]],
   [{ urls, passwordSecret: { name: 'etcd', key: 'root password' } }, [messages.standbySecret]],
 ])('%j', async (endpoints, sentences) => {
-  expect(validationMessages(await ground.create({ standby: { endpoints } }))).toEqual(sentences);
+  expect(validationMessages(await env.create({ standby: { endpoints } }))).toEqual(sentences);
 });
 
 test.each([
@@ -48,30 +48,30 @@ test.each([
   [{ standby, storage: { medium: 'Memory' } }, messages.standbyMemory],
   [{ standby, bootstrap: { restore: { source: 'Snapshot', snapshotName: 'old' } } }, messages.standbyRestore],
 ])('%j is refused', async (spec, sentence) => {
-  expect(validationMessages(await ground.create(spec))).toEqual([sentence]);
+  expect(validationMessages(await env.create(spec))).toEqual([sentence]);
 });
 
 test('a cluster that exists cannot become a copy', async () => {
-  await ground.create({});
-  expect(validationMessages(await ground.patchSpec({ standby }))).toEqual([messages.standbyAdded]);
+  await env.create({});
+  expect(validationMessages(await env.patchSpec({ standby }))).toEqual([messages.standbyAdded]);
 });
 
 test('an edit corrects URLs, Secrets and Services', async () => {
-  await ground.create({ standby });
+  await env.create({ standby });
   await report({ standby: { phase: 'Following' } });
   const endpoints = { urls: ['https://other:2379'], tlsSecret: 'ca', passwordSecret: { name: 'old' } };
-  expect((await ground.patchSpec({ standby: { endpoints, services: ['etcd'] } })).status).toBe(200);
+  expect((await env.patchSpec({ standby: { endpoints, services: ['etcd'] } })).status).toBe(200);
 });
 
 test('standby can be removed only after the takeover, and never comes back', async () => {
-  await ground.create({ standby });
-  expect(validationMessages(await ground.patchSpec({ standby: null }))).toEqual([messages.standbyRemoved]);
+  await env.create({ standby });
+  expect(validationMessages(await env.patchSpec({ standby: null }))).toEqual([messages.standbyRemoved]);
   await report({ standby: { phase: 'TakingOver' } });
-  expect(validationMessages(await ground.patchSpec({ standby: null }))).toEqual([messages.standbyRemoved]);
+  expect(validationMessages(await env.patchSpec({ standby: null }))).toEqual([messages.standbyRemoved]);
   await report({ standby: { phase: 'TakenOver' } });
-  expect((await ground.patchSpec({ standby: null })).status).toBe(200);
+  expect((await env.patchSpec({ standby: null })).status).toBe(200);
   expect(await report({ standby: null })).toEqual([]);
-  expect(validationMessages(await ground.patchSpec({ standby }))).toEqual([messages.standbyAdded]);
+  expect(validationMessages(await env.patchSpec({ standby }))).toEqual([messages.standbyAdded]);
 });
 
 test.each([
@@ -82,7 +82,7 @@ test.each([
   ['TakenOver', 'TakingOver', [messages.standbyForward]],
   ['TakenOver', 'Copying', [messages.standbyForward]],
 ])('from %s to %s', async (from, to, sentences) => {
-  await ground.create({ standby });
+  await env.create({ standby });
   await report({ standby: { phase: from } });
   expect(await report({ standby: { phase: to } })).toEqual(sentences);
 });
@@ -92,7 +92,7 @@ test.each([
   ['Fencing', [messages.clusterIDKept]],
   ['TakenOver', [messages.clusterIDKept]],
 ])('another cluster ID in the phase %s', async (phase, sentences) => {
-  await ground.create({ standby });
+  await env.create({ standby });
   await report({ clusterID: 'c1', standby: { phase } });
   expect(await report({ clusterID: 'c2' })).toEqual(sentences);
 });

@@ -8,15 +8,15 @@ import { afterAll, beforeAll, beforeEach, expect, test } from '@jest/globals';
 import { messages } from '../../../src/crd/schema/messages.ts';
 import { startCrdTestEnv, validationMessages, type CrdTestEnv } from '../../support/environments/crd.ts';
 
-let ground: CrdTestEnv;
+let env: CrdTestEnv;
 
 beforeAll(async () => {
-  ground = await startCrdTestEnv();
+  env = await startCrdTestEnv();
 }, 600_000);
-afterAll(() => ground.stop());
-beforeEach(() => ground.clear());
+afterAll(() => env.stop());
+beforeEach(() => env.clear());
 
-const answerTo = async (etcd: object) => validationMessages(await ground.create({ etcd }));
+const answerTo = async (etcd: object) => validationMessages(await env.create({ etcd }));
 const endpoint = 'collector.monitoring:4317';
 
 test.each([endpoint, 'otel:65535', '10.0.0.1:4317', '[fd00::1]:4317', 'Collector.example.com.:443'])(
@@ -41,7 +41,5 @@ test.each([
 test('the flags work in extraArgs, but not beside the field', async () => {
   const extraArgs = { 'experimental-enable-distributed-tracing': 'true' };
   expect(await answerTo({ extraArgs })).toEqual([]);
-  expect(validationMessages(await ground.patchSpec({ etcd: { tracing: { endpoint } } }))).toEqual([
-    messages.tracingTwice,
-  ]);
+  expect(validationMessages(await env.patchSpec({ etcd: { tracing: { endpoint } } }))).toEqual([messages.tracingTwice]);
 });

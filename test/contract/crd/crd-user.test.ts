@@ -15,22 +15,22 @@ import {
   type CrdTestEnv,
 } from '../../support/environments/crd.ts';
 
-let ground: CrdTestEnv;
+let env: CrdTestEnv;
 
 beforeAll(async () => {
-  ground = await startCrdTestEnv();
+  env = await startCrdTestEnv();
 }, 600_000);
-afterAll(() => ground.stop());
-beforeEach(() => ground.clear());
+afterAll(() => env.stop());
+beforeEach(() => env.clear());
 
 const create = (spec: RawSpec, name = 'web') =>
-  ground.api.create(`${usersPath}?${strictValidation}`, {
+  env.api.create(`${usersPath}?${strictValidation}`, {
     apiVersion: 'etcdoperator.dev/v1alpha1',
     kind: 'EtcdUser',
     metadata: { name },
     spec: { cluster: { name: 'etcd' }, ...spec },
   });
-const change = (spec: RawSpec) => ground.api.patch(`${usersPath}/web?${strictValidation}`, { spec });
+const change = (spec: RawSpec) => env.api.patch(`${usersPath}/web?${strictValidation}`, { spec });
 
 test.each<[RawSpec, string]>([
   [{ cluster: { name: 'db/etcd' } }, messages.userCluster],
@@ -51,7 +51,7 @@ test('the name of an EtcdUser has at most 63 characters', async () => {
 test('the login can change until the status has it', async () => {
   await create({ login: 'Certificate' });
   expect(validationMessages(await change({ login: 'Password' }))).toEqual([]);
-  await ground.api.patch(`${usersPath}/web/status?${strictValidation}`, { status: { login: 'Password' } });
+  await env.api.patch(`${usersPath}/web/status?${strictValidation}`, { status: { login: 'Password' } });
   expect(validationMessages(await change({ login: 'Certificate' }))).toEqual([messages.loginKept]);
   expect(validationMessages(await change({ login: null }))).toEqual([]);
 });
@@ -76,12 +76,10 @@ test.each<[RawSpec, string]>([
   ],
   [{ auth: { users: [{ name: '_operator' }] } }, messages.operatorUser],
 ])('the cluster %j is refused', async (spec, message) => {
-  expect(validationMessages(await ground.create(spec))).toEqual([message]);
+  expect(validationMessages(await env.create(spec))).toEqual([message]);
 });
 
 test('while delegations exist, authentication stays on', async () => {
-  expect(validationMessages(await ground.create(delegating({})))).toEqual([]);
-  expect(validationMessages(await ground.patchSpec({ auth: { enabled: false } }))).toEqual([
-    messages.delegationsNeedAuth,
-  ]);
+  expect(validationMessages(await env.create(delegating({})))).toEqual([]);
+  expect(validationMessages(await env.patchSpec({ auth: { enabled: false } }))).toEqual([messages.delegationsNeedAuth]);
 });

@@ -28,26 +28,26 @@ import {
 import { parseManifests } from '../../support/install-objects.ts';
 import { releasedText } from '../../support/released.ts';
 
-let ground: CrdTestEnv;
+let env: CrdTestEnv;
 
 beforeAll(async () => {
-  ground = await startCrdTestEnv();
+  env = await startCrdTestEnv();
 }, 600_000);
-afterAll(() => ground.stop());
-beforeEach(() => ground.clear());
+afterAll(() => env.stop());
+beforeEach(() => env.clear());
 
 describe('the definition', () => {
   test.each(['create', 'apply'])('keeps every rule through %s', async (verb) => {
     if (verb === 'apply') {
       const path = `${clusterCrdPath}?fieldManager=test&force=true`;
-      expect((await ground.api.patch(path, etcdClusterCrd(), 'apply-patch')).status).toBe(200);
+      expect((await env.api.patch(path, etcdClusterCrd(), 'apply-patch')).status).toBe(200);
     }
-    expect(schemaOf((await ground.api.get(clusterCrdPath)).object)).toEqual(schemaOf(etcdClusterCrd()));
+    expect(schemaOf((await env.api.get(clusterCrdPath)).object)).toEqual(schemaOf(etcdClusterCrd()));
   });
 
   test('is established with nothing to complain of', async () => {
     const { status }: { status: { conditions: { type: string; status: string; message: string }[] } } = JSON.parse(
-      JSON.stringify((await ground.api.get(clusterCrdPath)).object),
+      JSON.stringify((await env.api.get(clusterCrdPath)).object),
     );
     const found = Object.fromEntries(status.conditions.map((condition) => [condition.type, condition.status]));
     expect(found).toEqual({ NamesAccepted: 'True', Established: 'True' });
@@ -56,20 +56,20 @@ describe('the definition', () => {
 
 describe('good input', () => {
   test.each(acceptedSpecs)('takes $title and fills in the defaults', async ({ spec }) => {
-    const answer = await ground.create(spec, 'etcd', `${strictValidation}&dryRun=All`);
+    const answer = await env.create(spec, 'etcd', `${strictValidation}&dryRun=All`);
     expect([answer.status, answer.message]).toEqual([201, '']);
     expect(answer.object['spec']).toEqual(defaulted(spec));
   });
 
   test.each(numericQuantitySpecs)('takes the numbers in %j, and keeps them', async (spec) => {
-    const answer = await ground.create(spec);
+    const answer = await env.create(spec);
     expect([answer.status, answer.message]).toEqual([201, '']);
     expect(answer.object['spec']).toMatchObject(spec);
   });
 
   test('a new cluster has not been observed', async () => {
-    await ground.create({});
-    expect((await ground.stored())['status']).toEqual({ observedGeneration: -1 });
+    await env.create({});
+    expect((await env.stored())['status']).toEqual({ observedGeneration: -1 });
   });
 
   test('the samples are taken', async () => {
@@ -80,7 +80,7 @@ describe('good input', () => {
       for (const object of parseManifests(await readFile(new URL(name, folder), 'utf8'))) {
         expect([
           name,
-          (await ground.api.create(`${pathsByKind[object.kind] ?? ''}?${strictValidation}`, object)).message,
+          (await env.api.create(`${pathsByKind[object.kind] ?? ''}?${strictValidation}`, object)).message,
         ]).toEqual([name, '']);
       }
     }
@@ -89,10 +89,7 @@ describe('good input', () => {
   test.each(parseManifests(releasedText('samples.yaml')))(
     'the sample $kind $metadata.name of 0.1.0 is taken',
     async (sample) => {
-      const { message, object } = await ground.api.create(
-        `${pathsByKind[sample.kind] ?? ''}?${strictValidation}`,
-        sample,
-      );
+      const { message, object } = await env.api.create(`${pathsByKind[sample.kind] ?? ''}?${strictValidation}`, sample);
       expect(message).toBe('');
       // The operator has checks of its own.
       expect(sample.kind === 'EtcdCluster' ? validateSpec(Object(object['spec'])) : []).toEqual([]);
@@ -102,29 +99,29 @@ describe('good input', () => {
 
 describe('bad input', () => {
   test.each(refusedSpecs)('$title is refused', async ({ spec, says }) => {
-    const answer = await ground.create(spec);
+    const answer = await env.create(spec);
     expect(answer.status).toBe(422);
     if (says.length > 0) expect(validationMessages(answer)).toEqual(says.toSorted());
-    expect((await ground.api.get(`${clustersPath}/etcd`)).status).toBe(404);
+    expect((await env.api.get(`${clustersPath}/etcd`)).status).toBe(404);
   });
 
   test.each(onlyRefusedByOperator)('$title is left to the operator', async ({ spec }) => {
-    expect((await ground.create(spec, 'etcd', `${strictValidation}&dryRun=All`)).message).toBe('');
+    expect((await env.create(spec, 'etcd', `${strictValidation}&dryRun=All`)).message).toBe('');
   });
 
   test.each(['1etcd', 'my.etcd', 'a'.repeat(51)])('the name %s is refused', async (name) => {
-    const answer = await ground.create({}, name);
+    const answer = await env.create({}, name);
     expect([answer.status, validationMessages(answer)]).toEqual([422, [messages.name]]);
   });
 
   test.each(['a', 'a'.repeat(50), 'my-etcd-2'])('the name %s is taken', async (name) => {
-    expect((await ground.create({}, name)).status).toBe(201);
+    expect((await env.create({}, name)).status).toBe(201);
   });
 
   test.each([{ sizes: 3 }, { accounts: {} }, { storage: { retain: {} } }, { pod: { image: 'x' } }])(
     'the unknown field of %j is refused',
     async (spec) => {
-      const answer = await ground.create(spec);
+      const answer = await env.create(spec);
       expect([answer.status, answer.message]).toEqual([400, expect.stringContaining('unknown field')]);
     },
   );

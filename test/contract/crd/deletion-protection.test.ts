@@ -19,56 +19,56 @@ const sentence =
   'EtcdCluster etcd has spec.deletionProtection: true. To delete it, set that to false first: ' +
   `kubectl -n default patch etcdclusters.etcdoperator.dev etcd --type merge -p '{"spec":{"deletionProtection":false}}'`;
 
-let ground: CrdTestEnv;
+let env: CrdTestEnv;
 
 beforeAll(async () => {
-  ground = await startCrdTestEnv();
+  env = await startCrdTestEnv();
   for (const object of await buildKustomization(folder)) {
     const path = object.kind === 'ValidatingAdmissionPolicy' ? policies : bindings;
-    expect((await ground.api.create(path, object)).message).toBe('');
+    expect((await env.api.create(path, object)).message).toBe('');
   }
   // A policy counts a moment after it was taken.
-  await ground.create({ deletionProtection: true });
-  await retryUntilStatus(() => ground.api.delete(`${clustersPath}/etcd?dryRun=All`), 403);
+  await env.create({ deletionProtection: true });
+  await retryUntilStatus(() => env.api.delete(`${clustersPath}/etcd?dryRun=All`), 403);
 }, 600_000);
-afterAll(() => ground.stop());
+afterAll(() => env.stop());
 beforeEach(async () => {
-  await ground.patchSpec({ deletionProtection: false });
-  await ground.clear();
+  await env.patchSpec({ deletionProtection: false });
+  await env.clear();
 });
 
 const told = ({ status, message }: ApiResponse) => [status, message];
 const refusal = [403, expect.stringContaining(sentence)];
 
 describe('a protected cluster', () => {
-  beforeEach(() => ground.create({ deletionProtection: true }));
+  beforeEach(() => env.create({ deletionProtection: true }));
 
   test('is not deleted, and it is said how it can be', async () => {
-    expect(told(await ground.api.delete(`${clustersPath}/etcd`))).toEqual(refusal);
-    const { metadata }: { metadata?: { deletionTimestamp?: string } } = await ground.stored();
+    expect(told(await env.api.delete(`${clustersPath}/etcd`))).toEqual(refusal);
+    const { metadata }: { metadata?: { deletionTimestamp?: string } } = await env.stored();
     expect(metadata?.deletionTimestamp).toBeUndefined();
   });
 
   test('is not deleted with all others either', async () => {
-    await ground.create({}, 'other');
-    expect(told(await ground.api.delete(clustersPath))).toEqual(refusal);
-    expect((await ground.api.get(`${clustersPath}/etcd`)).status).toBe(200);
+    await env.create({}, 'other');
+    expect(told(await env.api.delete(clustersPath))).toEqual(refusal);
+    expect((await env.api.get(`${clustersPath}/etcd`)).status).toBe(200);
   });
 
   test('can be changed', async () => {
-    expect((await ground.patchSpec({ size: 5 })).status).toBe(200);
+    expect((await env.patchSpec({ size: 5 })).status).toBe(200);
   });
 
   test('is deleted once the protection is lifted', async () => {
-    await ground.patchSpec({ deletionProtection: false });
-    expect((await ground.api.delete(`${clustersPath}/etcd`)).status).toBe(200);
-    expect((await ground.api.get(`${clustersPath}/etcd`)).status).toBe(404);
+    await env.patchSpec({ deletionProtection: false });
+    expect((await env.api.delete(`${clustersPath}/etcd`)).status).toBe(200);
+    expect((await env.api.get(`${clustersPath}/etcd`)).status).toBe(404);
   });
 });
 
 test.each([{}, { deletionProtection: false }])('a cluster with %j is deleted', async (spec) => {
-  await ground.create(spec);
-  expect((await ground.api.delete(`${clustersPath}/etcd`)).status).toBe(200);
+  await env.create(spec);
+  expect((await env.api.delete(`${clustersPath}/etcd`)).status).toBe(200);
 });
 
 test('other kinds are none of its business', async () => {
@@ -78,22 +78,22 @@ test('other kinds are none of its business', async () => {
     metadata: { name: 'etcd' },
     spec: { deletionProtection: true },
   };
-  expect((await ground.api.create(configMaps, object)).status).toBe(201);
-  expect((await ground.api.delete(`${configMaps}/etcd`)).status).toBe(200);
+  expect((await env.api.create(configMaps, object)).status).toBe(201);
+  expect((await env.api.delete(`${configMaps}/etcd`)).status).toBe(200);
 });
 
 test('in a namespace that is being deleted nothing is refused: its Pods and claims go anyway', async () => {
   const namespaces = '/api/v1/namespaces';
   const there = '/apis/etcdoperator.dev/v1alpha1/namespaces/going/etcdclusters';
-  await ground.api.create(namespaces, { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'going' } });
+  await env.api.create(namespaces, { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'going' } });
   const cluster = {
     apiVersion: 'etcdoperator.dev/v1alpha1',
     kind: 'EtcdCluster',
     metadata: { name: 'etcd' },
     spec: { deletionProtection: true },
   };
-  expect((await retryUntilStatus(() => ground.api.create(there, cluster), 201)).message).toBe('');
-  expect((await ground.api.delete(`${there}/etcd`)).status).toBe(403);
-  await ground.api.delete(`${namespaces}/going`);
-  expect((await retryUntilStatus(() => ground.api.delete(`${there}/etcd`), 200)).message).toBe('');
+  expect((await retryUntilStatus(() => env.api.create(there, cluster), 201)).message).toBe('');
+  expect((await env.api.delete(`${there}/etcd`)).status).toBe(403);
+  await env.api.delete(`${namespaces}/going`);
+  expect((await retryUntilStatus(() => env.api.delete(`${there}/etcd`), 200)).message).toBe('');
 });

@@ -31,55 +31,55 @@ describe('an early patch of 3.4', () => {
 
   describe('a member', () => {
     jest.setTimeout(120_000);
-    let ground: RealTestEnv;
+    let env: RealTestEnv;
     beforeEach(async () => {
-      ground = await earlyPatchEtcd();
+      env = await earlyPatchEtcd();
     });
-    afterEach(() => ground.close());
+    afterEach(() => env.close());
 
     async function until(isSo: () => Promise<boolean>): Promise<void> {
-      while (!(await isSo().catch(() => false))) await ground.tick();
+      while (!(await isSo().catch(() => false))) await env.tick();
     }
 
     test('starts with the ciphers that later patches name differently', async () => {
-      const member = await secureMember(ground.place('a'));
+      const member = await secureMember(env.place('a'));
       const cipherSuites = [
         'TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256',
         'TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256',
         'TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256',
       ];
       const { secured, ...place } = member.place;
-      await started(ground, {}, secured === undefined ? place : { ...place, secured: { ...secured, cipherSuites } });
+      await started(env, {}, secured === undefined ? place : { ...place, secured: { ...secured, cipherSuites } });
       const client = await member.clientOf('root');
-      expect(await client.status({ ...place, tls: 'any' })).toMatchObject({ version: ground.version });
+      expect(await client.status({ ...place, tls: 'any' })).toMatchObject({ version: env.version });
       await member.close();
     });
 
     test('goes on with a defragmentation after the deadline, and says so until it is done', async () => {
-      const place = await started(ground, {});
+      const place = await started(env, {});
       const value = Buffer.alloc(1024 * 1024).toString('base64');
       for (let n = 0; n < 200; n += 1) await call(place, 'put', { key: base64(`large-${String(n)}`), value });
       const hasty = createEtcd({ deadlines: { read: 100 } });
       await until(async () => (await hasty.status(place)).version !== '');
       await hasty.defragment(place);
-      const waiting = ground.write(place, 'meanwhile').catch(() => undefined);
+      const waiting = env.write(place, 'meanwhile').catch(() => undefined);
       expect(await hasty.whySilent(place)).toBe('Defragmenting');
       await until(async () => (await hasty.whySilent(place)) === undefined);
-      expect(ground.logTail(place)).toContain('"msg":"defragmented"');
+      expect(env.logTail(place)).toContain('"msg":"defragmented"');
       await waiting;
       hasty.close();
     });
 
     test('leaves data that a later patch recovers with a jump, and runs on that data again', async () => {
-      const old = await started(ground, {});
-      await ground.write(old, 'kept');
-      await ground.stop(old);
-      const place = ground.place('new');
+      const old = await started(env, {});
+      await env.write(old, 'kept');
+      await env.stop(old);
+      const place = env.place('new');
       const { name, peerURL, host } = place;
-      const folder = join(ground.folder, 'restore');
-      const copy = join(ground.folder, 'copy');
-      const volume = { folder, dataDir: join(ground.folder, name), copy };
-      await cloneMemberData({ kind: 'Copy', ...volume, from: join(ground.folder, old.name) });
+      const folder = join(env.folder, 'restore');
+      const copy = join(env.folder, 'copy');
+      const volume = { folder, dataDir: join(env.folder, name), copy };
+      await cloneMemberData({ kind: 'Copy', ...volume, from: join(env.folder, old.name) });
       {
         await using _ = await startForceNewCluster('3.4', { name, copy, host });
         const tools = { stopping: new AbortController().signal, patienceMs: 60_000, silenceMs: 20_000, host };
@@ -88,13 +88,13 @@ describe('an early patch of 3.4', () => {
       const later = versions.etcd['3.4'];
       await runRestore('3.4', { version: later, name, peerURL, folder, token: 'new', revisionJump: 1_000_000 });
       await finishRestore({ kind: 'Finish', ...volume, auth: 'Keep' });
-      for (const version of [ground.version, later, ground.version]) {
-        ground.start(place, toVoidedTicket(place, { token: 'new' }), {}, version);
-        await until(async () => (await ground.etcd.members(place)).length === 1);
+      for (const version of [env.version, later, env.version]) {
+        env.start(place, toVoidedTicket(place, { token: 'new' }), {}, version);
+        await until(async () => (await env.etcd.members(place)).length === 1);
         const { count, header } = await call(place, 'range', { key: base64('kept') });
         expect([count, Number(header.revision) > 1_000_000]).toEqual(['1', true]);
         await expect(call(place, 'range', { key: base64('kept'), revision: 2 })).resolves.toMatchObject({ code: 11 });
-        await ground.quit(place);
+        await env.quit(place);
       }
     });
   });

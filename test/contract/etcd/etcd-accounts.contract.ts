@@ -23,7 +23,7 @@ export function accountsContract(name: string, prepare: () => ReturnType<typeof 
   describe(`the accounts of EtcdUsers, ${name}`, () => {
     jest.setTimeout(120_000);
     const kube = new FakeKube();
-    const ground = { others: kube.asOther() };
+    const env = { others: kube.asOther() };
     let all: Awaited<ReturnType<typeof prepare>>;
     let at: Endpoint;
     let cluster: Observed;
@@ -32,16 +32,16 @@ export function accountsContract(name: string, prepare: () => ReturnType<typeof 
     beforeAll(async () => {
       all = await prepare();
       const { place, etcd } = all;
-      all.ground.start(place, { state: 'new', members: [place], token: 't' });
+      all.env.start(place, { state: 'new', members: [place], token: 't' });
       at = { host: place.host, serverName: place.name, tls: 'operator' };
-      while ((await etcd.members(at).catch(() => undefined)) === undefined) await all.ground.tick();
+      while ((await etcd.members(at).catch(() => undefined)) === undefined) await all.env.tick();
       for (const entry of [...rootEntries, { kind: 'Enabled' } as const])
         await etcd.changeAuthentication(at, entry, true);
       const secure = pod({ ip: place.host, tls: { peer: 'Off', client: 'Require', trust: '' } });
       const spec = withSpec({ size: 1, tls: tlsSpec('Require', 'Disabled'), auth: delegatingAuth });
       const seen = observed(spec, members(member('a', voter(), secure)));
       // Kubernetes deletes notes whose owners do not exist.
-      const { metadata = {} } = await ground.others.create(etcdClusters, {
+      const { metadata = {} } = await env.others.create(etcdClusters, {
         metadata: nameOf('prod/shop'),
         spec: seen.cluster.spec,
       });
@@ -88,17 +88,17 @@ export function accountsContract(name: string, prepare: () => ReturnType<typeof 
     const permissions = [{ access: 'Read', prefix: '/x/' } as const];
 
     test('a user with a certificate has no password that anybody can log in with', async () => {
-      await addUser(ground, 'prod/app', { permissions });
+      await addUser(env, 'prod/app', { permissions });
       await converge();
-      expect((await grantOf(ground, 'prod/app'))?.given).toBeDefined();
+      expect((await grantOf(env, 'prod/app'))?.given).toBeDefined();
       if (all.accepts === undefined) return;
       expect([await all.accepts('app', ''), await all.accepts('app', 'any')]).toEqual([false, false]);
     });
 
     test('a user with a password has the one that follows from the seed', async () => {
-      await addUser(ground, 'prod/web', { login: 'Password', permissions });
+      await addUser(env, 'prod/web', { login: 'Password', permissions });
       await converge();
-      const { username, password } = await credentialsOf(ground, 'prod/web');
+      const { username, password } = await credentialsOf(env, 'prod/web');
       if (all.accepts === undefined) return;
       expect([await all.accepts(username, password), await all.accepts(username, '')]).toEqual([true, false]);
     });
@@ -109,7 +109,7 @@ export function accountsContract(name: string, prepare: () => ReturnType<typeof 
         uid: '',
         login: 'Certificate',
         user: '',
-        ...(await grantOf(ground, 'prod/app')),
+        ...(await grantOf(env, 'prod/app')),
       });
       for (const accesses of [
         ['ReadWrite', 'ReadWrite'],
@@ -118,7 +118,7 @@ export function accountsContract(name: string, prepare: () => ReturnType<typeof 
         ['Read', 'Read'],
       ]) {
         const spec = { permissions: accesses.map((access, i) => ({ access, key: '/a', rangeEnd: `/b${String(i)}` })) };
-        await ground.others.patch(etcdUsers, nameOf('prod/app'), { spec });
+        await env.others.patch(etcdUsers, nameOf('prod/app'), { spec });
         await converge();
         const found = (await entries(role)).flatMap((each) =>
           each.kind === 'Permission' ? `${each.rangeEnd} ${each.access}` : [],
@@ -130,7 +130,7 @@ export function accountsContract(name: string, prepare: () => ReturnType<typeof 
     test('200 users with certificates take less than 60 s, while a client writes', async () => {
       // The fake reads its whole log for each call.
       const count = all.accepts === undefined ? 10 : 200;
-      for (let n = 0; n < count; n += 1) await addUser(ground, `team-${String(n)}/web`);
+      for (let n = 0; n < count; n += 1) await addUser(env, `team-${String(n)}/web`);
       const began = Date.now();
       const answers = new Map<string, number>();
       const done = new AbortController();
@@ -145,14 +145,14 @@ export function accountsContract(name: string, prepare: () => ReturnType<typeof 
       }
       await Promise.all([write(), converge().finally(() => done.abort())]);
       expect(Date.now() - began).toBeLessThan(60_000);
-      expect((await notesOf(ground))?.grants.filter(({ given }) => given !== undefined)).toHaveLength(count + 2);
+      expect((await notesOf(env))?.grants.filter(({ given }) => given !== undefined)).toHaveLength(count + 2);
       // etcd refuses a write that it has received before a change of users, and applies after it.
       expect(['OK', 'revision of auth store is old']).toEqual(expect.arrayContaining([...answers.keys()]));
     });
 
     test('nothing is left after the EtcdUsers have gone', async () => {
       for (const { metadata } of (await kube.list(etcdUsers, {})).items)
-        ground.others.remove(etcdUsers, { namespace: metadata?.namespace ?? '', name: metadata?.name ?? '' });
+        env.others.remove(etcdUsers, { namespace: metadata?.namespace ?? '', name: metadata?.name ?? '' });
       await converge();
       const left = await all.etcd.authentication(at, { users: ['app', 'web'], roles: [] });
       expect(

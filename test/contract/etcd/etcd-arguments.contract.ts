@@ -43,77 +43,77 @@ const booleans = /^(debug|memory-mlock|enable-|socket-|stop-grpc|txn-mode)/;
 export function argumentsContract(name: string, prepare: () => Promise<TestEnv>): void {
   describe(`the arguments, ${name}`, () => {
     jest.setTimeout(90_000);
-    let ground: TestEnv;
+    let env: TestEnv;
 
     beforeEach(async () => {
-      ground = await prepare();
+      env = await prepare();
     });
 
-    afterEach(() => ground.close());
+    afterEach(() => env.close());
 
     test('start a member, with every option and whatever was renamed, and its process can be checked', async () => {
-      const extraArgs = extraOf(ground.version);
+      const extraArgs = extraOf(env.version);
       expect(Object.keys(extraArgs).length).toBeGreaterThan(3);
-      const place = await started(ground, { ...everything, extraArgs });
-      await expectAlive(ground, place);
+      const place = await started(env, { ...everything, extraArgs });
+      await expectAlive(env, place);
       // etcd starts with a variable that it does not know, and says so.
-      expect(ground.logTail(place)).not.toMatch(/unrecognized environment variable/i);
-      expect(ground.logTail(place)).toContain('"corrupt-check-time-interval":"1h0m0s"');
-      expect(ground.logTail(place).length).toBeGreaterThan(0);
+      expect(env.logTail(place)).not.toMatch(/unrecognized environment variable/i);
+      expect(env.logTail(place)).toContain('"corrupt-check-time-interval":"1h0m0s"');
+      expect(env.logTail(place).length).toBeGreaterThan(0);
     });
 
     test.each(['localhost', 'http://etcd,::1', 'etcd.example:2379', ''])(
       'with host-whitelist "%s" and other limits for clients, probes succeed and the cluster version is known',
       async (list) => {
         const limits = { cors: 'https://etcd.example:443', 'enable-grpc-gateway': 'false', 'max-txn-ops': '1' };
-        const place = await started(ground, { extraArgs: { ...limits, 'host-whitelist': list } });
-        await expectAlive(ground, place);
+        const place = await started(env, { extraArgs: { ...limits, 'host-whitelist': list } });
+        await expectAlive(env, place);
         const allowedHost = allowedHostFromArgs([`--host-whitelist=${list}`]) ?? 'none';
-        const version = async () => (await ground.etcd.metrics({ ...place, allowedHost })).clusterVersion;
-        for (let tries = 0; tries < 100 && (await version()) === undefined; tries += 1) await ground.tick();
-        expect(await version()).toBe(ground.version.slice(0, 3));
+        const version = async () => (await env.etcd.metrics({ ...place, allowedHost })).clusterVersion;
+        for (let tries = 0; tries < 100 && (await version()) === undefined; tries += 1) await env.tick();
+        expect(await version()).toBe(env.version.slice(0, 3));
       },
     );
 
     test('turn the same features on, whether the version has them as arguments or as gates', async () => {
-      if (!isVersionAtLeast(ground.version, '3.6.0')) return;
+      if (!isVersionAtLeast(env.version, '3.6.0')) return;
       const gated = Object.entries(argumentLifecycles).flatMap(([name, { gate }]) => (gate ? [{ name, gate }] : []));
       expect(gated).toHaveLength(4);
       // Each differs from its default.
       const isOn = (gate: string) => !gate.startsWith('Txn');
       const extraArgs = Object.fromEntries(gated.map(({ name, gate }) => [name, String(isOn(gate))]));
-      const { host } = await started(ground, { extraArgs });
+      const { host } = await started(env, { extraArgs });
       const page = await (await fetch(`http://${host}:2381/metrics`)).text();
       for (const gate of ['InitialCorruptCheck', ...gated.map((each) => each.gate)])
         expect(page).toMatch(new RegExp(`feature_enabled\\{name="${gate}".*\\} ${String(Number(isOn(gate)))}$`, 'm'));
     });
 
     test('are refused aloud when one is unknown, so a wrong name cannot go unseen', async () => {
-      const place = ground.place('a');
+      const place = env.place('a');
       const options = { extraArgs: { 'no-such-argument': 'x' } };
-      ground.start(place, { state: 'new', members: [place], token: 't' }, options);
-      while (ground.exitMessage(place) === undefined) await ground.tick();
-      expect(ground.exitMessage(place)).toContain('no-such-argument');
+      env.start(place, { state: 'new', members: [place], token: 't' }, options);
+      while (env.exitMessage(place) === undefined) await env.tick();
+      expect(env.exitMessage(place)).toContain('no-such-argument');
     });
   });
 }
 
 /** A cluster of one member that answers. */
 export async function started(
-  ground: TestEnv,
+  env: TestEnv,
   options: Partial<EtcdOptions>,
-  place = ground.place('a'),
+  place = env.place('a'),
 ): Promise<MemberSite> {
-  ground.start(place, { state: 'new', members: [place], token: 't' }, options);
+  env.start(place, { state: 'new', members: [place], token: 't' }, options);
   for (;;) {
-    const words = ground.exitMessage(place);
+    const words = env.exitMessage(place);
     if (words !== undefined) throw new Error(words);
-    const answers = await ground.etcd.members(place).then(
+    const answers = await env.etcd.members(place).then(
       () => true,
       () => false,
     );
     if (answers) return place;
-    await ground.tick();
+    await env.tick();
   }
 }
 

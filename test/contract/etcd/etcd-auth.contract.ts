@@ -8,7 +8,7 @@ import { secureMember } from '../../support/environments/secure-member.ts';
 import type { Minor } from '../../../src/etcd/versions.ts';
 
 interface AuthGround {
-  readonly ground: TestEnv;
+  readonly env: TestEnv;
   readonly place: MemberSite;
   /** With the certificate of the operator. */
   readonly etcd: Etcd;
@@ -20,16 +20,16 @@ interface AuthGround {
 }
 
 export async function fakeAuth(version: string): Promise<AuthGround> {
-  const ground = fakeTestEnv(version);
-  return { ground, place: ground.place('a'), etcd: ground.etcd, close: () => ground.close() };
+  const env = fakeTestEnv(version);
+  return { env, place: env.place('a'), etcd: env.etcd, close: () => env.close() };
 }
 
 export async function realAuth(minor: Minor): Promise<AuthGround> {
-  const ground = await realEtcd(minor);
-  const member = await secureMember(ground.place('a'));
+  const env = await realEtcd(minor);
+  const member = await secureMember(env.place('a'));
   const { place } = member;
   return {
-    ground,
+    env,
     place,
     etcd: await member.clientOf('root'),
     clientOf: (commonName) => member.clientOf(commonName),
@@ -39,7 +39,7 @@ export async function realAuth(minor: Minor): Promise<AuthGround> {
     },
     async close() {
       await member.close();
-      await ground.close();
+      await env.close();
     },
   };
 }
@@ -62,10 +62,10 @@ export function authContract(name: string, prepare: () => Promise<AuthGround>): 
 
     beforeAll(async () => {
       all = await prepare();
-      const { ground, place, etcd } = all;
-      ground.start(place, { state: 'new', members: [place], token: 't' });
+      const { env, place, etcd } = all;
+      env.start(place, { state: 'new', members: [place], token: 't' });
       at = { host: place.host, serverName: place.name, tls: 'operator' };
-      while ((await etcd.members(at).catch(() => undefined)) === undefined) await ground.tick();
+      while ((await etcd.members(at).catch(() => undefined)) === undefined) await env.tick();
     });
 
     afterAll(() => all.close());
@@ -150,9 +150,9 @@ export function authContract(name: string, prepare: () => Promise<AuthGround>): 
 
     test('a client without a user is refused, and still learns how the member is', async () => {
       const open = { host: at.host, serverName: at.serverName };
-      await expect(all.ground.etcd.members(open)).rejects.toMatchObject({ code: 'UserRequired' });
+      await expect(all.env.etcd.members(open)).rejects.toMatchObject({ code: 'UserRequired' });
       const { clusterID } = (await all.etcd.status(at)).header;
-      const { status, members } = await all.ground.etcd.withoutUser({ ...open, clusterID });
+      const { status, members } = await all.env.etcd.withoutUser({ ...open, clusterID });
       expect(members).toEqual(await all.etcd.members(at));
       const known = await all.etcd.status(at);
       expect(status).toMatchObject({ version: known.version, leader: known.leader, isLearner: false });
@@ -174,7 +174,7 @@ export function authContract(name: string, prepare: () => Promise<AuthGround>): 
 
     test('after authentication is off, no client needs a user', async () => {
       await all.etcd.changeAuthentication(at, on, false);
-      expect(await all.ground.etcd.members({ host: at.host, serverName: at.serverName })).toHaveLength(1);
+      expect(await all.env.etcd.members({ host: at.host, serverName: at.serverName })).toHaveLength(1);
       await all.etcd.changeAuthentication(at, user, false);
       await all.etcd.changeAuthentication(at, role, false);
       expect(await found()).toEqual(new Set(rootEntries));

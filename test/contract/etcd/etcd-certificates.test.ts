@@ -24,7 +24,7 @@ function certificateContract(minor: Minor): void {
     beforeAll(async () => {
       members = await SecuredMembers.create(minor, [first, second]);
       const all = members.places.map((place) => members.withTLS(place, secure));
-      for (const place of all) members.ground.start(place, { state: 'new', members: all, token: 't' });
+      for (const place of all) members.env.start(place, { state: 'new', members: all, token: 't' });
       await members.waitUntilConnected();
     });
 

@@ -35,7 +35,7 @@ const ended = serverCertificate({ keys: lasting, days: [-2, -1] });
 type Files = ServerFiles<Buffer | string>;
 
 describe.each(['3.4', '3.5', '3.6', '3.7'] as const)('etcd %s', (minor) => {
-  let ground: TestEnv;
+  let testEnv: TestEnv;
   let place: MemberSite;
   let folder: string;
   let etcdctl: string;
@@ -71,7 +71,7 @@ describe.each(['3.4', '3.5', '3.6', '3.7'] as const)('etcd %s', (minor) => {
   }
 
   beforeAll(async () => {
-    ground = await realEtcd(minor);
+    testEnv = await realEtcd(minor);
     etcdctl = (await ensureBinaries([`etcd-${minor}`], () => undefined))(`etcd-${minor}`, 'etcdctl');
     folder = await mkdtemp(join(tmpdir(), 'given-'));
     const { pem, key } = serverCertificate();
@@ -79,15 +79,15 @@ describe.each(['3.4', '3.5', '3.6', '3.7'] as const)('etcd %s', (minor) => {
     await write({ ...first, 'ours.crt': ours.certificate, 'client.crt': client.certificate, 'client.key': client.key });
     const forClients = { clientFolder: folder, clientAuthorities: join(folder, 'ours.crt'), requireCertificate: true };
     const forPeers = { peerFolder: '', peerAuthorities: '', peerName: '' };
-    place = { ...ground.place('a'), secured: { peer: 'Off', client: 'Require', ...forClients, ...forPeers } };
-    ground.start(place, { state: 'new', members: [place], token: 't' });
+    place = { ...testEnv.place('a'), secured: { peer: 'Off', client: 'Require', ...forClients, ...forPeers } };
+    testEnv.start(place, { state: 'new', members: [place], token: 't' });
     await once(tunnel.listen(0, '127.0.0.1'), 'listening');
-    while ((await askAsOperator(first).catch(() => undefined)) === undefined) await ground.tick();
+    while ((await askAsOperator(first).catch(() => undefined)) === undefined) await testEnv.tick();
   });
 
   afterAll(async () => {
     tunnel.close();
-    await ground.close();
+    await testEnv.close();
     await rm(folder, { recursive: true });
   });
 
@@ -113,10 +113,10 @@ describe.each(['3.4', '3.5', '3.6', '3.7'] as const)('etcd %s', (minor) => {
     expect(await probeTLS(at, identity)).toEqual({ kind: 'Answered', shows: certificateFacts(lasting.pem)?.digest });
     await write({ 'tls.crt': spoiled(lasting.pem) + intermediateCA.pem });
     expect(await probeTLS(at, identity)).toEqual({ kind: 'Refused', why: expect.stringMatching(/^[\w ]{9,60}$/) });
-    for (let n = 0; n < 100 && (await failure()) === undefined; n += 1) await ground.tick();
+    for (let n = 0; n < 100 && (await failure()) === undefined; n += 1) await testEnv.tick();
     expect(await failure()).toMatchObject({ reachable: false, ended: true });
     await write(good);
-    while ((await failure()) !== undefined) await ground.tick();
+    while ((await failure()) !== undefined) await testEnv.tick();
     etcd.close();
     expect(await probeTLS({ ...at, port: 2378 }, identity)).toEqual({ kind: 'Silent' });
   });

@@ -31,7 +31,7 @@ const names = { users: [operatorUser], roles: [] };
 export function loginContract(minor: Minor): void {
   describe(`a login with a password, ${minor}`, () => {
     jest.setTimeout(90_000);
-    let ground: RealTestEnv;
+    let env: RealTestEnv;
     let secure: SecureMember;
     let certificate: ClientIdentity;
     let a: MemberSite;
@@ -60,12 +60,12 @@ export function loginContract(minor: Minor): void {
       for (;;) {
         const answer = await ask().catch(() => undefined);
         if (answer !== undefined && answer !== false) return answer;
-        await ground.tick();
+        await env.tick();
       }
     }
     async function restart(place: MemberSite, options: Partial<EtcdOptions> = {}): Promise<void> {
-      await ground.quit(place);
-      ground.start(place, toVoidedTicket(place, { token: 't' }), options);
+      await env.quit(place);
+      env.start(place, toVoidedTicket(place, { token: 't' }), options);
       await until(() => etcd.members(at(place)));
     }
     async function loginsAt({ host }: MemberSite): Promise<number> {
@@ -76,14 +76,14 @@ export function loginContract(minor: Minor): void {
     const look = (client: Etcd, place: MemberSite) => client.members(at(place)).then(() => client.status(at(place)));
 
     beforeAll(async () => {
-      ground = await realEtcd(minor);
-      secure = await secureMember(ground.place('a'));
+      env = await realEtcd(minor);
+      secure = await secureMember(env.place('a'));
       certificate = await secure.identityOf('root');
       a = secured(secure.place);
-      b = secured(ground.place('b'));
+      b = secured(env.place('b'));
       etcd = clientWith(() => logins);
       admin = clientWith(() => [root]);
-      ground.start(a, { state: 'new', members: [a], token: 't' }, { snapshotCount: 100 });
+      env.start(a, { state: 'new', members: [a], token: 't' }, { snapshotCount: 100 });
       await until(() => etcd.members(at(a)));
       ids = { clusterID: (await etcd.status(at(a))).header.clusterID };
     });
@@ -91,7 +91,7 @@ export function loginContract(minor: Minor): void {
     afterAll(async () => {
       for (const client of clients) client.close();
       await secure.close();
-      await ground.close();
+      await env.close();
     });
 
     test('nobody logs in while authentication is off, and the role root can be granted before it exists', async () => {
@@ -138,7 +138,7 @@ export function loginContract(minor: Minor): void {
       );
       await new MemberCall(at(a), probe, Date.now() + 5000).linearizableRead();
       // Each use would renew the token. etcd has no page that tells its end.
-      await until(async () => ground.logTail(a).split('deleted a simple token').length > 2);
+      await until(async () => env.logTail(a).split('deleted a simple token').length > 2);
       probe.client.close();
       await look(etcd, a);
       expect(await loginsAt(a)).toBe(before + 2);
@@ -195,7 +195,7 @@ export function loginContract(minor: Minor): void {
       const start = (await etcd.status(at(a))).raftIndex;
       while ((await etcd.status(at(a))).raftIndex < start + 5300n) await etcd.writeEntries(at(a), 5300);
       const { member } = await until(() => etcd.addLearner(at(a), b.peerURL));
-      ground.start(b, { state: 'existing', members: [a, b], token: 't' });
+      env.start(b, { state: 'existing', members: [a, b], token: 't' });
       const answer = await until(() => etcd.writeEntries(at(a), 1).then(() => etcd.status(at(b))));
       expect(answer.isLearner).toBe(true);
       await until(() => etcd.promote(at(a), member.id));
@@ -213,7 +213,7 @@ export function loginContract(minor: Minor): void {
 
     test('without a leader, a client without a token still learns how the member is', async () => {
       const { memberID } = (await etcd.status(at(a))).header;
-      await ground.stop(b);
+      await env.stop(b);
       await until(async () => (await etcd.status(at(a))).leader === 0n);
       const { raftIndex } = await etcd.status(at(a));
       const fresh = clientWith(() => logins);
@@ -221,15 +221,15 @@ export function loginContract(minor: Minor): void {
         header: { memberID },
         leader: 0n,
         raftIndex,
-        version: ground.version,
+        version: env.version,
       });
       await expect(fresh.members(at(a))).rejects.toMatchObject({ code: expect.stringMatching(/NoLeader/) });
-      ground.start(b, toVoidedTicket(b, { token: 't' }));
+      env.start(b, toVoidedTicket(b, { token: 't' }));
       await until(() => look(fresh, a));
     });
 
     test('with JWT, the client goes on after each change of users', async () => {
-      const key = join(ground.folder, 'jwt.key');
+      const key = join(env.folder, 'jwt.key');
       const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
       await writeFile(key, privateKey.export({ type: 'sec1', format: 'pem' }));
       const jwt = { extraArgs: { 'auth-token': `jwt,priv-key=${key},sign-method=ES256` } };

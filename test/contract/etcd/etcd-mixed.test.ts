@@ -37,26 +37,26 @@ let a: MemberSite;
 let b: MemberSite;
 let c: MemberSite;
 
-const hasCrashed = (): boolean => cluster.members.some((place) => cluster.ground.exitMessage(place) !== undefined);
+const hasCrashed = (): boolean => cluster.members.some((place) => cluster.env.exitMessage(place) !== undefined);
 
-const askAsOperator = () => cluster.until(() => hasCrashed() || cluster.ground.etcd.authentication(a, names));
+const askAsOperator = () => cluster.until(() => hasCrashed() || cluster.env.etcd.authentication(a, names));
 
 async function restart(place: MemberSite, version: string, options = {}): Promise<void> {
-  const { ground } = cluster;
-  await ground.quit(place);
-  ground.start(place, { ...toVoidedTicket(place, { token: 'source' }), options }, { checkAtBoot: false }, version);
-  await cluster.until(() => hasCrashed() || ground.etcd.members(place));
+  const { env } = cluster;
+  await env.quit(place);
+  env.start(place, { ...toVoidedTicket(place, { token: 'source' }), options }, { checkAtBoot: false }, version);
+  await cluster.until(() => hasCrashed() || env.etcd.members(place));
 }
 
 /** Each member has applied the whole log, and all have the same keys, users and roles. */
 async function expectUnharmed(): Promise<void> {
-  const { ground, members } = cluster;
-  await cluster.until(() => hasCrashed() || Promise.all(members.map((place) => ground.etcd.members(place))));
-  expect(members.flatMap((place) => /panic: .*/.exec(ground.exitMessage(place) ?? '')?.[0] ?? [])).toEqual([]);
+  const { env, members } = cluster;
+  await cluster.until(() => hasCrashed() || Promise.all(members.map((place) => env.etcd.members(place))));
+  expect(members.flatMap((place) => /panic: .*/.exec(env.exitMessage(place) ?? '')?.[0] ?? [])).toEqual([]);
   const states = await Promise.all(
     members.map(async (place) => ({
-      hash: await ground.etcd.hashKV(place, 0n),
-      auth: await ground.etcd.authentication(place, names),
+      hash: await env.etcd.hashKV(place, 0n),
+      auth: await env.etcd.authentication(place, names),
     })),
   );
   expect(states).toEqual(members.map(() => states[0]));
@@ -66,8 +66,8 @@ describe('a cluster in mid-upgrade from an early patch of 3.4', () => {
   beforeEach(async () => {
     cluster = await Recording.open('3.5', await earlyPatchEtcd('3.5', '3.6'));
     a = cluster.first;
-    b = cluster.ground.place('b');
-    c = cluster.ground.place('c');
+    b = cluster.env.place('b');
+    c = cluster.env.place('c');
     cluster.members = [a, b, c];
     await cluster.startMembers();
     await cluster.put('first');
@@ -84,25 +84,25 @@ describe('a cluster in mid-upgrade from an early patch of 3.4', () => {
 
   test('survives the operator while its last old member is down', async () => {
     await restart(b, upgraded);
-    await cluster.ground.quit(c);
+    await cluster.env.quit(c);
     await askAsOperator();
     await restart(c, early);
     await expectUnharmed();
   });
 
   test('survives the operator while its last old member is a learner', async () => {
-    const { ground } = cluster;
-    const { memberID } = (await ground.etcd.status(c)).header;
-    await ground.quit(c);
-    const learner = ground.place('learner');
-    await cluster.until(() => ground.etcd.removeMember(a, memberID));
-    await cluster.until(() => ground.etcd.addLearner(a, learner.peerURL));
+    const { env } = cluster;
+    const { memberID } = (await env.etcd.status(c)).header;
+    await env.quit(c);
+    const learner = env.place('learner');
+    await cluster.until(() => env.etcd.removeMember(a, memberID));
+    await cluster.until(() => env.etcd.addLearner(a, learner.peerURL));
     cluster.members = [a, b, learner];
-    ground.start(learner, { state: 'existing', members: cluster.members, token: 'source' }, { checkAtBoot: false });
-    const learnerID = await cluster.until(() => ground.etcd.status(learner)).then(() => idOf(learner));
+    env.start(learner, { state: 'existing', members: cluster.members, token: 'source' }, { checkAtBoot: false });
+    const learnerID = await cluster.until(() => env.etcd.status(learner)).then(() => idOf(learner));
     await restart(b, upgraded);
     await askAsOperator();
-    await cluster.until(() => hasCrashed() || ground.etcd.promote(a, learnerID));
+    await cluster.until(() => hasCrashed() || env.etcd.promote(a, learnerID));
     await expectUnharmed();
   });
 
@@ -115,7 +115,7 @@ describe('a cluster in mid-upgrade from an early patch of 3.4', () => {
     await cluster.takeBase();
     const revision = await cluster.put('recorded');
     await cluster.waitUntilStored();
-    expect((await cluster.replay()).hash?.hash).toBe((await cluster.ground.etcd.hashKV(b, revision)).hash);
+    expect((await cluster.replay()).hash?.hash).toBe((await cluster.env.etcd.hashKV(b, revision)).hash);
   });
 
   test('survives a feeder, also through a cutover that is taken back', async () => {
@@ -132,7 +132,7 @@ describe('a cluster in mid-upgrade from an early patch of 3.4', () => {
   });
 
   test('survives each other call of the operator', async () => {
-    const { etcd } = cluster.ground;
+    const { etcd } = cluster.env;
     for (const entry of account) await etcd.changeAuthentication(a, entry, true);
     await etcd.writeEntries(a, 10);
     await etcd.countCheckKeys(a);
@@ -144,7 +144,7 @@ describe('a cluster in mid-upgrade from an early patch of 3.4', () => {
     await etcd.defragment(a);
     await etcd.metrics(a);
     await cluster.snapshot();
-    await cluster.ground.raiseAlarm(a, { type: 'NOSPACE' });
+    await cluster.env.raiseAlarm(a, { type: 'NOSPACE' });
     await etcd.disarm(a, { type: 'NOSPACE' });
     await cluster.until(async () => etcd.updateMember(a, await idOf(b), b.peerURL));
     for (const place of [a, b]) await cluster.until(() => makeLeader(place));
@@ -156,16 +156,16 @@ describe('a cluster in mid-upgrade from an early patch of 3.4', () => {
   });
 
   test('can go on to 3.6 after a request to /health only with a later raft snapshot', async () => {
-    const { ground } = cluster;
+    const { env } = cluster;
     await cluster.until(async () => (await fetch(`http://${b.host}:2381/health`)).ok);
     for (const place of [b, c]) await restart(place, upgraded);
-    await cluster.until(async () => (await ground.etcd.metrics(a)).clusterVersion === '3.5');
+    await cluster.until(async () => (await env.etcd.metrics(a)).clusterVersion === '3.5');
     await restart(c, versions.etcd['3.6']);
-    expect(ground.exitMessage(c)).toContain('disallowed v2 WAL');
+    expect(env.exitMessage(c)).toContain('disallowed v2 WAL');
     cluster.members = [a, b];
     await cluster.until(async () => {
-      await ground.etcd.writeEntries(a, 5_000);
-      return (await ground.etcd.metrics(a)).raftSnapshots !== 0;
+      await env.etcd.writeEntries(a, 5_000);
+      return (await env.etcd.metrics(a)).raftSnapshots !== 0;
     });
     await restart(a, versions.etcd['3.6']);
     await expectUnharmed();
@@ -188,10 +188,10 @@ describe('a cluster in mid-upgrade from an early patch of 3.4', () => {
   });
 });
 
-const idOf = async (place: MemberSite): Promise<bigint> => (await cluster.ground.etcd.status(place)).header.memberID;
+const idOf = async (place: MemberSite): Promise<bigint> => (await cluster.env.etcd.status(place)).header.memberID;
 
 async function makeLeader(target: MemberSite): Promise<boolean> {
-  const { etcd } = cluster.ground;
+  const { etcd } = cluster.env;
   const [{ leader }, id] = await Promise.all([etcd.status(target), idOf(target)]);
   for (const place of cluster.members) if ((await idOf(place)) === leader) await etcd.moveLeader(place, id);
   return leader === id;

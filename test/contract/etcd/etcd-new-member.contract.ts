@@ -7,43 +7,43 @@ const token = 't';
 export function newMemberContract(name: string, prepare: () => Promise<TestEnv>): void {
   describe(`a new member, ${name}`, () => {
     jest.setTimeout(60_000);
-    let ground: TestEnv;
+    let env: TestEnv;
     let a: MemberSite;
     let b: MemberSite;
 
     beforeAll(async () => {
-      ground = await prepare();
-      a = ground.place('a');
-      b = ground.place('b');
-      ground.start(a, { state: 'new', members: [a], token });
-      await until(async () => (await ground.etcd.members(a)).length === 1);
+      env = await prepare();
+      a = env.place('a');
+      b = env.place('b');
+      env.start(a, { state: 'new', members: [a], token });
+      await until(async () => (await env.etcd.members(a)).length === 1);
       // From 3.6 on, etcd brings a new member up to date by a raft snapshot after so many entries.
-      await ground.etcd.writeEntries(a, 250);
-      await ground.etcd.addLearner(a, b.peerURL);
+      await env.etcd.writeEntries(a, 250);
+      await env.etcd.addLearner(a, b.peerURL);
     });
 
-    afterAll(() => ground.close());
+    afterAll(() => env.close());
 
     const until = async (isSo: () => Promise<boolean>): Promise<void> => {
-      while (!(await isSo().catch(() => false))) await ground.tick();
+      while (!(await isSo().catch(() => false))) await env.tick();
     };
-    const hasData = async () => ((await ground.etcd.progress(b))?.applied ?? 0) > 0;
+    const hasData = async () => ((await env.etcd.progress(b))?.applied ?? 0) > 0;
 
     test('says that it has data', async () => {
-      expect(await ground.etcd.isPortOpen(b)).toBe(false);
-      expect(await ground.etcd.progress(b)).toEqual({ applied: 0, isWaiting: false, isCopying: false });
-      ground.start(b, { state: 'existing', members: [a, b], token });
+      expect(await env.etcd.isPortOpen(b)).toBe(false);
+      expect(await env.etcd.progress(b)).toEqual({ applied: 0, isWaiting: false, isCopying: false });
+      env.start(b, { state: 'existing', members: [a, b], token });
       await until(hasData);
     });
 
     // About half of them miss their own announcement, and repeat it after seven seconds.
     test('serves clients without another start, while the log grows', async () => {
       await until(async () => {
-        await ground.etcd.writeEntries(a, 1);
-        return (await ground.etcd.status(b)).isLearner;
+        await env.etcd.writeEntries(a, 1);
+        return (await env.etcd.status(b)).isLearner;
       });
-      expect(await ground.etcd.isPortOpen(b)).toBe(true);
-      expect(await ground.etcd.progress(b)).toMatchObject({ isWaiting: false });
+      expect(await env.etcd.isPortOpen(b)).toBe(true);
+      expect(await env.etcd.progress(b)).toMatchObject({ isWaiting: false });
     });
   });
 }

@@ -24,48 +24,48 @@ const keys = 60;
 export function restoreContract(minor: Minor): void {
   describe(`restores, ${minor}`, () => {
     jest.setTimeout(90_000);
-    let ground: RealTestEnv;
+    let env: RealTestEnv;
     let tools: FetchTools;
     const saved = new MemoryStore();
     let manifest: SnapshotManifest;
     let manifestName: string;
 
     beforeAll(async () => {
-      ground = await realEtcd(minor);
+      env = await realEtcd(minor);
       const identities = await mkdtemp(join(tmpdir(), 'identities-'));
       const identity = await generateX25519Identity();
       await writeFile(join(identities, 'key.txt'), `# created today\n${identity}\n`);
       const stopping = new AbortController().signal;
       tools = { store: saved, identities, progress: () => undefined, stopping };
-      const old = ground.place('old');
-      ground.start(old, { state: 'new', members: [old], token: 'old' });
+      const old = env.place('old');
+      env.start(old, { state: 'new', members: [old], token: 'old' });
       await ready(old);
-      for (let n = 0; n < 2 * keys; n += 1) await ground.write(old, `key-${n % keys}`);
-      await ground.compact(old, 50n);
+      for (let n = 0; n < 2 * keys; n += 1) await env.write(old, `key-${n % keys}`);
+      await env.compact(old, 50n);
       ({ manifest, manifestName } = await take(old, [await identityToRecipient(identity)]));
-      await ground.stop(old);
+      await env.stop(old);
     });
 
     afterAll(async () => {
-      await ground.close();
+      await env.close();
       await rm(tools.identities, { recursive: true });
     });
 
     async function ready(place: MemberSite): Promise<void> {
       for (;;) {
-        const isReady = await ground.etcd.members(place).then(
+        const isReady = await env.etcd.members(place).then(
           () => true,
           () => false,
         );
         if (isReady) return;
-        const words = ground.exitMessage(place);
+        const words = env.exitMessage(place);
         if (words !== undefined) throw new Error(words);
-        await ground.tick();
+        await env.tick();
       }
     }
 
     async function take(place: MemberSite, recipients: readonly string[], store = saved) {
-      const { clusterID, memberID } = (await ground.etcd.status(place)).header;
+      const { clusterID, memberID } = (await env.etcd.status(place)).header;
       const answer = await takeSnapshot(
         {
           kind: 'Snapshot',
@@ -83,7 +83,7 @@ export function restoreContract(minor: Minor): void {
         {
           ...tools,
           store,
-          etcd: ground.etcd,
+          etcd: env.etcd,
           openSnapshot: snapshotOpener(),
           now: Date.now,
           connectMs: 0,
@@ -98,11 +98,11 @@ export function restoreContract(minor: Minor): void {
       kind: 'Fetch',
       destination: { type: 'VolumeClaim', volumeClaim: { claimName: 'x' } },
       cluster: { namespace: 'x', name: 'etcd' },
-      version: ground.version,
+      version: env.version,
       quota: 1 << 30,
       acceptsAuth: false,
-      folder: join(ground.folder, `restore-${name}`),
-      dataDir: join(ground.folder, name),
+      folder: join(env.folder, `restore-${name}`),
+      dataDir: join(env.folder, name),
     });
 
     /** Fetch, the tool of etcd, Finish, and a start with a ticket that cannot create a cluster. */
@@ -120,7 +120,7 @@ export function restoreContract(minor: Minor): void {
       const last = { ...task, kind: 'Finish', auth: 'Keep' } as const;
       expect(await finishRestore(last)).toEqual(done);
       expect(await finishRestore(last)).toEqual(done);
-      ground.start(place, toVoidedTicket(place, { token: name }));
+      env.start(place, toVoidedTicket(place, { token: name }));
       await ready(place);
     }
 
@@ -131,38 +131,38 @@ export function restoreContract(minor: Minor): void {
     };
 
     test('the restored member has all keys, with the hash of the manifest', async () => {
-      const place = ground.place('same');
+      const place = env.place('same');
       await restore(place, 0);
       const { hash, revision } = manifest.hashKV ?? { hash: 0, revision: '0' };
-      expect(await ground.etcd.hashKV(place, BigInt(revision))).toMatchObject({ hash });
+      expect(await env.etcd.hashKV(place, BigInt(revision))).toMatchObject({ hash });
       expect(await countKeys(place)).toBe(String(keys));
-      expect(toHex((await ground.etcd.status(place)).header.clusterID)).not.toBe(manifest.cluster.id);
+      expect(toHex((await env.etcd.status(place)).header.clusterID)).not.toBe(manifest.cluster.id);
     });
 
     test('the peer port proves the restored data, and shows a change', async () => {
-      const place = ground.place('proven');
+      const place = env.place('proven');
       await restore(place, 0);
       const store = new MemoryStore(saved.objects);
       const destination = { type: 'VolumeClaim' } as const;
       const task = { kind: 'Compare', destination, manifest: manifestName, peerURL: place.peerURL } as const;
       const comparing = { store, stopping: tools.stopping, patienceMs: 20_000 };
       expect(await compareRestored(task, comparing)).toEqual({ ok: true });
-      await ground.quit(place);
-      await ground.damage(place, 'key-1');
-      ground.start(place, toVoidedTicket(place, { token: 'proven' }));
+      await env.quit(place);
+      await env.damage(place, 'key-1');
+      env.start(place, toVoidedTicket(place, { token: 'proven' }));
       await expect(compareRestored(task, comparing)).rejects.toMatchObject({ reason: 'VerificationFailed' });
     });
 
     test('the snapshot of a quiet cluster, which has compacted all its revisions, can be proven', async () => {
-      const quiet = ground.place('quiet');
-      const place = ground.place('quiet-again');
+      const quiet = env.place('quiet');
+      const place = env.place('quiet-again');
       const store = new MemoryStore();
-      ground.start(quiet, { state: 'new', members: [quiet], token: 'quiet' });
+      env.start(quiet, { state: 'new', members: [quiet], token: 'quiet' });
       await ready(quiet);
-      for (const key of ['a', 'b', 'a']) await ground.write(quiet, key);
-      await ground.etcd.compact(quiet, (await ground.etcd.status(quiet)).header.revision);
+      for (const key of ['a', 'b', 'a']) await env.write(quiet, key);
+      await env.etcd.compact(quiet, (await env.etcd.status(quiet)).header.revision);
       const taken = await take(quiet, [], store);
-      await ground.stop(quiet);
+      await env.stop(quiet);
       const { revision } = taken.manifest;
       expect(taken.manifest.hashKV).toMatchObject({ revision, compactRevision: revision });
       await restore(place, 0, { ...taken, store });
@@ -174,44 +174,44 @@ export function restoreContract(minor: Minor): void {
     });
 
     test('a jump of revisions keeps all keys, and the member accepts writes', async () => {
-      const place = ground.place('jumped');
+      const place = env.place('jumped');
       await restore(place, 1_000_000);
       expect(await countKeys(place)).toBe(String(keys));
-      await ground.write(place, 'another');
-      expect((await ground.etcd.status(place)).header.revision).toBeGreaterThan(1_000_000n);
+      await env.write(place, 'another');
+      expect((await env.etcd.status(place)).header.revision).toBeGreaterThan(1_000_000n);
     });
 
     test('alarms and a downgrade of the old cluster are off, so the member accepts writes, and another one can join', async () => {
-      const place = ground.place('alarmed');
+      const place = env.place('alarmed');
       const { name, peerURL } = place;
-      const folder = join(ground.folder, 'restore-alarmed');
+      const folder = join(env.folder, 'restore-alarmed');
       await mkdir(folder);
       await writeFile(join(folder, 'snapshot.db'), databaseFile(minor));
-      await runRestore(minor, { version: ground.version, name, peerURL, folder, token: name, revisionJump: 0 });
+      await runRestore(minor, { version: env.version, name, peerURL, folder, token: name, revisionJump: 0 });
       await clearBlockingState(join(folder, 'data/member/snap/db'), { auth: false });
-      await rename(join(folder, 'data'), join(ground.folder, name));
-      ground.start(place, toVoidedTicket(place, { token: name }));
+      await rename(join(folder, 'data'), join(env.folder, name));
+      env.start(place, toVoidedTicket(place, { token: name }));
       await ready(place);
-      await ground.write(place, 'another');
-      const { alarms, downgradeTo } = await ground.etcd.status(place);
+      await env.write(place, 'another');
+      const { alarms, downgradeTo } = await env.etcd.status(place);
       expect({ alarms, downgradeTo }).toEqual({ alarms: [], downgradeTo: undefined });
-      const joining = ground.place('joining');
-      const { member } = await ground.etcd.addLearner(place, joining.peerURL);
-      ground.start(joining, { state: 'existing', members: [place, joining], token: name });
+      const joining = env.place('joining');
+      const { member } = await env.etcd.addLearner(place, joining.peerURL);
+      env.start(joining, { state: 'existing', members: [place, joining], token: name });
       while (!(await isPromoted(place, member.id))) {
-        expect(ground.exitMessage(joining)).toBeUndefined();
-        await ground.tick();
+        expect(env.exitMessage(joining)).toBeUndefined();
+        await env.tick();
       }
     });
 
     const isPromoted = (at: MemberSite, id: bigint): Promise<boolean> =>
-      ground.etcd.promote(at, id).then(
+      env.etcd.promote(at, id).then(
         () => true,
         () => false,
       );
 
     test('a restored folder without its log never starts', async () => {
-      const place = ground.place('cut');
+      const place = env.place('cut');
       const task = taskFor(place);
       await fetchSnapshot(task, tools);
       const { name, peerURL } = place;

@@ -19,27 +19,27 @@ import { MemoryStore } from '../../support/fakes/memory-store.ts';
 export function snapshotContract(minor: Minor): void {
   describe(`snapshots, ${minor}`, () => {
     jest.setTimeout(90_000);
-    let ground: TestEnv;
+    let env: TestEnv;
     let folder: string;
     let all: readonly [MemberSite, MemberSite, MemberSite];
     let store: MemoryStore;
 
     beforeAll(async () => {
-      ground = await realEtcd(minor);
+      env = await realEtcd(minor);
       folder = await mkdtemp(join(tmpdir(), 'snapshot-contract-'));
-      all = [ground.place('a'), ground.place('b'), ground.place('c')];
-      for (const place of all) ground.start(place, { state: 'new', members: all, token: 't' });
-      for (const place of all) while (!(await succeeds(ground.etcd.members(place)))) await ground.tick();
+      all = [env.place('a'), env.place('b'), env.place('c')];
+      for (const place of all) env.start(place, { state: 'new', members: all, token: 't' });
+      for (const place of all) while (!(await succeeds(env.etcd.members(place)))) await env.tick();
       store = new MemoryStore();
     });
 
     afterAll(async () => {
-      await ground.close();
+      await env.close();
       await rm(folder, { recursive: true });
     });
 
     const taskFor = async (place: MemberSite): Promise<SnapshotTask> => {
-      const { clusterID, memberID } = (await ground.etcd.status(place)).header;
+      const { clusterID, memberID } = (await env.etcd.status(place)).header;
       return {
         kind: 'Snapshot',
         snapshot: { namespace: 'x', name: 's', uid: crypto.randomUUID() },
@@ -57,7 +57,7 @@ export function snapshotContract(minor: Minor): void {
 
     const tools = (): SnapshotTools => ({
       store,
-      etcd: ground.etcd,
+      etcd: env.etcd,
       openSnapshot: snapshotOpener(),
       now: Date.now,
       progress: () => undefined,
@@ -87,13 +87,13 @@ export function snapshotContract(minor: Minor): void {
     };
 
     test('a snapshot has the revision and the hash of the member, and can be restored', async () => {
-      for (const key of ['apple', 'pear', 'plum', 'fig']) await ground.write(all[0], key);
-      const { revision } = (await ground.etcd.status(all[0])).header;
-      await ground.compact(all[0], revision - 1n);
+      for (const key of ['apple', 'pear', 'plum', 'fig']) await env.write(all[0], key);
+      const { revision } = (await env.etcd.status(all[0])).header;
+      await env.compact(all[0], revision - 1n);
       const manifest = await take(all[1]);
       expect(manifest).toMatchObject({ revision: String(revision), compactRevision: String(revision - 1n) });
-      expect(manifest).toMatchObject({ etcdVersion: ground.version, contains: [] });
-      const { hash, compactRevision } = await ground.etcd.hashKV(all[2], BigInt(manifest.hashKV?.revision ?? 0));
+      expect(manifest).toMatchObject({ etcdVersion: env.version, contains: [] });
+      const { hash, compactRevision } = await env.etcd.hashKV(all[2], BigInt(manifest.hashKV?.revision ?? 0));
       expect(manifest.hashKV).toMatchObject({ hash, compactRevision: String(compactRevision) });
       const path = await save(manifest);
       expect(JSON.parse(await tool('status', path, '-w', 'json'))).toMatchObject({ revision: Number(revision) });
@@ -104,14 +104,14 @@ export function snapshotContract(minor: Minor): void {
       const done = new AbortController();
       const writer = async (name: string) => {
         for (let n = 0; !done.signal.aborted; n += 1) {
-          await ground.write(all[0], `${name}-${n % 50}`);
-          const { revision } = (await ground.etcd.status(all[0])).header;
-          if (n % 100 === 99) await succeeds(ground.compact(all[0], revision - 20n));
+          await env.write(all[0], `${name}-${n % 50}`);
+          const { revision } = (await env.etcd.status(all[0])).header;
+          if (n % 100 === 99) await succeeds(env.compact(all[0], revision - 20n));
         }
       };
       const writers = Array.from({ length: 8 }, (_, n) => writer(`w${n}`));
       for (const place of [...all, ...all]) {
-        const acknowledged = (await ground.etcd.status(all[0])).header.revision;
+        const acknowledged = (await env.etcd.status(all[0])).header.revision;
         const manifest = await take(place);
         expect(BigInt(manifest.revision)).toBeGreaterThanOrEqual(acknowledged);
         const found = JSON.parse(await tool('status', await save(manifest), '-w', 'json'));
@@ -132,7 +132,7 @@ export function snapshotContract(minor: Minor): void {
       for (let n = 0; n < 24; n += 1) await put(all[0], `large-${n}`, 1024 * 1024);
       const before = process.memoryUsage().arrayBuffers;
       const stream = await snapshotOpener()(all[2]);
-      for (let n = 0; n < 10; n += 1) await ground.tick();
+      for (let n = 0; n < 10; n += 1) await env.tick();
       expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(8 * 1024 * 1024);
       stream.cancel();
     });
@@ -142,14 +142,14 @@ export function snapshotContract(minor: Minor): void {
       const task = await taskFor(all[2]);
       const write = store.write.bind(store);
       store.write = (name, body) =>
-        write(name, Symbol.asyncIterator in body ? stopping(body, () => ground.stop(all[2])) : body);
+        write(name, Symbol.asyncIterator in body ? stopping(body, () => env.stop(all[2])) : body);
       const answer = await takeSnapshot(task, tools()).catch(failureAnswer);
       expect(answer).toMatchObject({ ok: false, reason: 'SnapshotInterrupted' });
       expect(store.objects.size).toBe(0);
     });
 
     test('a member without quorum gives no snapshot: it possibly lacks acknowledged writes', async () => {
-      await ground.stop(all[1]);
+      await env.stop(all[1]);
       await expect(snapshotOpener()(all[0])).rejects.toMatchObject({ name: 'EtcdError' });
     });
   });

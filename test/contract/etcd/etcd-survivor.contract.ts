@@ -29,25 +29,25 @@ const logIn = async (place: MemberSite): Promise<string> =>
 export function survivorContract(minor: Minor): void {
   describe(`the data that is left, ${minor}`, () => {
     jest.setTimeout(120_000);
-    let ground: RealTestEnv;
+    let env: RealTestEnv;
     beforeAll(async () => {
-      ground = await realEtcd(minor);
+      env = await realEtcd(minor);
     });
-    afterAll(() => ground.close());
+    afterAll(() => env.close());
 
     async function until(isSo: () => Promise<boolean>): Promise<void> {
-      while (!(await isSo().catch(() => false))) await ground.tick();
+      while (!(await isSo().catch(() => false))) await env.tick();
     }
 
     /** Resolves to the keys that were acknowledged before all members were killed at the same moment. */
     async function killUnderWrites(places: readonly MemberSite[]): Promise<readonly string[]> {
-      for (const place of places) ground.start(place, { state: 'new', members: places, token: 'old' });
-      await until(async () => (await Promise.all(places.map((place) => ground.etcd.members(place)))).length === 3);
+      for (const place of places) env.start(place, { state: 'new', members: places, token: 'old' });
+      await until(async () => (await Promise.all(places.map((place) => env.etcd.members(place)))).length === 3);
       const [first] = places;
       if (first === undefined) throw new Error('no member');
-      for (const entry of rootEntries) await ground.etcd.changeAuthentication(first, entry, true);
-      await ground.etcd.setPassword(first, 'root', base64(password));
-      await ground.etcd.changeAuthentication(first, { kind: 'Enabled' }, true);
+      for (const entry of rootEntries) await env.etcd.changeAuthentication(first, entry, true);
+      await env.etcd.setPassword(first, 'root', base64(password));
+      await env.etcd.changeAuthentication(first, { kind: 'Enabled' }, true);
       const token = await logIn(first);
       const read = (place: MemberSite) => call(place, 'kv/range', { key: base64('any') }, token);
       await until(async () => (await Promise.all(places.map(read))).length === 3);
@@ -62,7 +62,7 @@ export function survivorContract(minor: Minor): void {
       });
       const ended = Promise.allSettled(writing);
       await enough;
-      await Promise.all(places.map((place) => ground.stop(place)));
+      await Promise.all(places.map((place) => env.stop(place)));
       await ended;
       return acknowledged;
     }
@@ -80,16 +80,16 @@ export function survivorContract(minor: Minor): void {
     }
 
     test('no acknowledged write that the member had is missing, also if the first attempt was killed', async () => {
-      const places = ['a', 'b', 'c'].map((name) => ground.place(name));
+      const places = ['a', 'b', 'c'].map((name) => env.place(name));
       const acknowledged = await killUnderWrites(places);
-      const from = join(ground.folder, 'c');
+      const from = join(env.folder, 'c');
       const before = await digestOf(from);
       const log = (await filesOf(join(from, 'member/wal'))).map(([, content]) => content.toString('latin1')).join('');
       const had = acknowledged.filter((key) => log.includes(`the value of ${key}`));
       expect(had.length).toBeGreaterThan(writes / 2);
 
-      const place = await recoverAsPod(ground, minor, from, 2);
-      ground.start(place, toVoidedTicket(place, { token: 'new' }));
+      const place = await recoverAsPod(env, minor, from, 2);
+      env.start(place, toVoidedTicket(place, { token: 'new' }));
       let token = '';
       await until(async () => (token = await logIn(place)) !== '');
       const missing: string[] = [];
@@ -103,23 +103,23 @@ export function survivorContract(minor: Minor): void {
 
     // With few entries, only a raft snapshot says that the member is a learner.
     test.each([10, 10_000])('a learner is enough, with a raft snapshot after %s entries', async (snapshotCount) => {
-      const [voter, learner] = ['voter', 'learner'].map((name) => ground.place(`${name}-${String(snapshotCount)}`));
+      const [voter, learner] = ['voter', 'learner'].map((name) => env.place(`${name}-${String(snapshotCount)}`));
       if (voter === undefined || learner === undefined) throw new Error('no member');
-      ground.start(voter, { state: 'new', members: [voter], token: 'old' });
-      await until(async () => (await ground.etcd.members(voter)).length === 1);
-      await ground.etcd.addLearner(voter, learner.peerURL);
-      ground.start(learner, { state: 'existing', members: [voter, learner], token: 'old' }, { snapshotCount });
-      await until(async () => (await ground.etcd.status(learner)).isLearner);
-      for (let n = 0; n < 50; n += 1) await ground.write(voter, `key-${String(n)}`);
-      const { raftIndex } = await ground.etcd.status(voter);
-      await until(async () => (await ground.etcd.status(learner)).raftAppliedIndex >= raftIndex);
-      await Promise.all([voter, learner].map((place) => ground.stop(place)));
+      env.start(voter, { state: 'new', members: [voter], token: 'old' });
+      await until(async () => (await env.etcd.members(voter)).length === 1);
+      await env.etcd.addLearner(voter, learner.peerURL);
+      env.start(learner, { state: 'existing', members: [voter, learner], token: 'old' }, { snapshotCount });
+      await until(async () => (await env.etcd.status(learner)).isLearner);
+      for (let n = 0; n < 50; n += 1) await env.write(voter, `key-${String(n)}`);
+      const { raftIndex } = await env.etcd.status(voter);
+      await until(async () => (await env.etcd.status(learner)).raftAppliedIndex >= raftIndex);
+      await Promise.all([voter, learner].map((place) => env.stop(place)));
 
-      const place = await recoverAsPod(ground, minor, join(ground.folder, learner.name));
-      ground.start(place, toVoidedTicket(place, { token: 'new' }));
-      await until(async () => (await ground.etcd.members(place)).length === 1);
+      const place = await recoverAsPod(env, minor, join(env.folder, learner.name));
+      env.start(place, toVoidedTicket(place, { token: 'new' }));
+      await until(async () => (await env.etcd.members(place)).length === 1);
       expect(await call(place, 'kv/range', { key: base64('key-49') })).toMatchObject({ count: '1' });
-      await ground.write(place, 'another');
+      await env.write(place, 'another');
     });
   });
 }

@@ -30,11 +30,11 @@ function tlsContract(minor: Minor): void {
     afterAll(() => members.close());
 
     async function restartAll(to: MemberTLS, over: boolean): Promise<void> {
-      const { etcd, ground, places } = members;
+      const { etcd, env, places } = members;
       for (const place of places) {
         const next = await members.restart(place, to);
         const other = members.endpointOf(places.find((each) => each !== place) ?? place, over);
-        while ((await etcd.members(other).catch(() => undefined)) === undefined) await ground.tick();
+        while ((await etcd.members(other).catch(() => undefined)) === undefined) await env.tick();
         const listed = (await etcd.members(other)).find(({ name }) => name === place.name);
         if (listed !== undefined && !listed.peerURLs.includes(next.peerURL))
           await etcd.updateMember(other, listed.id, next.peerURL);
@@ -49,8 +49,8 @@ function tlsContract(minor: Minor): void {
     };
 
     test('members start without', async () => {
-      const { ground, places } = members;
-      for (const place of places) ground.start(place, { state: 'new', members: places, token: 't' });
+      const { env, places } = members;
+      for (const place of places) env.start(place, { state: 'new', members: places, token: 't' });
       await members.waitUntilConnected(false);
     });
 
@@ -89,7 +89,7 @@ function tlsContract(minor: Minor): void {
       client.forget(place.host);
       await expect(client.status(members.endpointOf(place))).rejects.toMatchObject({ name: 'EtcdError' });
       members.etcd.forget(place.host);
-      expect((await members.etcd.status(members.endpointOf(place))).version).toBe(members.ground.version);
+      expect((await members.etcd.status(members.endpointOf(place))).version).toBe(members.env.version);
       client.close();
     });
 

@@ -44,66 +44,66 @@ async function expectRefused(place: MemberSite, tokens: readonly string[]): Prom
 export function tokensContract(minor: Minor, open = () => realEtcd(minor)): void {
   describe(`an old simple token is refused at once, ${minor}`, () => {
     jest.setTimeout(180_000);
-    let ground: RealTestEnv;
+    let env: RealTestEnv;
     let source: ManualHistory;
 
     // The snapshot has the user root. Authentication is turned on later, because the test takes snapshots without a user.
     beforeEach(async () => {
-      ground = await open();
-      source = new ManualHistory(ground, 'first');
+      env = await open();
+      source = new ManualHistory(env, 'first');
       await source.start();
-      for (const entry of rootEntries) await ground.etcd.changeAuthentication(source.place, entry, true);
-      await ground.etcd.setPassword(source.place, 'root', base64(password));
+      for (const entry of rootEntries) await env.etcd.changeAuthentication(source.place, entry, true);
+      await env.etcd.setPassword(source.place, 'root', base64(password));
       await source.put('kept');
       await source.snapshot();
       await source.put('later');
       await source.flushSegment();
     });
-    afterEach(() => ground.close());
+    afterEach(() => env.close());
 
     const restore = async (asked: RestoreOptions): Promise<MemberSite> =>
-      (await restoreAsPod(ground, minor, source.store, asked)).place;
+      (await restoreAsPod(env, minor, source.store, asked)).place;
 
     test('after each of several restores of the same backup, none of which knows the one before', async () => {
       const tokens = [await use(source.place)];
-      await ground.quit(source.place);
+      await env.quit(source.place);
       source.store.objects.set(
         `${task.destination.prefix}/plain.db`,
-        await readFile(join(ground.folder, 'first/member/snap/db')),
+        await readFile(join(env.folder, 'first/member/snap/db')),
       );
       for (const asked of [{}, {}, { replay: { target: 'Newest' } }, { file: 'plain.db' }] as const) {
         const place = await restore(asked);
         await expectRefused(place, tokens);
         tokens.push(await use(place));
-        await ground.stop(place);
+        await env.stop(place);
       }
     });
 
     test('after a recovery from a survivor that was behind, in a cluster that was restored before', async () => {
       const restored = await restore({});
       await use(restored);
-      await ground.stop(restored);
-      const survivor = join(ground.folder, 'survivor');
-      await cp(join(ground.folder, restored.name), survivor, { recursive: true });
-      ground.start(restored, toVoidedTicket(restored, { token: restored.name }));
-      await waitUntilHealthy(ground, restored);
+      await env.stop(restored);
+      const survivor = join(env.folder, 'survivor');
+      await cp(join(env.folder, restored.name), survivor, { recursive: true });
+      env.start(restored, toVoidedTicket(restored, { token: restored.name }));
+      await waitUntilHealthy(env, restored);
       const token = await use(restored);
-      const place = await recoverAsPod(ground, minor, survivor);
-      ground.start(place, toVoidedTicket(place, { token: 'new' }));
-      await waitUntilHealthy(ground, place);
+      const place = await recoverAsPod(env, minor, survivor);
+      env.start(place, toVoidedTicket(place, { token: 'new' }));
+      await waitUntilHealthy(env, place);
       await expectRefused(place, [token]);
     });
 
     test('after a restore in place, if the clock of the last restore was ahead', async () => {
       const ahead = await restore({ now: () => Date.now() + yearMs });
-      const replacedIndex = Number((await ground.etcd.status(ahead)).raftIndex);
+      const replacedIndex = Number((await env.etcd.status(ahead)).raftIndex);
       const token = await use(ahead);
       await expectRefused(await restore({ replacedIndex }), [token]);
     });
 
     test('after a restore without the old status, if the backup is of a cluster whose clock was ahead', async () => {
       const ahead = await restore({ now: () => Date.now() + yearMs });
-      source = new ManualHistory(ground, 'second');
+      source = new ManualHistory(env, 'second');
       await source.adopt(ahead);
       await source.snapshot();
       await source.put('latest');

@@ -21,15 +21,15 @@ const nobody = { users: [], roles: [] };
 
 describe.each(['3.4', '3.5', '3.6', '3.7'] as const)('etcd %s', (minor) => {
   jest.setTimeout(120_000);
-  let ground: RealTestEnv;
+  let env: RealTestEnv;
   let secure: SecureMember;
   let root: Etcd;
   let to: Endpoint;
 
   beforeAll(async () => {
-    ground = await realEtcd(minor);
-    secure = await secureMember(ground.place('a'));
-    ground.start(secure.place, { state: 'new', members: [secure.place], token: 't' });
+    env = await realEtcd(minor);
+    secure = await secureMember(env.place('a'));
+    env.start(secure.place, { state: 'new', members: [secure.place], token: 't' });
     to = { host: secure.place.host, serverName: 'a', tls: 'operator' };
     root = await secure.clientOf('root');
     await until('a member', async () => ({ is: await root.members(to) }));
@@ -44,7 +44,7 @@ describe.each(['3.4', '3.5', '3.6', '3.7'] as const)('etcd %s', (minor) => {
 
   afterAll(async () => {
     await secure.close();
-    await ground.close();
+    await env.close();
   });
 
   /** Only a user with the role root is allowed to do this. */

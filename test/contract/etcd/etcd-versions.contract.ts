@@ -12,42 +12,42 @@ const token = 'token';
 export function versionsContract(name: string, prepare: () => Promise<TestEnv>): void {
   describe(`versions, ${name}`, () => {
     jest.setTimeout(180_000);
-    let ground: TestEnv;
+    let env: TestEnv;
     let all: readonly MemberSite[];
 
     beforeEach(async () => {
-      ground = await prepare();
-      all = ['a', 'b', 'c'].map((each) => ground.place(each));
+      env = await prepare();
+      all = ['a', 'b', 'c'].map((each) => env.place(each));
     });
-    afterEach(() => ground.close());
+    afterEach(() => env.close());
 
     const born = async (version: string): Promise<void> => {
-      for (const place of all) ground.start(place, { state: 'new', members: all, token }, {}, version);
-      for (const place of all) await until(ground, () => ground.etcd.members(place));
+      for (const place of all) env.start(place, { state: 'new', members: all, token }, {}, version);
+      for (const place of all) await until(env, () => env.etcd.members(place));
     };
     const change = async (places: readonly MemberSite[], version: string, leadsTo37 = false): Promise<void> => {
       for (const place of places) {
         // Killed, it may lose the storage version that it told a tenth of a second before.
-        await ground.quit(place);
-        ground.start(place, toVoidedTicket(place, { token }), { leadsTo37 }, version);
-        await until(ground, async () => {
+        await env.quit(place);
+        env.start(place, toVoidedTicket(place, { token }), { leadsTo37 }, version);
+        await until(env, async () => {
           // Its last words, where it has ended.
-          expect(ground.exitMessage(place)).toBeUndefined();
-          await ground.etcd.members(place);
-          expect((await ground.etcd.status(place)).version).toBe(version);
+          expect(env.exitMessage(place)).toBeUndefined();
+          await env.etcd.members(place);
+          expect((await env.etcd.status(place)).version).toBe(version);
         });
       }
     };
     const clusterVersionIs = (version: string) =>
-      until(ground, async () => {
-        for (const place of all) expect((await ground.etcd.metrics(place)).clusterVersion).toBe(version);
+      until(env, async () => {
+        for (const place of all) expect((await env.etcd.metrics(place)).clusterVersion).toBe(version);
       });
-    const statuses = (): Promise<EtcdStatus[]> => Promise.all(all.map((place) => ground.etcd.status(place)));
-    const snapshots = () => Promise.all(all.map(async (at) => (await ground.etcd.metrics(at)).raftSnapshots ?? 0));
+    const statuses = (): Promise<EtcdStatus[]> => Promise.all(all.map((place) => env.etcd.status(place)));
+    const snapshots = () => Promise.all(all.map(async (at) => (await env.etcd.metrics(at)).raftSnapshots ?? 0));
     const writeUntilAllHaveSnapshots = async (): Promise<void> => {
       const before = await snapshots();
-      await until(ground, async () => {
-        await ground.etcd.writeEntries(first(all), 2_500);
+      await until(env, async () => {
+        await env.etcd.writeEntries(first(all), 2_500);
         for (const [index, now] of (await snapshots()).entries()) expect(now).toBeGreaterThan(before[index] ?? 0);
       });
     };
@@ -56,7 +56,7 @@ export function versionsContract(name: string, prepare: () => Promise<TestEnv>):
       await born(v35);
       await clusterVersionIs('3.5');
       await change(all.slice(0, 2), v36);
-      expect((await ground.etcd.metrics(first(all))).clusterVersion).toBe('3.5');
+      expect((await env.etcd.metrics(first(all))).clusterVersion).toBe('3.5');
       await change(all.slice(2), v36);
       await clusterVersionIs('3.6');
       const [{ header: before } = { header: undefined }] = await statuses();
@@ -71,10 +71,10 @@ export function versionsContract(name: string, prepare: () => Promise<TestEnv>):
       await born(v36);
       await clusterVersionIs('3.6');
       await writeUntilAllHaveSnapshots();
-      const d = ground.place('d');
-      const { member } = await until(ground, () => ground.etcd.addLearner(first(all), d.peerURL));
-      ground.start(d, { state: 'existing', members: [...all, d], token }, {}, v36);
-      await until(ground, () => ground.etcd.promote(first(all), member.id));
+      const d = env.place('d');
+      const { member } = await until(env, () => env.etcd.addLearner(first(all), d.peerURL));
+      env.start(d, { state: 'existing', members: [...all, d], token }, {}, v36);
+      await until(env, () => env.etcd.promote(first(all), member.id));
       all = [...all, d];
       await clusterVersionIs('3.6');
     });
@@ -85,12 +85,12 @@ export function versionsContract(name: string, prepare: () => Promise<TestEnv>):
       async (version) => {
         await born(version);
         await writeUntilAllHaveSnapshots();
-        const d = ground.place('d');
-        await until(ground, () => ground.etcd.addLearner(first(all), d.peerURL));
-        ground.start(d, { state: 'existing', members: [...all, d], token }, {}, version);
-        await until(ground, async () => {
-          await ground.etcd.writeEntries(first(all), 1);
-          expect(await ground.etcd.status(d)).toMatchObject({ isLearner: true });
+        const d = env.place('d');
+        await until(env, () => env.etcd.addLearner(first(all), d.peerURL));
+        env.start(d, { state: 'existing', members: [...all, d], token }, {}, version);
+        await until(env, async () => {
+          await env.etcd.writeEntries(first(all), 1);
+          expect(await env.etcd.status(d)).toMatchObject({ isLearner: true });
         });
       },
     );
@@ -101,8 +101,8 @@ export function versionsContract(name: string, prepare: () => Promise<TestEnv>):
       await clusterVersionIs('3.6');
       const before = await snapshots();
       // In parts, because on a busy machine one call ends before it has written them all.
-      for (let part = 0; part < 10; part += 1) await ground.etcd.writeEntries(first(all), 125);
-      await until(ground, async () => {
+      for (let part = 0; part < 10; part += 1) await env.etcd.writeEntries(first(all), 125);
+      await until(env, async () => {
         for (const [index, now] of (await snapshots()).entries()) expect(now).toBeGreaterThan(before[index] ?? 0);
       });
       await change(all, v37);
@@ -121,15 +121,15 @@ export function versionsContract(name: string, prepare: () => Promise<TestEnv>):
     test('one minor down: validated and enabled, then member by member, and etcd ends it by itself', async () => {
       await born(v37);
       await clusterVersionIs('3.7');
-      await expect(ground.etcd.enableDowngrade(first(all), '3.5')).rejects.toMatchObject({ code: 'Refused' });
-      await ground.etcd.enableDowngrade(first(all), '3.6');
+      await expect(env.etcd.enableDowngrade(first(all), '3.5')).rejects.toMatchObject({ code: 'Refused' });
+      await env.etcd.enableDowngrade(first(all), '3.6');
       await clusterVersionIs('3.6');
-      await until(ground, async () => {
+      await until(env, async () => {
         for (const status of await statuses())
           expect(status).toMatchObject({ storageVersion: '3.6.0', downgradeTo: '3.6' });
       });
       await change(all, v36);
-      await until(ground, async () => {
+      await until(env, async () => {
         for (const { downgradeTo } of await statuses()) expect(downgradeTo).toBeUndefined();
       });
       await clusterVersionIs('3.6');
@@ -138,9 +138,9 @@ export function versionsContract(name: string, prepare: () => Promise<TestEnv>):
     test('taken back before anybody went down, the cluster version rises again', async () => {
       await born(v37);
       await clusterVersionIs('3.7');
-      await ground.etcd.enableDowngrade(first(all), '3.6');
+      await env.etcd.enableDowngrade(first(all), '3.6');
       await clusterVersionIs('3.6');
-      await ground.etcd.cancelDowngrade(first(all));
+      await env.etcd.cancelDowngrade(first(all));
       await clusterVersionIs('3.7');
       for (const { downgradeTo } of await statuses()) expect(downgradeTo).toBeUndefined();
     });
@@ -148,13 +148,13 @@ export function versionsContract(name: string, prepare: () => Promise<TestEnv>):
     test('taken back when one has gone down, the others may still follow it, or it comes back', async () => {
       await born(v36);
       await clusterVersionIs('3.6');
-      await ground.etcd.enableDowngrade(first(all), '3.5');
+      await env.etcd.enableDowngrade(first(all), '3.5');
       await clusterVersionIs('3.5');
-      await until(ground, async () => {
+      await until(env, async () => {
         for (const { storageVersion } of await statuses()) expect(storageVersion ?? '3.5.0').toBe('3.5.0');
       });
       await change(all.slice(0, 1), v35);
-      await ground.etcd.cancelDowngrade(all[1] ?? first(all));
+      await env.etcd.cancelDowngrade(all[1] ?? first(all));
       await change(all.slice(1, 2), v35);
       await clusterVersionIs('3.5');
       await change(all.slice(0, 2), v36);
@@ -164,14 +164,12 @@ export function versionsContract(name: string, prepare: () => Promise<TestEnv>):
     test('nobody who is empty joins while a downgrade is enabled', async () => {
       await born(v36);
       await clusterVersionIs('3.6');
-      await ground.etcd.enableDowngrade(first(all), '3.5');
+      await env.etcd.enableDowngrade(first(all), '3.5');
       await clusterVersionIs('3.5');
-      const d = ground.place('d');
-      await until(ground, () => ground.etcd.addLearner(first(all), d.peerURL));
-      ground.start(d, { state: 'existing', members: [...all, d], token }, {}, v36);
-      await until(ground, async () =>
-        expect(ground.exitMessage(d)).toContain('incompatible with current running cluster'),
-      );
+      const d = env.place('d');
+      await until(env, () => env.etcd.addLearner(first(all), d.peerURL));
+      env.start(d, { state: 'existing', members: [...all, d], token }, {}, v36);
+      await until(env, async () => expect(env.exitMessage(d)).toContain('incompatible with current running cluster'));
     });
 
     test('a newer learner joins a single older voter, and takes its place', async () => {
@@ -181,12 +179,12 @@ export function versionsContract(name: string, prepare: () => Promise<TestEnv>):
       await born(v36);
       await clusterVersionIs('3.6');
       await writeUntilAllHaveSnapshots();
-      const { member } = await until(ground, () => ground.etcd.addLearner(a, b.peerURL));
-      ground.start(b, { state: 'existing', members: [a, b], token }, {}, v37);
-      await until(ground, () => ground.etcd.promote(a, member.id));
-      await until(ground, () => ground.etcd.moveLeader(a, member.id));
-      const { memberID } = (await ground.etcd.status(a)).header;
-      await until(ground, () => ground.etcd.removeMember(b, memberID));
+      const { member } = await until(env, () => env.etcd.addLearner(a, b.peerURL));
+      env.start(b, { state: 'existing', members: [a, b], token }, {}, v37);
+      await until(env, () => env.etcd.promote(a, member.id));
+      await until(env, () => env.etcd.moveLeader(a, member.id));
+      const { memberID } = (await env.etcd.status(a)).header;
+      await until(env, () => env.etcd.removeMember(b, memberID));
       all = [b];
       await clusterVersionIs('3.7');
     });
@@ -200,7 +198,7 @@ const first = (all: readonly MemberSite[]): MemberSite => {
 };
 
 /** Until it succeeds; the last failure after a minute. */
-async function until<T>(ground: TestEnv, work: () => Promise<T>): Promise<T> {
+async function until<T>(env: TestEnv, work: () => Promise<T>): Promise<T> {
   const end = Date.now() + 60_000;
   for (;;) {
     try {
@@ -208,6 +206,6 @@ async function until<T>(ground: TestEnv, work: () => Promise<T>): Promise<T> {
     } catch (error) {
       if (Date.now() > end) throw error;
     }
-    await ground.tick();
+    await env.tick();
   }
 }

@@ -31,16 +31,16 @@ const countsFrom = async (move: Migration, at = move.source) =>
   (await secondsLeft(move, at)) > grantedSeconds - intervalSeconds / 2 ? 'full TTL' : 'checkpoint';
 
 async function restartSource(move: Migration, extraArgs: Readonly<Record<string, string>>): Promise<void> {
-  const { ground, sources: members } = move;
-  await Promise.all(members.map((at) => ground.stop(at)));
+  const { env, sources: members } = move;
+  await Promise.all(members.map((at) => env.stop(at)));
   for (const at of members)
-    ground.start(at, { state: 'new', members, token: 'source' }, { checkAtBoot: false, extraArgs });
+    env.start(at, { state: 'new', members, token: 'source' }, { checkAtBoot: false, extraArgs });
 }
 
 /** From where the TTL of a lease counts after each event. */
 async function followLease(minor: Minor, leases: number) {
   await using move = await Migration.open({ from: minor, sizes: [3, 1], sourceOptions: { extraArgs: checkpoints } });
-  const { ground, source } = move;
+  const { env, source } = move;
   for (let ID = lastLease - leases + 1; ID <= lastLease; ID += 1)
     await move.callAsRoot('lease/grant', { ID, TTL: grantedSeconds });
   await until('the first checkpoint', async () => {
@@ -60,9 +60,9 @@ async function followLease(minor: Minor, leases: number) {
   await move.takeOver('first', await move.fence('first'));
   const migrated = await countsFrom(move, move.member);
 
-  await ground.stop(source);
-  const place = await recoverAsPod(ground, minor, join(ground.folder, source.name));
-  ground.start(place, toVoidedTicket(place, { token: 'new' }));
+  await env.stop(source);
+  const place = await recoverAsPod(env, minor, join(env.folder, source.name));
+  env.start(place, toVoidedTicket(place, { token: 'new' }));
   const restored = await countsFrom(move, place);
 
   return { newLeader, restarted, renewedWithoutArguments, migrated, restored };

@@ -16,17 +16,17 @@ import { startStandaloneEtcd } from '../../support/environments/restores.ts';
 
 jest.setTimeout(90_000);
 
-let ground: RealTestEnv;
+let env: RealTestEnv;
 let member: MemberSite;
 let proxy: MemberSite;
 
 beforeEach(async () => {
-  ground = await realEtcd('3.6');
-  member = ground.place('a');
-  proxy = ground.place('proxy');
-  ground.start(member, { state: 'new', members: [member], token: 't' });
+  env = await realEtcd('3.6');
+  member = env.place('a');
+  proxy = env.place('proxy');
+  env.start(member, { state: 'new', members: [member], token: 't' });
 });
-afterEach(() => ground.close());
+afterEach(() => env.close());
 
 /** Resolves when its readiness probe succeeds. */
 async function startProxy(...more: readonly string[]): Promise<AsyncDisposable> {
@@ -37,7 +37,7 @@ async function startProxy(...more: readonly string[]): Promise<AsyncDisposable> 
   );
   const running = await startStandaloneEtcd('3.6', { args: moved, variables: {} }, proxy.host);
   const { port, path } = readinessProbe.httpGet;
-  while (!(await fetch(`http://${proxy.host}:${port}${path}`).catch(() => undefined))?.ok) await ground.tick();
+  while (!(await fetch(`http://${proxy.host}:${port}${path}`).catch(() => undefined))?.ok) await env.tick();
   return running;
 }
 
@@ -81,7 +81,7 @@ test('a client in a namespace downloads the keys of all others', async () => {
   await using _ = await startProxy('--namespace=/tenant/');
   await etcdctl(member, 'put /other/key of-another-tenant');
   expect(await etcdctl(proxy, 'get /other/key')).toBe('');
-  const file = join(ground.folder, 'saved.db');
+  const file = join(env.folder, 'saved.db');
   await etcdctl(proxy, `snapshot save ${file}`);
   expect(await readFile(file, 'latin1')).toContain('of-another-tenant');
 });

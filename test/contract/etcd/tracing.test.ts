@@ -18,8 +18,8 @@ import { realEtcd, type MemberSite, type RealTestEnv } from '../../support/envir
 
 jest.setTimeout(90_000);
 
-let ground: RealTestEnv;
-afterEach(() => ground.close());
+let env: RealTestEnv;
+afterEach(() => env.close());
 
 /** Keeps the requests as text: protobuf has names and keys as they are. */
 async function startCollector(certificate?: BuiltCertificate) {
@@ -41,44 +41,44 @@ async function startCollector(certificate?: BuiltCertificate) {
 
 /** Resolves after its first write. */
 async function tracing(endpoint: string, more: Readonly<Record<string, string>> = {}): Promise<MemberSite> {
-  const place = ground.place('a');
+  const place = env.place('a');
   const names = { service: 'the-cluster', instance: 'the-member' };
-  const own = tracingVariables(ground.version, { endpoint, samplingRatePerMillion: 1_000_000, ...names });
-  ground.start(place, { state: 'new', members: [place], token: 't', options: { ...own, ...more } });
+  const own = tracingVariables(env.version, { endpoint, samplingRatePerMillion: 1_000_000, ...names });
+  env.start(place, { state: 'new', members: [place], token: 't', options: { ...own, ...more } });
   const writes = () =>
-    ground.write(place, 'the-key').then(
+    env.write(place, 'the-key').then(
       () => true,
       () => false,
     );
   while (!(await writes())) {
-    expect(ground.exitMessage(place)).toBeUndefined();
-    await ground.tick();
+    expect(env.exitMessage(place)).toBeUndefined();
+    await env.tick();
   }
   return place;
 }
 
 describe.each<Minor>(['3.5', '3.6', '3.7'])('etcd %s', (minor) => {
   test.each(['without', 'with'])('sends spans %s TLS, which name cluster and member, and no value', async (how) => {
-    ground = await realEtcd(minor);
+    env = await realEtcd(minor);
     using collector = await startCollector(
       how === 'with' ? serverCertificate({ issuer: rootCA, extensions: [subjectAltNames('localhost')] }) : undefined,
     );
-    const ca = join(ground.folder, 'ca.crt');
+    const ca = join(env.folder, 'ca.crt');
     await writeFile(ca, rootCA.pem);
     const place = await tracing(collector.endpoint, how === 'with' ? { [collectorCAVariable]: ca } : {});
     const { heard } = collector;
-    while (!heard.text.includes('etcdserverpb.KV/Put')) await ground.tick();
+    while (!heard.text.includes('etcdserverpb.KV/Put')) await env.tick();
     expect(heard.text).toContain('/opentelemetry.proto.collector.trace.v1.TraceService/Export');
     expect(heard.text).toMatch(/service\.name.{4}the-cluster/s);
     expect(heard.text).toMatch(/service\.instance\.id.{4}the-member/s);
     expect(heard.text.includes('the-key')).toBe(minor === '3.7');
     expect(heard.text).not.toContain('the value of');
-    expect(ground.logTail(place)).not.toMatch(/unrecognized environment variable/i);
+    expect(env.logTail(place)).not.toMatch(/unrecognized environment variable/i);
   });
 });
 
 test.each<Minor>(['3.4', '3.5', '3.6', '3.7'])('etcd %s serves without its collector and its CA', async (minor) => {
-  ground = await realEtcd(minor);
-  const place = ground.place('nobody');
+  env = await realEtcd(minor);
+  const place = env.place('nobody');
   await expect(tracing(`${place.host}:4317`, { [collectorCAVariable]: '/missing/ca.crt' })).resolves.toBeDefined();
 });

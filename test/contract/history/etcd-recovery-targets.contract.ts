@@ -38,17 +38,17 @@ const awayFor = ({ objects }: MemoryStore, object: string): Store =>
 export function momentsContract(minor: Minor): void {
   describe(`restores to a moment, ${minor}`, () => {
     jest.setTimeout(120_000);
-    let ground: RealTestEnv;
+    let env: RealTestEnv;
     beforeAll(async () => {
-      ground = await realEtcd(minor);
+      env = await realEtcd(minor);
     });
-    afterAll(() => ground.close());
+    afterAll(() => env.close());
 
-    const restore = (store: Store, asked: RestoreOptions) => restoreAsPod(ground, minor, store, asked);
+    const restore = (store: Store, asked: RestoreOptions) => restoreAsPod(env, minor, store, asked);
 
     /** A base at revision 2. The clock is at second 20. */
     async function recorded(name: string, recipients: readonly string[] = []) {
-      const source = new ManualHistory(ground, name, recipients);
+      const source = new ManualHistory(env, name, recipients);
       await source.start();
       await source.put('in the snapshot');
       return { source, manifest: await source.snapshot() };
@@ -61,7 +61,7 @@ export function momentsContract(minor: Minor): void {
 
     test('a time in the middle has the keys, revisions, leases and hash that the cluster had then, also encrypted', async () => {
       const identity = await generateX25519Identity();
-      const identities = join(ground.folder, 'identities');
+      const identities = join(env.folder, 'identities');
       await mkdir(identities);
       await writeFile(join(identities, 'key'), identity);
       const { source } = await recorded('middle', [await identityToRecipient(identity)]);
@@ -71,14 +71,14 @@ export function momentsContract(minor: Minor): void {
       await source.hash();
       await source.put('last');
       const keys = await allKeys(source.place);
-      const hash = await ground.etcd.hashKV(source.place, 33n);
+      const hash = await env.etcd.hashKV(source.place, 33n);
       source.second += 2;
       await writeSegment(source, 'key-1', 'mistake');
       await expect(restore(source.store, newest)).rejects.toMatchObject({ reason: 'DecryptionFailed' });
       const { place, answer } = await restore(source.store, { replay: timeAt(21), identities });
       expect(answer).toMatchObject({ reached: { revision: '33', time: timeAt(21).time, comparedRevision: '32' } });
       expect(await allKeys(place)).toEqual(keys);
-      expect(await ground.etcd.hashKV(place, 0n)).toEqual(hash);
+      expect(await env.etcd.hashKV(place, 0n)).toEqual(hash);
       expect(await gateway(place, 'lease/timetolive', { ID: '7' })).toMatchObject({ grantedTTL: '600' });
     });
 
@@ -91,23 +91,23 @@ export function momentsContract(minor: Minor): void {
       const { place, answer } = await restore(source.store, { manifest, replay, revisionJump: 1000 });
       expect(answer).toMatchObject({ reached: { revision: '4', time: timeAt(20).time } });
       expect(await allKeys(place)).toEqual(keys);
-      expect((await ground.etcd.status(place)).header.revision).toBe(1004n);
+      expect((await env.etcd.status(place)).header.revision).toBe(1004n);
       await expect(gateway(place, 'kv/range', { key: base64('a'), revision: '5' })).rejects.toThrow('compacted');
-      expect(await ground.etcd.members(place)).toHaveLength(1);
-      const joining = ground.place('joining');
-      const { member } = await ground.etcd.addLearner(place, joining.peerURL);
-      ground.start(joining, { state: 'existing', members: [place, joining], token: place.name });
-      while (!(await ground.etcd.promote(place, member.id).catch(() => false))) {
-        expect(ground.exitMessage(joining)).toBeUndefined();
-        await ground.tick();
+      expect(await env.etcd.members(place)).toHaveLength(1);
+      const joining = env.place('joining');
+      const { member } = await env.etcd.addLearner(place, joining.peerURL);
+      env.start(joining, { state: 'existing', members: [place, joining], token: place.name });
+      while (!(await env.etcd.promote(place, member.id).catch(() => false))) {
+        expect(env.exitMessage(joining)).toBeUndefined();
+        await env.tick();
       }
     });
 
     test('users and roles are those of the moment, with the passwords of the snapshot', async () => {
-      const source = new ManualHistory(ground, 'users');
+      const source = new ManualHistory(env, 'users');
       await source.start();
-      for (const entry of rootEntries) await ground.etcd.changeAuthentication(source.place, entry, true);
-      await ground.etcd.setPassword(source.place, 'root', base64('secret'));
+      for (const entry of rootEntries) await env.etcd.changeAuthentication(source.place, entry, true);
+      await env.etcd.setPassword(source.place, 'root', base64('secret'));
       await source.snapshot();
       const auth = [...rootEntries, { kind: 'Role', role: 'shop' }, { kind: 'Enabled' }] as const;
       source.appendEntry({ kind: 'Auth', auth });
@@ -126,20 +126,20 @@ export function momentsContract(minor: Minor): void {
     test.each([1, 60])(
       'passwords are those of the newest snapshot, also of %d users that the base lacks',
       async (count) => {
-        const source = new ManualHistory(ground, `passwords-${count}`);
+        const source = new ManualHistory(env, `passwords-${count}`);
         const users = Array.from({ length: count }, (_, n) => ({ kind: 'User', user: `user-${n}` }) as const);
         const gone = { kind: 'User', user: 'gone' } as const;
         await source.start();
-        for (const entry of [...rootEntries, gone]) await ground.etcd.changeAuthentication(source.place, entry, true);
-        for (const user of ['root', 'gone']) await ground.etcd.setPassword(source.place, user, base64('old'));
+        for (const entry of [...rootEntries, gone]) await env.etcd.changeAuthentication(source.place, entry, true);
+        for (const user of ['root', 'gone']) await env.etcd.setPassword(source.place, user, base64('old'));
         await source.snapshot();
         source.appendEntry({ kind: 'Auth', auth: [...rootEntries, gone, ...users, { kind: 'Enabled' }] });
         await writeSegment(source, 'a');
         await writeSegment(source, 'b');
-        await ground.etcd.changeAuthentication(source.place, gone, false);
-        for (const entry of users.slice(-1)) await ground.etcd.changeAuthentication(source.place, entry, true);
+        await env.etcd.changeAuthentication(source.place, gone, false);
+        for (const entry of users.slice(-1)) await env.etcd.changeAuthentication(source.place, entry, true);
         const last = `user-${count - 1}`;
-        for (const user of ['root', last]) await ground.etcd.setPassword(source.place, user, base64('new'));
+        for (const user of ['root', last]) await env.etcd.setPassword(source.place, user, base64('new'));
         const data = (await source.snapshot()).replace('.json', '.db.zst');
         const restored = async (store: Store) => {
           const { place, answer } = await restore(store, { replay: timeAt(25) });
@@ -163,9 +163,9 @@ export function momentsContract(minor: Minor): void {
     );
 
     test('an alarm in the snapshot stops no write of the history, and the quota holds', async () => {
-      const source = new ManualHistory(ground, 'alarmed');
+      const source = new ManualHistory(env, 'alarmed');
       await source.start();
-      await ground.raiseAlarm(source.place, { type: 'NOSPACE', memberID: 1n });
+      await env.raiseAlarm(source.place, { type: 'NOSPACE', memberID: 1n });
       await source.snapshot();
       for (let n = 0; n < 40; n += 1) source.appendPut(`large-${n}`, 'x'.repeat(2 ** 20));
       await source.flushSegment();
@@ -202,7 +202,7 @@ export function momentsContract(minor: Minor): void {
     test('after a takeover, the newest moment says where later writes are, and only a person can ask for it', async () => {
       const { source, manifest } = await recorded('replaced');
       await writeSegment(source, 'a');
-      const id = toHex((await ground.etcd.status(source.place)).header.clusterID);
+      const id = toHex((await env.etcd.status(source.place)).header.clusterID);
       await writeSuccessor(new HistoryCatalog(source.store, task.destination, task.cluster), id, {
         clusterID: 'b',
         name: 'next',
@@ -280,8 +280,8 @@ export function momentsContract(minor: Minor): void {
         const stream = await snapshotOpener()(source.place);
         const saved = await buffer(stream.pieces);
         stream.cancel();
-        await ground.quit(source.place);
-        const raw = await readFile(join(ground.folder, 'plain/member/snap/db'));
+        await env.quit(source.place);
+        const raw = await readFile(join(env.folder, 'plain/member/snap/db'));
         for (const content of [saved, gzipSync(raw)]) {
           const { place, answer } = await restoreFile(content);
           expect(answer).toMatchObject({ reached: { revision: '202' } });
@@ -290,7 +290,7 @@ export function momentsContract(minor: Minor): void {
       });
 
       test('one of etcd 3.4 with alarms accepts writes', async () => {
-        await ground.write((await restoreFile(databaseFile('3.4'))).place, 'another');
+        await env.write((await restoreFile(databaseFile('3.4'))).place, 'another');
       });
     });
   });

@@ -23,7 +23,7 @@ jest.setTimeout(120_000);
 let recording: Recording;
 let s3: FaultyTestEnv;
 let recipient: string;
-const folder = (name: string): string => join(recording.ground.folder, name);
+const folder = (name: string): string => join(recording.env.folder, name);
 
 async function writeKeys(name: string, keys: Readonly<Record<string, string>>): Promise<void> {
   await mkdir(folder(name), { recursive: true });

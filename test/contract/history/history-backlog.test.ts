@@ -11,12 +11,12 @@ import { Recording } from '../../support/environments/recording.ts';
 
 test('a watch gets each revision of a backlog that fits into no message once, and goes on', async () => {
   await using recording = await Recording.open('3.6');
-  const { ground, first, members } = recording;
-  ground.start(first, { state: 'new', members, token: 'source' }, { quotaBytes: 2 ** 33, maxRequestSize: 11e6 });
+  const { env, first, members } = recording;
+  env.start(first, { state: 'new', members, token: 'source' }, { quotaBytes: 2 ** 33, maxRequestSize: 11e6 });
   await recording.until(() => recording.put('key', 'x'.repeat(1e7)));
   // A put that keeps its value takes no room in the raft log.
   for (let n = 0; n < 220; n += 1) await recording.put('key', '', { ignore_value: true });
-  const { clusterID, memberID } = (await ground.etcd.status(first)).header;
+  const { clusterID, memberID } = (await env.etcd.status(first)).header;
   const window = { 'grpc-node.flow_control_window': 2 ** 20 };
   using connection = new MemberConnection(
     { ...first, clusterID },

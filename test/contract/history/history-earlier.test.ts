@@ -12,11 +12,11 @@ import { releasedHistory } from '../../support/released-histories.ts';
 
 jest.setTimeout(120_000);
 
-let ground: RealTestEnv;
+let env: RealTestEnv;
 beforeAll(async () => {
-  ground = await realEtcd('3.6');
+  env = await realEtcd('3.6');
 });
-afterAll(() => ground.close());
+afterAll(() => env.close());
 
 async function contentsOf(place: MemberSite) {
   const { leases = [] }: { leases?: readonly { ID: string }[] } = await gateway(place, 'lease/leases');
@@ -36,7 +36,7 @@ test.each([
   const { store, identities, middle, newest } = await releasedHistory(name);
   const { revision, time, contents } = target === 'Newest' ? newest : middle;
   const replay = { target, revision, time };
-  const { place, answer } = await restoreAsPod(ground, '3.6', store, { replay, identities });
+  const { place, answer } = await restoreAsPod(env, '3.6', store, { replay, identities });
   expect(answer).toMatchObject({ ok: true, reached: { revision } });
   expect(await contentsOf(place)).toEqual(contents);
 });
@@ -44,12 +44,12 @@ test.each([
 test('a write behind a void marker is refused', async () => {
   const { store, newest } = await releasedHistory('voided');
   const replay = { target: 'Revision', revision: newest.revision } as const;
-  await expect(restoreAsPod(ground, '3.6', store, { replay })).rejects.toMatchObject({ reason: 'MomentNotCovered' });
+  await expect(restoreAsPod(env, '3.6', store, { replay })).rejects.toMatchObject({ reason: 'MomentNotCovered' });
 });
 
 test('the history of a replaced cluster names the successor', async () => {
   const { store, newest } = await releasedHistory('replaced');
-  const { answer } = await restoreAsPod(ground, '3.6', store, { replay: { target: 'Newest' } });
+  const { answer } = await restoreAsPod(env, '3.6', store, { replay: { target: 'Newest' } });
   const warning = expect.stringContaining('EtcdCluster next');
   expect(answer).toMatchObject({ reached: { revision: newest.revision, warning } });
 });

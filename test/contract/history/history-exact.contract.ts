@@ -13,7 +13,7 @@ const sorted = (leases: readonly bigint[]) => leases.map(String).sort();
 
 /** What the source has, in the form of `replayed`. */
 export async function sourceOf(recording: Recording, at = recording.first) {
-  const { hash, revision, compactRevision } = await recording.ground.etcd.hashKV(at, 0n);
+  const { hash, revision, compactRevision } = await recording.env.etcd.hashKV(at, 0n);
   const { leases = [] }: { leases?: readonly { ID: string }[] } = await gateway(at, 'lease/leases');
   return {
     hash: { hash, revision, compactRevision: compactRevision < 0n ? 0n : compactRevision },
@@ -97,10 +97,10 @@ export function exactContract(minor: Minor): void {
     });
 
     exact('compactions, also of the last revision', async () => {
-      await recording.ground.compact(recording.first, (await recording.put('compacted')) - 2n);
+      await recording.env.compact(recording.first, (await recording.put('compacted')) - 2n);
       const last = await recording.put('compacted');
       await recording.waitUntilStored();
-      await recording.ground.compact(recording.first, last);
+      await recording.env.compact(recording.first, last);
     });
 
     exact('leases and compactions around a snapshot, while no recorder runs', async () => {

@@ -20,7 +20,7 @@ function writing(recording: Recording): AsyncDisposable {
   const ending = new AbortController();
   const write = async (at: MemberSite) => {
     for (let n = 0; !ending.signal.aborted; n += 1) {
-      await recording.put(`${at.name}/${n % 50}`, String(n), {}, at).catch(() => recording.ground.tick());
+      await recording.put(`${at.name}/${n % 50}`, String(n), {}, at).catch(() => recording.env.tick());
     }
   };
   const all = Promise.all(recording.members.map(write));
@@ -40,16 +40,16 @@ const causes = ({ state }: Recording) => state?.interruptions.map(({ cause }) =>
 const followed = async (recording: Recording) => (await recording.recoveryWindows()).at(-1)?.runs.at(-1)?.end.member;
 
 async function placeOf(recording: Recording, id: string | undefined): Promise<MemberSite> {
-  const members = await recording.ground.etcd.members(recording.first);
+  const members = await recording.env.etcd.members(recording.first);
   const name = members.find((member) => toHex(member.id) === id)?.name;
   return recording.members.find((place) => place.name === name) ?? recording.first;
 }
 
 async function restart(recording: Recording, place: MemberSite, meanwhile?: () => Promise<unknown>): Promise<void> {
-  await recording.ground.stop(place);
+  await recording.env.stop(place);
   await meanwhile?.();
   recording.startMember(place);
-  await recording.until(() => recording.ground.etcd.members(place));
+  await recording.until(() => recording.env.etcd.members(place));
 }
 
 export function faultsContract(minor: Minor): void {
@@ -69,20 +69,20 @@ export function faultsContract(minor: Minor): void {
 
     test('goes to the next member when its member is killed or hangs, and when the leader does', async () => {
       await using recording = await Recording.startWithBase(minor, 3);
-      const { ground } = recording;
+      const { env } = recording;
       {
         await using _ = writing(recording);
         await restart(recording, await placeOf(recording, await followed(recording)), () =>
           recording.waitUntilStored(),
         );
-        const leader = async () => toHex((await ground.etcd.status(recording.first)).leader);
+        const leader = async () => toHex((await env.etcd.status(recording.first)).leader);
         for (const _ of [1, 2])
           await restart(recording, await placeOf(recording, await leader()), () => recording.waitUntilStored());
         for (const who of [() => followed(recording), leader]) {
           await recording.waitUntilStored();
           const hanging = await placeOf(recording, await who());
-          await ground.freeze(hanging);
-          await recording.waitUntilStored().finally(() => ground.thaw(hanging));
+          await env.freeze(hanging);
+          await recording.waitUntilStored().finally(() => env.thaw(hanging));
         }
       }
       await recording.until(() => recording.put('last'));
@@ -93,7 +93,7 @@ export function faultsContract(minor: Minor): void {
     test('says that its member is cut off from the others, and claims no later moment', async () => {
       await using recording = await Recording.startWithBase(minor, 3);
       const [, ...others] = recording.members;
-      for (const place of others) await recording.ground.stop(place);
+      for (const place of others) await recording.env.stop(place);
       const time = Date.now();
       await recording.until(() => recording.state?.trouble?.reason === 'SourceUnreachable');
       expect(Date.parse(recording.state?.completeTime ?? '')).toBeLessThanOrEqual(time);
@@ -107,7 +107,7 @@ export function faultsContract(minor: Minor): void {
       await using recording = await Recording.startWithBase(minor);
       await recording.stop();
       await recording.put('lost');
-      await recording.ground.compact(recording.first, await recording.put('lost'));
+      await recording.env.compact(recording.first, await recording.put('lost'));
       recording.record();
       await recording.until(() => causes(recording)?.length === 1);
       expect(recording.state?.interruptions).toEqual([{ from: recording.state?.until, cause: 'Compacted' }]);
@@ -128,7 +128,7 @@ export function faultsContract(minor: Minor): void {
       }));
       const { header } = await gateway(recording.first, 'kv/txn', { success });
       await recording.stop();
-      await recording.ground.compact(recording.first, BigInt(header.revision));
+      await recording.env.compact(recording.first, BigInt(header.revision));
       recording.record();
       await recording.waitUntilStored();
       await recording.put('later');
@@ -142,8 +142,8 @@ export function faultsContract(minor: Minor): void {
       ['a higher revision', 4],
     ])('never continues a history on a volume that went back in time: %s', async (_, writes) => {
       await using recording = await Recording.startWithBase(minor);
-      const data = join(recording.ground.folder, 'a');
-      const old = join(recording.ground.folder, 'old');
+      const data = join(recording.env.folder, 'a');
+      const old = join(recording.env.folder, 'old');
       await restart(recording, recording.first, () => cp(data, old, { recursive: true }));
       for (const _ of [1, 2]) await recording.put('key', 'first');
       await recording.waitUntilStored();
@@ -163,10 +163,10 @@ export function faultsContract(minor: Minor): void {
       await recording.put('before');
       const revision = Number(await recording.put('skipped'));
       await recording.put('after');
-      await recording.ground.quit(recording.first);
+      await recording.env.quit(recording.first);
       // Key, create_revision and mod_revision in the database. The event then belongs to the transaction before.
       const stored = (mod: number) => `skipped\x10${String.fromCodePoint(revision, 0x18, mod)}`;
-      const path = join(recording.ground.folder, 'a/member/snap/db');
+      const path = join(recording.env.folder, 'a/member/snap/db');
       await writeFile(
         path,
         (await readFile(path, 'latin1')).replaceAll(stored(revision), stored(revision - 1)),
@@ -184,18 +184,18 @@ export function faultsContract(minor: Minor): void {
 
     test('does not wait for its next revision at a cluster that was restored from a snapshot', async () => {
       await using recording = await Recording.startWithBase(minor);
-      const { ground, first } = recording;
+      const { env, first } = recording;
       const last = await recording.put('after the snapshot');
       await recording.waitUntilStored();
       const { base } = await recording.entries();
-      const folder = join(ground.folder, 'restoring');
+      const folder = join(env.folder, 'restoring');
       await mkdir(folder);
       await writeFile(
         restorePaths(folder).snapshot,
         recording.store.read(dataObjectName(base.manifestName, base.manifest)),
       );
-      await runRestore(minor, { ...first, version: ground.version, token: 'restored', folder, revisionJump: 0 });
-      const data = join(ground.folder, first.name);
+      await runRestore(minor, { ...first, version: env.version, token: 'restored', folder, revisionJump: 0 });
+      const data = join(env.folder, first.name);
       await restart(recording, first, () =>
         rm(data, { recursive: true }).then(() => rename(restorePaths(folder).data, data)),
       );
@@ -256,7 +256,7 @@ export function faultsContract(minor: Minor): void {
       const before = (await real.list('')).length;
       const store = writingBy(real, (name, body) => slow.promise.then(() => real.write(name, body)));
       recording.record({ intervalMs: 10 }, { store });
-      for (let n = 0; n < 20; n += 1) await recording.put('slow').then(() => recording.ground.tick());
+      for (let n = 0; n < 20; n += 1) await recording.put('slow').then(() => recording.env.tick());
       slow.resolve();
       await recording.waitUntilStored();
       expect((await real.list('')).length - before).toBeLessThan(10);
@@ -280,8 +280,8 @@ export function faultsContract(minor: Minor): void {
       const pace = { ...defaultRecorderIntervals, lookMs: 50, lineMs: 50, againMs: 50, firstHashMs: 0, hashMs: 200 };
       await using recording = await Recording.startWithBase(minor, 3, { pace });
       await recording.put('hashed');
-      await recording.ground.compact(recording.first, (await recording.put('hashed')) - 1n);
-      const hash = await recording.ground.etcd.hashKV(recording.first, 0n);
+      await recording.env.compact(recording.first, (await recording.put('hashed')) - 1n);
+      const hash = await recording.env.etcd.hashKV(recording.first, 0n);
       await recording.until(async () =>
         expect((await recording.entries()).entries).toContainEqual(expect.objectContaining({ kind: 'Hash', hash })),
       );

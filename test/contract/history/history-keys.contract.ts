@@ -120,7 +120,7 @@ export function keysContract(minor: Minor): void {
       await recording.put(`${prefix}002`, 'theirs');
       const last = await deletePrefix(recording, `${prefix}003`);
       await recording.waitUntilStored();
-      if (how !== 'has') await recording.ground.compact(recording.first, last);
+      if (how !== 'has') await recording.env.compact(recording.first, last);
       expect(await compared(recording, task)).toMatchObject({ missing: { count: 1 }, writtenSince: { count: 3 } });
       expect(Object.values(await valuesOf(recording, prefix))).toEqual(['old', 'theirs', 'theirs']);
     });
@@ -151,7 +151,7 @@ export function keysContract(minor: Minor): void {
       let restart: Promise<unknown> | undefined;
       const progress = (line: object): void => {
         if ('unit' in line && line.unit === 'Keys')
-          restart ??= recording.ground.quit(recording.first).then(() => recording.startMembers());
+          restart ??= recording.env.quit(recording.first).then(() => recording.startMembers());
       };
       const outcome = await compared(recording, task, { progress }).catch(String);
       await restart;
@@ -184,7 +184,7 @@ export function keysContract(minor: Minor): void {
       expect((await compared(recording, { ...task, quota: 2 ** 12 })).warning).toContain('quota');
       await expect(compared(recording, { ...task, previewRevision, quota: 2 ** 12 })).rejects.toMatchObject(held);
       const alarm = { type: 'NOSPACE', memberID: 1n } as const;
-      await recording.ground.raiseAlarm(recording.first, alarm);
+      await recording.env.raiseAlarm(recording.first, alarm);
       await expect(compared(recording, { ...task, previewRevision })).rejects.toMatchObject(held);
       await gateway(recording.first, 'maintenance/alarm', { action: 'DEACTIVATE', memberID: '1', alarm: 'NOSPACE' });
       expect(await valuesOf(recording, '/room/')).toEqual({});
@@ -224,9 +224,9 @@ export function keysContract(minor: Minor): void {
       await recording.put('/limits/huge', 'x'.repeat(900_000));
       await recording.put('/limits/large', 'x'.repeat(5_000));
       const task = await deleted('/limits/', 20);
-      await recording.ground.quit(recording.first);
+      await recording.env.quit(recording.first);
       const ticket = { state: 'new', members: recording.members, token: 'source' } as const;
-      recording.ground.start(recording.first, ticket, { maxRequestSize: 4_096, extraArgs: { 'max-txn-ops': '5' } });
+      recording.env.start(recording.first, ticket, { maxRequestSize: 4_096, extraArgs: { 'max-txn-ops': '5' } });
       await recording.until(() => recording.put('/up'));
       const tooLarge = named('/limits/huge', '/limits/large');
       expect(await compared(recording, task)).toMatchObject({ missing: { count: 40 }, tooLarge });
@@ -237,7 +237,7 @@ export function keysContract(minor: Minor): void {
       const task = await deleted('/unknown/', 1);
       await recording.stop();
       await recording.put('/unknown/000');
-      await recording.ground.compact(recording.first, await deletePrefix(recording, '/unknown/'));
+      await recording.env.compact(recording.first, await deletePrefix(recording, '/unknown/'));
       await expect(compared(recording, task)).rejects.toMatchObject({ reason: 'KeysHeldBack' });
       expect(await valuesOf(recording, '/unknown/')).toEqual({});
     });
@@ -247,7 +247,7 @@ export function keysContract(minor: Minor): void {
     await using recording = await Recording.open(minor);
     const secure = await secureMember(recording.first);
     const identity = await generateX25519Identity();
-    const identities = join(recording.ground.folder, 'identities');
+    const identities = join(recording.env.folder, 'identities');
     await mkdir(identities);
     await writeFile(join(identities, 'key'), identity);
     const root = await secure.identityOf('root');
@@ -258,7 +258,7 @@ export function keysContract(minor: Minor): void {
     await recording.takeBase();
     const moment = await putMany(recording, '/shop/', 2);
     const previewRevision = Number(await deletePrefix(recording, '/shop/'));
-    const { etcd } = recording.ground;
+    const { etcd } = recording.env;
     const user = [
       { kind: 'User', user: operatorUser } as const,
       { kind: 'UserRole', user: operatorUser, role: 'root' } as const,
@@ -270,7 +270,7 @@ export function keysContract(minor: Minor): void {
     await expect(compared(recording, taskFor('/shop/'))).rejects.toMatchObject({ reason: 'DecryptionFailed' });
     expect((await compared(recording, taskFor('/shop/000'), { identities })).missing.count).toBe(1);
 
-    await recording.ground.quit(recording.first);
+    await recording.env.quit(recording.first);
     const { secured } = secure.place;
     if (secured !== undefined)
       recording.startMember({ ...secure.place, secured: { ...secured, requireCertificate: false } });

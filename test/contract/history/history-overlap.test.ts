@@ -85,7 +85,7 @@ test('a recorder that returns from a lost node hides no later write', async () =
   const compacted = await recording.put('c');
   await recording.waitUntilStored();
   await recording.stop();
-  await recording.ground.compact(recording.first, compacted);
+  await recording.env.compact(recording.first, compacted);
   recording.record({}, { store: stale });
   await recording.until(() => recording.state?.interruptions.length === 1);
   await recording.stop();

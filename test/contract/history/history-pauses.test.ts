@@ -17,7 +17,7 @@ test('a watch does not stand still while other calls follow each other', async (
   await using recording = await Recording.open('3.6');
   await recording.startMembers();
   const at = { ...recording.first, clusterID: fromHex(recording.clusterID) };
-  const { memberID } = (await recording.ground.etcd.status(at)).header;
+  const { memberID } = (await recording.env.etcd.status(at)).header;
   using line = new MemberConnection(at, memberID, new EtcdConnection(at, undefined));
   const pause = jest.fn(() => undefined);
   const watch = line.watch((await line.call().linearizableRead()) + 1n, pause);

@@ -26,12 +26,12 @@ const untilFenced = (recording: Recording) =>
     ),
   );
 
-const disarm = ({ ground, first }: Recording) => ground.etcd.disarm(first, { type: 'CORRUPT', memberID: 0xbeefn });
+const disarm = ({ env, first }: Recording) => env.etcd.disarm(first, { type: 'CORRUPT', memberID: 0xbeefn });
 
 test('the recorder leaves the file while no member runs, and a later one stops the cluster that comes back', async () => {
   await using recording = await Recording.startWithBase('3.6');
   await recording.stop();
-  await recording.ground.stop(recording.first);
+  await recording.env.stop(recording.first);
   const before = await recording.recoveryWindows();
   await recording.store.write(fileOf(recording), singleChunk(Buffer.from('{"format":')));
   recording.record({ replacedBy });

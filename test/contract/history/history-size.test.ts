@@ -56,10 +56,10 @@ test('a call that times out does not end the watch', async () => {
   recording.record();
   await recording.waitUntilStored();
   const watches = await grpcCount(recording, 'started', 'Watch');
-  await recording.ground.freeze(recording.first);
+  await recording.env.freeze(recording.first);
   await recording
     .until(() => recording.state?.trouble !== undefined)
-    .finally(() => recording.ground.thaw(recording.first));
+    .finally(() => recording.env.thaw(recording.first));
   await recording.put('later');
   await recording.until(() => recording.state?.trouble === undefined);
   await expectExact(recording);
@@ -75,7 +75,7 @@ test('leases are looked up once, and one that ends during a reconnect is revoked
   const grants = async () => (await recording.entries()).entries.filter((entry) => entry.kind === 'Grant');
   await recording.until(async () => (await grants()).length >= 2_500);
   expect(new Set((await grants()).map(({ lease, ttl }) => ttl - lease))).toEqual(new Set([999n]));
-  await recording.ground.quit(recording.first);
+  await recording.env.quit(recording.first);
   await recording.startMembers();
   await gateway(recording.first, 'lease/revoke', { ID: '1' });
   await recording.put('leased', 'v', { lease: '2' });

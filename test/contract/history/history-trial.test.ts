@@ -9,17 +9,17 @@ import { realEtcd, type RealTestEnv } from '../../support/environments/etcd.ts';
 import { ManualHistory, restoreAsPod } from '../../support/environments/manual-history.ts';
 
 jest.setTimeout(120_000);
-let ground: RealTestEnv;
+let env: RealTestEnv;
 beforeAll(async () => {
-  ground = await realEtcd('3.6');
+  env = await realEtcd('3.6');
 });
-afterAll(() => ground.close());
+afterAll(() => env.close());
 
 const hourSeconds = 3600;
 
 /** Four snapshots, two hours apart, with a write behind each of the first three. A hash follows the second write. */
 async function sixHours(name: string, error: number) {
-  const source = new ManualHistory(ground, name);
+  const source = new ManualHistory(env, name);
   await source.start();
   const manifests = [await source.snapshot()];
   for (const key of ['a', 'b', 'c']) {
@@ -33,7 +33,7 @@ async function sixHours(name: string, error: number) {
   }
   const replay = async (hours: number) => {
     const asked = { replay: { target: 'Newest', trialMs: hours * hourSeconds * 1000 } } as const;
-    return (await restoreAsPod(ground, '3.6', source.store, asked)).answer;
+    return (await restoreAsPod(env, '3.6', source.store, asked)).answer;
   };
   return { source, manifests, replay };
 }
@@ -47,7 +47,7 @@ test('a trial begins with a snapshot from before its hours, or with the oldest o
 
 test('a trial finds a wrong hash and a damaged segment that a restore of the newest moment never reads', async () => {
   const { source, replay } = await sixHours('bad', 1);
-  const newest = await restoreAsPod(ground, '3.6', source.store, { replay: { target: 'Newest' } });
+  const newest = await restoreAsPod(env, '3.6', source.store, { replay: { target: 'Newest' } });
   expect(newest.answer).toMatchObject({ reached: { revision: '7' } });
   await expect(replay(3)).rejects.toMatchObject({ reason: 'VerificationFailed' });
   const segments = [...source.store.objects].filter(([name]) => name.includes('_history/') && name.endsWith('.zst'));

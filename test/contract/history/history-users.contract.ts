@@ -31,13 +31,13 @@ const names = { users: ['root', operatorUser, 'shop', 'gone', 'later'], roles: [
 const sorted = (entries: readonly AuthEntry[]) =>
   entries.map((entry) => JSON.stringify(entry, Object.keys(entry).sort())).sort();
 
-async function startRestored({ ground, minor }: Recording, snapshot: string, place: MemberSite): Promise<void> {
-  const folder = join(ground.folder, 'restoring');
+async function startRestored({ env, minor }: Recording, snapshot: string, place: MemberSite): Promise<void> {
+  const folder = join(env.folder, 'restoring');
   await mkdir(folder);
   await copyFile(snapshot, restorePaths(folder).snapshot);
-  await runRestore(minor, { ...place, version: ground.version, token: 'restored', folder, revisionJump: 0 });
-  await rename(restorePaths(folder).data, join(ground.folder, place.name));
-  ground.start(place, { state: 'new', members: [place], token: 'restored' });
+  await runRestore(minor, { ...place, version: env.version, token: 'restored', folder, revisionJump: 0 });
+  await rename(restorePaths(folder).data, join(env.folder, place.name));
+  env.start(place, { state: 'new', members: [place], token: 'restored' });
 }
 
 export function usersContract(minor: Minor): void {
@@ -54,7 +54,7 @@ export function usersContract(minor: Minor): void {
       for (const entry of entries) await admin.changeAuthentication(at(), entry, isWanted);
     }
     async function restart(): Promise<void> {
-      await recording.ground.quit(recording.first);
+      await recording.env.quit(recording.first);
       recording.startMember(recording.first);
       await recording.until(() => admin.members(at()));
     }
@@ -108,7 +108,7 @@ export function usersContract(minor: Minor): void {
       await change(true, allows('shop', '/prices/', 'Read'), { kind: 'Enabled' });
       await write('/shop/first');
       const { saved } = await expectSame();
-      const place = recording.ground.place('restored');
+      const place = recording.env.place('restored');
       await startRestored(recording, saved, place);
       await recording.until(() => gateway(place, 'auth/authenticate', { name: 'shop', password: 'of-shop' }));
       await expect(gateway(place, 'auth/authenticate', { name: 'later', password: '' })).rejects.toThrow();
@@ -117,7 +117,7 @@ export function usersContract(minor: Minor): void {
     test('the operator gets into a moment whose base has no user at all, and sets its password', async () => {
       await using other = await Recording.open(minor);
       const source = await secureMember(other.first);
-      const copy = await secureMember(other.ground.place('restored'));
+      const copy = await secureMember(other.env.place('restored'));
       const identities = { source: await source.identityOf('root'), copy: await copy.identityOf('root') };
       const etcd = createEtcd({
         findIdentity: async (name) => (name === 'copy' ? identities.copy : identities.source),

@@ -28,13 +28,13 @@ const validations = [
   'object.spec.containers.all(c, has(c.livenessProbe) && has(c.readinessProbe))',
 ].map((expression) => ({ expression }));
 
-let ground: CrdTestEnv;
+let testEnv: CrdTestEnv;
 let kube: KubeClient;
 
 beforeAll(async () => {
-  ground = await startCrdTestEnv();
-  kube = await createKube({ kubeConfig: ground.kubeconfig, userAgent: 'contract' });
-  const { api } = ground;
+  testEnv = await startCrdTestEnv();
+  kube = await createKube({ kubeConfig: testEnv.kubeconfig, userAgent: 'contract' });
+  const { api } = testEnv;
   const labels = { 'pod-security.kubernetes.io/enforce': 'restricted' };
   await api.create('/api/v1/namespaces', { metadata: { name: namespace, labels } });
   const account = { metadata: { name: 'default' }, imagePullSecrets: [{ name: 'of-account' }, { name: 'shared' }] };
@@ -50,7 +50,7 @@ beforeAll(async () => {
 }, 600_000);
 afterAll(async () => {
   kube.close();
-  await ground.stop();
+  await testEnv.stop();
 });
 
 /** Without what the server of the unit tests has added. */
@@ -72,7 +72,7 @@ const spec = {
 };
 
 test.each(podKinds)('the Pod of a %s is accepted', async (kind) => {
-  const answer = await ground.api.create(
+  const answer = await testEnv.api.create(
     `${podsPath}?dryRun=All&${strictValidation}`,
     named(await podFor(kind, spec), 'any'),
   );
@@ -95,7 +95,7 @@ test.each<[string, readonly object[], string]>([
   ['the variable of the operator', [{ name: taskVariable, value: '{}' }], messages.agentVariable],
   ['a value and a reference at once', [{ ...env[0], value: 'x' }], messages.agentValue],
 ])('backup.agent.env with %s', async (_, given, refusal) => {
-  const { status, message } = await ground.create(
+  const { status, message } = await testEnv.create(
     { backup: { agent: { env: given } } },
     'etcd',
     `dryRun=All&${strictValidation}`,

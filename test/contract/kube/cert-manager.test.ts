@@ -29,18 +29,18 @@ type Any = Kind<KubeObject & { readonly spec: object }>;
 const issuers: Any = { apiVersion: 'cert-manager.io/v1', kind: 'Issuer', plural: 'issuers', namespaced: true };
 const requests: Any = { ...issuers, kind: 'Certificate', plural: 'certificates' };
 
-let ground: CrdTestEnv;
+let env: CrdTestEnv;
 let kube: KubeClient;
 let issuing: ChildProcess;
 /** In milliseconds: how far the clock of the operator is ahead. */
 let ahead = 0;
 
 beforeAll(async () => {
-  ground = await startCrdTestEnv();
-  kube = await createKube({ kubeConfig: ground.kubeconfig, userAgent: 'contract' });
+  env = await startCrdTestEnv();
+  kube = await createKube({ kubeConfig: env.kubeconfig, userAgent: 'contract' });
   const program = await ensureBinaries(['cert-manager'], (line) => process.stderr.write(`${line}\n`));
   await installDefinitions();
-  const args = ['--pdeathsig', 'KILL', program('cert-manager', 'cert-manager'), ground.kubeconfig, namespace];
+  const args = ['--pdeathsig', 'KILL', program('cert-manager', 'cert-manager'), env.kubeconfig, namespace];
   issuing = spawn('setpriv', args, { stdio: 'ignore' });
   await kube.create(issuers, { metadata: { namespace, name: 'itself' }, spec: { selfSigned: {} } });
   await createAuthority('first');
@@ -53,14 +53,14 @@ afterAll(async () => {
   issuing.kill();
   await ended;
   kube.close();
-  await ground.stop();
+  await env.stop();
 });
 
 async function installDefinitions(): Promise<void> {
   const folder = await moduleFolder('cert-manager', 'github.com/cert-manager/cert-manager');
   for (const plural of ['certificates', 'certificaterequests', 'issuers', 'clusterissuers']) {
     const file = join(folder, 'deploy/crds', `cert-manager.io_${plural}.yaml`);
-    await ground.install(parse(await readFile(file, 'utf8')), `/apis/cert-manager.io/v1/${plural}`);
+    await env.install(parse(await readFile(file, 'utf8')), `/apis/cert-manager.io/v1/${plural}`);
   }
 }
 
@@ -107,7 +107,7 @@ const known = async () =>
 test('a new cluster gets its certificate', async () => {
   const issuerRef = { name: 'company', kind: 'Issuer', group: 'cert-manager.io' };
   const tls = tlsSpec('Require', 'Require', { issuer: { type: 'CertManager', issuerRef } });
-  expect((await ground.create({ size: 3, tls })).message).toBe('');
+  expect((await env.create({ size: 3, tls })).message).toBe('');
   await until(async () => (await shown()) !== undefined && (await trusted()) !== undefined);
   expect(await shown()).toMatchObject({
     issuer: 'CN=first',

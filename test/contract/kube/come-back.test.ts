@@ -14,16 +14,16 @@ import { ensureBinaries } from '../../../tools/build/binaries.ts';
 import { snapshotsPath, startCrdTestEnv, type CrdTestEnv } from '../../support/environments/crd.ts';
 import { destination } from '../../support/loop/snapshots.ts';
 
-let ground: CrdTestEnv;
+let testEnv: CrdTestEnv;
 let program: string;
 beforeAll(async () => {
   program = (await ensureBinaries(['kubernetes'], (line) => console.log(line)))('kubernetes', 'kubectl');
-  ground = await startCrdTestEnv();
+  testEnv = await startCrdTestEnv();
 }, 600_000);
-afterAll(() => ground.stop());
+afterAll(() => testEnv.stop());
 
 function kubectl(args: string, input = ''): string {
-  const env = { KUBECONFIG: ground.kubeconfig, HOME: dirname(ground.kubeconfig) };
+  const env = { KUBECONFIG: testEnv.kubeconfig, HOME: dirname(testEnv.kubeconfig) };
   return execFileSync(program, args.split(' '), { env, input, encoding: 'utf8' });
 }
 
@@ -38,22 +38,22 @@ const applied = (input: string): EtcdSnapshot => JSON.parse(kubectl('apply -o js
 
 let original: EtcdSnapshot;
 beforeEach(async () => {
-  await ground.clear();
+  await testEnv.clear();
   original = applied(written);
-  await ground.api.patch(`${snapshotsPath}/first/status`, { status: { result: 'Succeeded', location } });
+  await testEnv.api.patch(`${snapshotsPath}/first/status`, { status: { result: 'Succeeded', location } });
 });
 
 test.each(['with', 'without'])('an export %s the note says where the data is', async (note) => {
   const notes = note === 'with' ? { [annotations.origin]: originAnnotationToWrite(original, location) } : {};
-  await ground.api.patch(`${snapshotsPath}/first`, { metadata: { annotations: notes } });
+  await testEnv.api.patch(`${snapshotsPath}/first`, { metadata: { annotations: notes } });
   const exported = kubectl('get -o yaml -f -', written);
-  await ground.clear();
+  await testEnv.clear();
   const back = applied(exported);
   expect([back.status?.location, needsRediscovery(back, {})]).toEqual([undefined, true]);
   expect(originOf(back)).toMatchObject({ uid: original.metadata?.uid, location });
 });
 
 test('the manifest of a person makes a new snapshot under the old name', async () => {
-  await ground.clear();
+  await testEnv.clear();
   expect(needsRediscovery(applied(written), {})).toBe(false);
 });

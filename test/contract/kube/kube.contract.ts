@@ -4,13 +4,13 @@ import { describe } from '@jest/globals';
 import { applyCases } from './client/apply.ts';
 import { cachedListCases } from './client/cached-lists.ts';
 import { evictionCases } from './client/evictions.ts';
-import { toolsOn, type Ground } from './client/environment.ts';
+import { toolsOn, type KubeTestEnv } from './client/environment.ts';
 import { objectCases } from './client/objects.ts';
 import { resizeCases } from './client/resize.ts';
 import { serviceCases } from './client/services.ts';
 import { watchCases } from './client/watch.ts';
 
-export function kubeContract(title: string, start: () => Promise<Ground>, canResize = true): void {
+export function kubeContract(title: string, start: () => Promise<KubeTestEnv>, canResize = true): void {
   describe(title, () => {
     const tools = toolsOn(start);
     objectCases(tools);

@@ -15,7 +15,7 @@ import { configMapKind, kubeEventKind, serviceKind, type Kind, type KubeObject }
 import { chosenKubernetes } from '../../../tools/build/kubernetes.mjs';
 import { startApiserver, type Apiserver } from '../../support/environments/apiserver.ts';
 import { kubeContract } from './kube.contract.ts';
-import { namespace, widgets, type Ground } from './client/environment.ts';
+import { namespace, widgets, type KubeTestEnv } from './client/environment.ts';
 
 let apiserver: Apiserver;
 beforeAll(async () => {
@@ -25,7 +25,7 @@ afterAll(() => apiserver.stop());
 
 kubeContract('the contract, kept by a real apiserver', start, Number(chosenKubernetes().split('.')[1]) >= 33);
 
-async function start(): Promise<Ground> {
+async function start(): Promise<KubeTestEnv> {
   const { kubeconfig } = apiserver;
   const kube = await createKube({ kubeConfig: kubeconfig, userAgent: 'contract' });
   const other = await createKube({ kubeConfig: kubeconfig, userAgent: 'contract', fieldManager: 'other' });

@@ -23,22 +23,22 @@ import { now, observed, withSpec } from '../../support/builders/observed.ts';
 import { settleRule } from '../../support/loop/settle-rule.ts';
 import { cluster, type SpecChanges } from '../../unit/controllers/cluster/desired/example.ts';
 
-let ground: CrdTestEnv;
+let env: CrdTestEnv;
 let kube: KubeClient;
 const at = { namespace: cluster.namespace, name: 'shop-members' };
 
 beforeAll(async () => {
-  ground = await startCrdTestEnv();
-  kube = await createKube({ kubeConfig: ground.kubeconfig, userAgent: 'contract' });
-  await ground.api.create('/api/v1/namespaces', { metadata: { name: at.namespace } });
+  env = await startCrdTestEnv();
+  kube = await createKube({ kubeConfig: env.kubeconfig, userAgent: 'contract' });
+  await env.api.create('/api/v1/namespaces', { metadata: { name: at.namespace } });
 }, 600_000);
 afterAll(async () => {
   kube.close();
-  await ground.stop();
+  await env.stop();
 });
 beforeEach(async () => {
-  await ground.clear();
-  await ground.api.delete(`/apis/networking.k8s.io/v1/namespaces/${at.namespace}/networkpolicies`);
+  await env.clear();
+  await env.api.delete(`/apis/networking.k8s.io/v1/namespaces/${at.namespace}/networkpolicies`);
 });
 
 const requiring = (requirement: object) => ({ podSelector: { matchExpressions: [{ key: 'app', ...requirement }] } });
@@ -56,7 +56,7 @@ test.each([
   [requiring({ operator: 'Exists', values: ['a'] }), messages.policyOperator],
 ])('the CRD refuses the entry %j in both lists', async (peer, message) => {
   for (const list of ['clients', 'metrics'])
-    expect(validationMessages(await ground.create({ networkPolicy: { enabled: true, [list]: [peer] } }))).toEqual([
+    expect(validationMessages(await env.create({ networkPolicy: { enabled: true, [list]: [peer] } }))).toEqual([
       message,
     ]);
 });
@@ -98,7 +98,7 @@ function settle(spec: SpecChanges): Promise<number> {
 }
 
 test('the CRD accepts each form of a peer', async () => {
-  expect(validationMessages(await ground.create({ networkPolicy: everything.networkPolicy }))).toEqual([]);
+  expect(validationMessages(await env.create({ networkPolicy: everything.networkPolicy }))).toEqual([]);
 });
 
 test('each change of the spec takes one write, because the API server adds and drops nothing', async () => {

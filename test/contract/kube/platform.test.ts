@@ -18,24 +18,24 @@ import { examplePod, type SpecChanges } from '../../unit/controllers/cluster/des
 const admission = '/apis/admissionregistration.k8s.io/v1';
 const pod = { securityProfile: 'Platform' } as const;
 
-let ground: CrdTestEnv;
+let env: CrdTestEnv;
 
 beforeAll(async () => {
-  ground = await startCrdTestEnv();
+  env = await startCrdTestEnv();
   const labels = { 'pod-security.kubernetes.io/enforce': 'restricted' };
-  await ground.api.patch('/api/v1/namespaces/default', { metadata: { labels } });
+  await env.api.patch('/api/v1/namespaces/default', { metadata: { labels } });
   const metadata = { name: 'restricted-v2' };
   const rule = { apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE'], resources: ['pods'] };
   const spec = { matchConstraints: { resourceRules: [rule] }, ...refuseOtherUsersPolicy };
-  expect((await ground.api.create(`${admission}/validatingadmissionpolicies`, { metadata, spec })).message).toBe('');
+  expect((await env.api.create(`${admission}/validatingadmissionpolicies`, { metadata, spec })).message).toBe('');
   const binding = { policyName: metadata.name, validationActions: ['Deny'] };
-  await ground.api.create(`${admission}/validatingadmissionpolicybindings`, { metadata, spec: binding });
+  await env.api.create(`${admission}/validatingadmissionpolicybindings`, { metadata, spec: binding });
   await retryUntilStatus(() => tryOut(desiredPod(examplePod({}))), 403);
 }, 600_000);
-afterAll(() => ground.stop());
+afterAll(() => env.stop());
 
 const tryOut = ({ spec }: Pod) =>
-  ground.api.create('/api/v1/namespaces/default/pods?dryRun=All', { metadata: { name: 'pod' }, spec });
+  env.api.create('/api/v1/namespaces/default/pods?dryRun=All', { metadata: { name: 'pod' }, spec });
 
 /** As OpenShift does it: only where the Pod names none. Older API servers have no policies that change an object. */
 const withNumbers = ({ spec }: Pod): Pod => ({
@@ -50,8 +50,8 @@ test('kubectl apply keeps the field', async () => {
   const kubectl = (await ensureBinaries(['kubernetes'], () => undefined))('kubernetes', 'kubectl');
   const cluster = { apiVersion: 'etcdoperator.dev/v1alpha1', kind: 'EtcdCluster', metadata: { name: 'etcd' } };
   const input = JSON.stringify({ ...cluster, spec: { pod } });
-  execFileSync(kubectl, ['apply', '-f', '-', '--kubeconfig', ground.kubeconfig], { input });
-  expect(await ground.stored()).toHaveProperty('spec.pod', pod);
+  execFileSync(kubectl, ['apply', '-f', '-', '--kubeconfig', env.kubeconfig], { input });
+  expect(await env.stored()).toHaveProperty('spec.pod', pod);
 });
 
 test.each([...podKinds, 'member' as const])('%s: is refused by default, and accepted with Platform', async (kind) => {

@@ -67,6 +67,17 @@ const requests = async () =>
     (pod) => pod.spec?.containers[0]?.resources?.requests?.['memory'],
   );
 
+const dryRun = (changes: SpecChanges = {}) =>
+  executeSteps(actors, observed(), [
+    { kind: 'DryRunPod', member: '', pod: desiredPod(examplePod({ ...spec, ...changes })) },
+  ]);
+const wrongToleration: SpecChanges = { pod: { tolerations: [{ operator: 'Exists', value: 'etcd' }] } };
+
+test('the dry run of a Pod stores nothing', async () => {
+  await dryRun();
+  expect(await requests()).toEqual([]);
+});
+
 test('a ResourceQuota for as many Pods as there are members refuses the Pods, and the operator learns that', async () => {
   const hard = { pods: '0' };
   const at = { name: 'quota', namespace };
@@ -78,6 +89,8 @@ test('a ResourceQuota for as many Pods as there are members refuses the Pods, an
     code: 'Forbidden',
     message: expect.stringContaining('exceeded quota'),
   });
+  await dryRun();
+  await expect(dryRun(wrongToleration)).rejects.toMatchObject({ code: 'Invalid' });
   await kube.delete(quotas, at, metadata?.uid ?? '');
 });
 
@@ -90,6 +103,12 @@ test('under a LimitRange with a minimum, the Pods request what a member requests
   await kube.create(podKind, desiredPod(examplePod(spec)));
   await createImagePods();
   expect(await requests()).toEqual([memory, memory, memory, memory]);
+});
+
+test('the dry run of a Pod whose name is taken fails only for another cause', async () => {
+  await dryRun();
+  await expect(dryRun(wrongToleration)).rejects.toMatchObject({ code: 'Invalid' });
+  await expect(dryRun({ resources: { limits: { memory: '1Gi' } } })).rejects.toMatchObject({ code: 'Forbidden' });
 });
 
 /** Resolves when the policy refuses the Pod of a member with these fields. */

@@ -48,7 +48,7 @@ afterAll(async () => {
 
 interface Operator {
   /** Resolves when its log or /readyz has these words. */
-  readonly says: (words: string) => Promise<void>;
+  readonly says: (text: string) => Promise<void>;
   readonly log: () => string;
 }
 

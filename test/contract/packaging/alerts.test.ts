@@ -310,7 +310,7 @@ test('each alert fires in a test', () => {
 
 test('a copy that is behind, and a switch that hangs, but not a copy that follows', async () => {
   const backup = { destination: { type: 'VolumeClaim' }, history: { interval: '2s', keep: '72h' } } as const;
-  const status = await statusIn((await followingStandby({ backup })).ground);
+  const status = await statusIn((await followingStandby({ backup })).env);
   const conditions = (status.conditions ?? []).map((each) =>
     each.type === 'BackedUp' ? ({ ...each, status: 'False' } as const) : each,
   );

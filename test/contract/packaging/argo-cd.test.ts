@@ -51,7 +51,7 @@ test.each([
   ['NOSPACE', 'Degraded'],
   ['a follower hangs', 'Progressing'],
 ])('%s: %s', async (title, status) => {
-  const cluster = await (await sceneOf(title)).ground.cluster();
+  const cluster = await (await sceneOf(title)).env.cluster();
   expect(await healthOf(cluster)).toBe(`${status}: ${cluster.status?.plan?.message ?? ''}`);
 });
 

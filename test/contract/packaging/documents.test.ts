@@ -21,18 +21,18 @@ import {
 } from '../../support/documents/commands.ts';
 import { openShell, type Shell } from '../../support/documents/shell.ts';
 
-let ground: CrdTestEnv;
+let env: CrdTestEnv;
 let kubectl = '';
 beforeAll(async () => {
   const program = await ensureBinaries(['kubernetes'], (line) => console.log(line));
   kubectl = program('kubernetes', 'kubectl');
-  ground = await startCrdTestEnv();
-  await ground.api.create('/api/v1/nodes', { metadata: { name: 'node-1' } });
+  env = await startCrdTestEnv();
+  await env.api.create('/api/v1/nodes', { metadata: { name: 'node-1' } });
 }, 600_000);
-afterAll(() => ground.stop());
+afterAll(() => env.stop());
 
 const shellIn = async (namespace: string): Promise<Shell> =>
-  openShell({ kubectl, kubeconfig: await readFile(ground.kubeconfig, 'utf8'), namespace });
+  openShell({ kubectl, kubeconfig: await readFile(env.kubeconfig, 'utf8'), namespace });
 
 const ofApi = (block: CodeBlock): readonly Command[] => commandsOf(block).filter((each) => testedByOf(each) === 'api');
 
@@ -43,7 +43,7 @@ describe('the commands of', () => {
   const others = pages.filter((page) => page !== 'docs/quickstart.md');
   test.each(others.filter((page) => blocksOf(page).some((block) => ofApi(block).length > 0)))('%s', async (page) => {
     const namespace = page.toLowerCase().replaceAll(/[^a-z]+/g, '-');
-    await ground.api.create('/api/v1/namespaces', { metadata: { name: namespace } });
+    await env.api.create('/api/v1/namespaces', { metadata: { name: namespace } });
     await using shell = await shellIn(namespace);
     for (const file of filesOfUsers) await writeFile(join(shell.folder, file), 'made by the user');
     const before = [
@@ -119,7 +119,7 @@ describe('Kubernetes accepts the YAML in', () => {
 
   test.each(examples)('$page: $text', async ({ objects }) => {
     const create = (object: Example) =>
-      ground.api.create(`${served[object.kind ?? ''] ?? ''}?dryRun=All&${strictValidation}`, object);
+      env.api.create(`${served[object.kind ?? ''] ?? ''}?dryRun=All&${strictValidation}`, object);
     const answers = await Promise.all(objects.map(create));
     expect(answers.map(({ message }) => message)).toContain('');
   });

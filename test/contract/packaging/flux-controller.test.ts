@@ -119,11 +119,11 @@ async function download(type: string, name: string, revision: string, archive: B
 const now = (): string => new Date().toISOString().replace(/\..*/, 'Z');
 
 /** Until the condition Ready has these words. */
-async function says(type: string, name: string, words: string): Promise<void> {
+async function says(type: string, name: string, text: string): Promise<void> {
   const message = '--output=jsonpath={.status.conditions[?(@.type=="Ready")].message}';
   for (;;) {
     const said = await kubectl(['get', type, name, home, message]);
-    if (said.includes(words)) return;
+    if (said.includes(text)) return;
     await delay(200);
   }
 }
@@ -155,7 +155,7 @@ async function commit(revision: string, spec: object): Promise<void> {
 
 /** Writes the status that the operator writes in this situation. */
 async function report(title: string): Promise<void> {
-  const { status } = await (await sceneOf(title)).ground.cluster();
+  const { status } = await (await sceneOf(title)).env.cluster();
   const observedGeneration = (await cluster()).metadata?.generation;
   await writeStatus('etcdclusters', 'etcd', '--namespace=default', { ...status, observedGeneration });
 }

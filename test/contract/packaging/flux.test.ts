@@ -35,8 +35,8 @@ test.each([
   ['NOSPACE', 'Failed'],
   ['a follower hangs', 'InProgress'],
 ])('%s: %s', async (title, result) => {
-  const { ground } = await sceneOf(title);
-  expect(await resultOf(await ground.cluster())).toBe(result);
+  const { env } = await sceneOf(title);
+  expect(await resultOf(await env.cluster())).toBe(result);
 });
 
 test('an object that the operator has not seen yet, or not since the last edit, is in progress', async () => {

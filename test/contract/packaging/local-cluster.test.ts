@@ -15,7 +15,7 @@ import { readRun, sweepDeadRuns, type RunRecord } from '../../../tools/cluster/r
 import { clusterStatus } from '../../../tools/cluster/status.ts';
 import { until } from '../../../tools/cluster/wait.ts';
 
-const name = `ground-${process.pid}`;
+const name = `environment-${process.pid}`;
 const steps: string[] = [];
 let cluster: Cluster;
 

@@ -111,9 +111,9 @@ function startOperator() {
   };
   return {
     stop,
-    async says(words: string) {
-      while (!log.includes(words) && child.stdout.readable) await Promise.race([once(child.stdout, 'data'), ended]);
-      expect(log).toContain(words);
+    async says(text: string) {
+      while (!log.includes(text) && child.stdout.readable) await Promise.race([once(child.stdout, 'data'), ended]);
+      expect(log).toContain(text);
     },
     [Symbol.asyncDispose]: async () => void (await stop()),
   };

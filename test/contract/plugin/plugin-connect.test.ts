@@ -19,11 +19,11 @@ import { collectOutput, startProcess } from '../../support/tenants/program-outpu
 import { rootPassword, startPlainEtcd, type PlainEtcd, type Transport } from '../../support/tenants/plain-etcd.ts';
 import { startPluginTestEnv, type PluginTestEnv } from '../../support/tenants/plugin-test-env.ts';
 
-let ground: PluginTestEnv;
+let testEnv: PluginTestEnv;
 beforeAll(async () => {
-  ground = await startPluginTestEnv();
+  testEnv = await startPluginTestEnv();
 }, 600_000);
-afterAll(() => ground.stop());
+afterAll(() => testEnv.stop());
 
 const odd = { user: `it's "$(touch x)" \`id\` $$:\u001B[2J!\\`, password: ` $(a) 'b':\n`, prefix: '/app/' };
 const plain = { user: 'app', password: 'password-of-app', prefix: '/app/' };
@@ -75,12 +75,12 @@ async function createObjects(namespace: string, endpoint: string, { transport, a
   if (login !== undefined) {
     const certificate = transport === 'https' ? {} : { certificateExpiryTime: '2036-01-01T00:00:00Z' };
     const status = { login, binding: { name: 'app-etcd' }, ...certificate };
-    return ground.put('EtcdUser', `${namespace}/app`, { cluster: { name: 'etcd', namespace: 'platform' } }, status);
+    return testEnv.put('EtcdUser', `${namespace}/app`, { cluster: { name: 'etcd', namespace: 'platform' } }, status);
   }
   const client = { mode: 'Require', requireCertificate: transport === withCertificates };
   const users = auth === undefined ? {} : { auth: { enabled: true, ...auth } };
   const spec = transport === 'http' ? {} : { tls: { client }, ...users };
-  return ground.put('EtcdCluster', `${namespace}/etcd`, spec, { endpoint });
+  return testEnv.put('EtcdCluster', `${namespace}/etcd`, spec, { endpoint });
 }
 
 /** What the kubelet makes of this part of a Pod. */
@@ -168,17 +168,17 @@ describe.each(Object.entries(cases).map(([title, each], n) => [title, each, `cas
       etcd = await startPlainEtcd('3.6', each.transport);
       if ((each.auth ?? each.login) !== undefined) await etcd.addUsers([plain, odd]);
       secrets = await secretsOf(etcd, each);
-      await ground.createNamespace(namespace, secrets);
+      await testEnv.createNamespace(namespace, secrets);
       await createObjects(namespace, etcd.url, each);
       const kind = each.login === undefined ? 'etcdclusters' : 'etcdusers';
-      kubeconfig = await ground.readerOf(namespace, [kind, 'secrets']);
+      kubeconfig = await testEnv.readerOf(namespace, [kind, 'secrets']);
     }, 120_000);
     afterAll(async () => etcd[Symbol.asyncDispose]());
 
     const printed = (...options: readonly string[]) => {
       const name = each.login === undefined ? 'etcd' : 'app';
       const place = ['-n', namespace, `--kubeconfig=${kubeconfig}`];
-      return ground.etcdc('connect', name, ...place, ...(each.options ?? []), ...options);
+      return testEnv.etcdc('connect', name, ...place, ...(each.options ?? []), ...options);
     };
 
     test('the text has the address, and nothing that is secret', async () => {
@@ -192,7 +192,7 @@ describe.each(Object.entries(cases).map(([title, each], n) => [title, each, `cas
     test('etcdctl writes, and leaves neither a file nor a variable', async () => {
       const folder = await mkdtemp(join(etcd.folder, 'shell-'));
       const script = `${await printed('--only=etcdctl')}\nctl put /app/shell "a b"; echo "$ETCDCTL_PASSWORD"`;
-      const env = { PATH: `${dirname(etcd.etcdctlPath)}:${ground.path}`, TMPDIR: folder, HOME: etcd.folder };
+      const env = { PATH: `${dirname(etcd.etcdctlPath)}:${testEnv.path}`, TMPDIR: folder, HOME: etcd.folder };
       expect(await collectOutput(startProcess('bash', ['-c', script], env, folder))).toBe('OK');
       expect(await readdir(folder)).toEqual([]);
     }, 60_000);

@@ -21,17 +21,17 @@ import {
 } from '../../support/move-in/installations.ts';
 import { startPluginTestEnv, type PluginTestEnv } from '../../support/tenants/plugin-test-env.ts';
 
-let ground: PluginTestEnv;
+let testEnv: PluginTestEnv;
 
 async function create(path: string, object: object) {
-  const answer = await ground.api.create(`${path}?fieldValidation=Strict`, object);
+  const answer = await testEnv.api.create(`${path}?fieldValidation=Strict`, object);
   expect(answer.message).toBe('');
   return answer.object;
 }
 
 async function install(namespace: string, shape: InstallationShape): Promise<void> {
   const { set, services, held } = installation(shape);
-  await ground.createNamespace(namespace);
+  await testEnv.createNamespace(namespace);
   await create(`/apis/apps/v1/namespaces/${namespace}/statefulsets`, {
     ...set,
     metadata: { ...set.metadata, namespace },
@@ -47,31 +47,31 @@ async function install(namespace: string, shape: InstallationShape): Promise<voi
 }
 
 beforeAll(async () => {
-  ground = await startPluginTestEnv();
+  testEnv = await startPluginTestEnv();
   for (const [name, shape] of Object.entries<InstallationShape>(installationShapes)) await install(name, shape);
 }, 600_000);
-afterAll(() => ground.stop());
+afterAll(() => testEnv.stop());
 
 const all = (namespace: string, plural: string) => `/apis/${apiVersion}/namespaces/${namespace}/${plural}`;
 
 test.each(Object.keys(installationShapes))('Kubernetes and the operator accept the manifest for %s', async (name) => {
-  const text = await ground.etcdc('move-in', 'sts/etcd', '-n', name);
+  const text = await testEnv.etcdc('move-in', 'sts/etcd', '-n', name);
   expect(text).not.toContain(password);
-  expect((await ground.api.get(all(name, 'etcdclusters'))).object['items']).toEqual([]);
+  expect((await testEnv.api.get(all(name, 'etcdclusters'))).object['items']).toEqual([]);
   const { spec } = await create(all(name, 'etcdclusters'), parse(text));
   expect(validateSpec(Object(spec))).toEqual([]);
 });
 
 /** Runs the first command in the comments of the manifest. */
 async function runPrintedCommand(namespace: string): Promise<void> {
-  const [, command = ''] = /`(kubectl .*)`/.exec(await ground.etcdc('move-in', 'etcd', '-n', namespace)) ?? [];
-  const env = { PATH: ground.path, KUBECONFIG: join(ground.folder, 'kubeconfig'), HOME: ground.folder };
+  const [, command = ''] = /`(kubectl .*)`/.exec(await testEnv.etcdc('move-in', 'etcd', '-n', namespace)) ?? [];
+  const env = { PATH: testEnv.path, KUBECONFIG: join(testEnv.folder, 'kubeconfig'), HOME: testEnv.folder };
   await promisify(execFile)('bash', ['-c', command], { env });
 }
 
 test('the printed command makes a headless Service for members that advertise only their Service', async () => {
   await runPrintedCommand('only-service');
-  const { object } = await ground.api.get('/api/v1/namespaces/only-service/services/etcd-new-source');
+  const { object } = await testEnv.api.get('/api/v1/namespaces/only-service/services/etcd-new-source');
   expect(object['spec']).toMatchObject({
     clusterIP: 'None',
     publishNotReadyAddresses: true,
@@ -80,7 +80,7 @@ test('the printed command makes a headless Service for members that advertise on
 });
 
 test('the defaults that Kubernetes adds to a StatefulSet are no differences', async () => {
-  const text = await ground.etcdc('move-in', 'etcd', '-n', 'bitnami');
+  const text = await testEnv.etcdc('move-in', 'etcd', '-n', 'bitnami');
   expect(new Set(text.match(/(?<=Left out of the )[^.]*/g))).toEqual(new Set(['Pods: image and labels']));
   expect(text).not.toContain('cannot list');
 });
@@ -88,8 +88,8 @@ test('the defaults that Kubernetes adds to a StatefulSet are no differences', as
 test('users of the names of Pods are named, and so are the kinds that cannot be listed', async () => {
   const data = { endpoints: 'etcd-0.etcd-headless:2379' };
   await create('/api/v1/namespaces/bitnami/configmaps', { metadata: { name: 'milvus' }, data });
-  const kubeconfig = await ground.readerOf('bitnami', ['statefulsets', 'services', 'configmaps']);
-  const text = await ground.etcdc('move-in', 'etcd', '-n', 'bitnami', `--kubeconfig=${kubeconfig}`);
+  const kubeconfig = await testEnv.readerOf('bitnami', ['statefulsets', 'services', 'configmaps']);
+  const text = await testEnv.etcdc('move-in', 'etcd', '-n', 'bitnami', `--kubeconfig=${kubeconfig}`);
   expect(text).toMatch(/WHO CAN CONNECT\n.*ConfigMap\/milvus:/);
   expect(text).toMatch(/cannot list:[^.]*NetworkPolicy[^.]*Deployment/);
 });
@@ -97,7 +97,7 @@ test('users of the names of Pods are named, and so are the kinds that cannot be 
 test('the printed command makes the Secret of the feeder from Secrets with other keys', async () => {
   await runPrintedCommand('druid');
   const dataOf = async (name: string) =>
-    Object((await ground.api.get(`/api/v1/namespaces/druid/secrets/${name}`)).object['data']);
+    Object((await testEnv.api.get(`/api/v1/namespaces/druid/secrets/${name}`)).object['data']);
   expect(await dataOf('etcd-new-source')).toEqual({ 'ca.crt': btoa(authority.pem), ...(await dataOf('etcd-client')) });
 });
 
@@ -106,7 +106,7 @@ test.each([
   [['etcd', '--name=etcd'], 'Choose another name'],
   [['etcd', '--name=Store'], 'lower case letters'],
 ])('move-in %j says what is wrong', async (words, says) => {
-  await expect(ground.etcdc('move-in', ...words, '-n', 'bitnami')).rejects.toThrow(says);
+  await expect(testEnv.etcdc('move-in', ...words, '-n', 'bitnami')).rejects.toThrow(says);
 });
 
 test('switch creates the operation only for a copy that is ready', async () => {
@@ -122,12 +122,12 @@ test('switch creates the operation only for a copy that is ready', async () => {
     standby: { phase: 'Following' },
     conditions: [{ ...condition, status: is }],
   });
-  await ground.put('EtcdCluster', 'default/plain', {});
-  await ground.put('EtcdCluster', 'default/early', spec, status('False'));
-  await ground.put('EtcdCluster', 'default/ready', spec, status('True'));
-  await expect(ground.etcdc('switch', 'plain')).rejects.toThrow('is not a standby');
-  await expect(ground.etcdc('switch', 'early')).rejects.toThrow('not ready to switch. A name is missing.');
-  expect(await ground.etcdc('switch', 'ready')).toContain('kubectl etcdc status ready -n default -w');
-  const { items } = (await ground.api.get(all('default', 'etcdoperations'))).object;
+  await testEnv.put('EtcdCluster', 'default/plain', {});
+  await testEnv.put('EtcdCluster', 'default/early', spec, status('False'));
+  await testEnv.put('EtcdCluster', 'default/ready', spec, status('True'));
+  await expect(testEnv.etcdc('switch', 'plain')).rejects.toThrow('is not a standby');
+  await expect(testEnv.etcdc('switch', 'early')).rejects.toThrow('not ready to switch. A name is missing.');
+  expect(await testEnv.etcdc('switch', 'ready')).toContain('kubectl etcdc status ready -n default -w');
+  const { items } = (await testEnv.api.get(all('default', 'etcdoperations'))).object;
   expect(items).toMatchObject([{ spec: { type: 'Switch', clusterName: 'ready', clusterID: 'cafe' } }]);
 });

@@ -14,10 +14,10 @@ import { startPluginTestEnv, type PluginTestEnv } from '../../support/tenants/pl
 const tls = { 'ca.crt': 'CA', 'tls.crt': 'certificate', 'tls.key': 'key' };
 const login = { ...tls, username: 'app', password: 'first' };
 
-let ground: PluginTestEnv;
+let env: PluginTestEnv;
 beforeAll(async () => {
-  ground = await startPluginTestEnv();
-  await ground.createNamespace('prod', { 'etcd-client-tls': tls, 'app-etcd': login });
+  env = await startPluginTestEnv();
+  await env.createNamespace('prod', { 'etcd-client-tls': tls, 'app-etcd': login });
   const members = ['etcd-a', 'etcd-b'].map((name) => ({
     name,
     role: 'voter',
@@ -25,23 +25,23 @@ beforeAll(async () => {
     leader: name === 'etcd-a',
   }));
   const modes = { peerMode: 'Require', clientMode: 'Require' };
-  await ground.put(
+  await env.put(
     'EtcdCluster',
     'prod/etcd',
     {},
     { clusterID: 'cafe', members, endpoint: 'https://etcd-client:2379', tls: modes },
   );
   const status = { binding: { name: 'app-etcd' }, login: 'Password', certificateExpiryTime: '2030-01-01T00:00:00Z' };
-  await ground.put(
+  await env.put(
     'EtcdUser',
     'prod/app',
     { cluster: { name: 'etcd' }, permissions: [{ access: 'Read', prefix: '/' }] },
     status,
   );
 }, 600_000);
-afterAll(() => ground.stop());
+afterAll(() => env.stop());
 
-const etcdc = (line: string): Promise<string> => ground.etcdc(...line.split(' '), '--namespace=prod');
+const etcdc = (line: string): Promise<string> => env.etcdc(...line.split(' '), '--namespace=prod');
 
 test.each([
   ['defragment etcd etcd-a --compact', { type: 'Defragment', member: 'etcd-a', compact: true }],
@@ -54,21 +54,21 @@ test.each([
   ['rotate-ca etcd', { type: 'RotateCertificates' }],
 ])('Kubernetes accepts the operation of %s', async (line, spec) => {
   const [, name = ''] = (await etcdc(line)).split(' ');
-  expect((await ground.api.get(`/apis/${apiVersion}/namespaces/prod/etcdoperations/${name}`)).object).toMatchObject({
+  expect((await env.api.get(`/apis/${apiVersion}/namespaces/prod/etcdoperations/${name}`)).object).toMatchObject({
     spec,
   });
 });
 
 test('the shell completes members and users in the given namespace', async () => {
-  expect(await ground.etcdc('__complete', 'move-leader', '-n', 'prod', 'etcd', '')).toBe('etcd-a\netcd-b\n:4\n');
-  expect(await ground.etcdc('__complete', 'credentials', '-n', 'prod', 'a')).toBe('app\n:4\n');
+  expect(await env.etcdc('__complete', 'move-leader', '-n', 'prod', 'etcd', '')).toBe('etcd-a\netcd-b\n:4\n');
+  expect(await env.etcdc('__complete', 'credentials', '-n', 'prod', 'a')).toBe('app\n:4\n');
 });
 
 /** The content of each file. Expects that only its owner can read it. */
 async function filesIn(folder: string): Promise<Record<string, string>> {
   const files: Record<string, string> = {};
-  for (const name of await readdir(join(ground.folder, folder))) {
-    const path = join(ground.folder, folder, name);
+  for (const name of await readdir(join(env.folder, folder))) {
+    const path = join(env.folder, folder, name);
     expect((await stat(path)).mode & 0o777).toBe(0o600);
     files[name] = await readFile(path, 'utf8');
   }
@@ -81,9 +81,9 @@ test('credentials writes the client certificate of a cluster', async () => {
 });
 
 test('credentials rewrites only what has changed, and nothing from an incomplete Secret', async () => {
-  const edit = (stringData: object) => ground.api.patch('/api/v1/namespaces/prod/secrets/app-etcd', { stringData });
+  const edit = (stringData: object) => env.api.patch('/api/v1/namespaces/prod/secrets/app-etcd', { stringData });
   await etcdc('credentials app vm');
-  await chmod(join(ground.folder, 'vm/tls.key'), 0o644);
+  await chmod(join(env.folder, 'vm/tls.key'), 0o644);
   expect(await etcdc('credentials app vm')).toBe('The files are up to date.\n');
   await edit({ password: 'second' });
   expect(await etcdc('credentials app vm')).toBe('vm/password\n');

@@ -16,33 +16,33 @@ import { startPluginTestEnv, type PluginTestEnv } from '../../support/tenants/pl
 import { controlCharacter } from '../../support/builders/untrusted-text.ts';
 import { yamlPairs as pairs, yamlTexts } from '../../support/builders/yaml-texts.ts';
 
-let ground: PluginTestEnv;
+let testEnv: PluginTestEnv;
 let kubeconfig: string;
 
 const text = 'a\u001B[31m\u009B\u202E\nFORGED';
 const time = '2026-01-01T00:00:00Z';
 
 async function create(path: string, object: object): Promise<void> {
-  expect((await ground.api.create(path, object)).message).toBe('');
+  expect((await testEnv.api.create(path, object)).message).toBe('');
 }
 
 beforeAll(async () => {
-  ground = await startPluginTestEnv();
-  await ground.createNamespace('shop');
-  kubeconfig = await ground.readerOf('shop', ['configmaps']);
+  testEnv = await startPluginTestEnv();
+  await testEnv.createNamespace('shop');
+  kubeconfig = await testEnv.readerOf('shop', ['configmaps']);
   const plan = { kind: 'Wait', reason: 'WaitingForSnapshot', message: text, sinceTime: time };
   const conditions = [
     { type: 'Available', status: 'False', reason: 'NoQuorum', message: text, lastTransitionTime: time },
   ];
-  await ground.put('EtcdCluster', 'shop/etcd', {}, { observedGeneration: 1, plan, conditions });
-  await ground.put('EtcdUser', 'shop/api', { cluster: { name: 'etcd' } }, { observedGeneration: 1, username: text });
+  await testEnv.put('EtcdCluster', 'shop/etcd', {}, { observedGeneration: 1, plan, conditions });
+  await testEnv.put('EtcdUser', 'shop/api', { cluster: { name: 'etcd' } }, { observedGeneration: 1, username: text });
 }, 600_000);
-afterAll(() => ground.stop());
+afterAll(() => testEnv.stop());
 
 /** The objects that kubectl finds in this YAML. */
 function readByKubectl(input: string): readonly Record<string, unknown>[] {
   const args = [`--kubeconfig=${kubeconfig}`, 'annotate', '--local', '--filename=-', 'read=yes', '--output=json'];
-  const env = { PATH: ground.path, HOME: ground.folder };
+  const env = { PATH: testEnv.path, HOME: testEnv.folder };
   const output = execFileSync('kubectl', args, { input, env, encoding: 'utf8', maxBuffer: 2 ** 26 });
   return output.split(/^(?=\{)/m).map((object) => JSON.parse(object));
 }
@@ -63,29 +63,29 @@ test('the owner of a StatefulSet adds no object to the manifest of move-in', asy
     metadata: { ...set.metadata, ownerReferences },
   });
   // The comment follows once more, from standard error.
-  const printed = await ground.etcdc('move-in', 'etcd', '--namespace=shop');
+  const printed = await testEnv.etcdc('move-in', 'etcd', '--namespace=shop');
   expect(readByKubectl(printed).map(({ kind }) => kind)).toEqual(['EtcdCluster']);
 });
 
 test('the holder of a Lease is no option of kubectl', async () => {
-  await ground.createNamespace('blog');
-  await ground.put('EtcdCluster', 'blog/etcd', {});
+  await testEnv.createNamespace('blog');
+  await testEnv.put('EtcdCluster', 'blog/etcd', {});
   const lease = { metadata: { name: namespaceLeaseName }, spec: { holderIdentity: 'x/--help' } };
   await create('/apis/coordination.k8s.io/v1/namespaces/blog/leases', lease);
-  await expect(ground.etcdc('status', '-A')).resolves.toMatch(/^blog\/etcd .*\nshop\/etcd /);
+  await expect(testEnv.etcdc('status', '-A')).resolves.toMatch(/^blog\/etcd .*\nshop\/etcd /);
 });
 
 test('a status has no effect on the terminal', async () => {
-  const output = await ground.etcdc('status', 'etcd', '--namespace=shop');
+  const output = await testEnv.etcdc('status', 'etcd', '--namespace=shop');
   expect(output).toContain(String.raw`a\u{1b}[31m`);
   expect(output).not.toMatch(controlCharacter);
 });
 
 test('the files of a report have no effect on the terminal, and JSON keeps its data', async () => {
-  await ground.etcdc('report', 'etcd', '--namespace=shop');
-  execFileSync('tar', ['-xzf', 'etcdc-report-etcd.tgz'], { cwd: ground.folder });
-  const read = (file: string) => readFileSync(join(ground.folder, 'etcdc-report-etcd', file), 'utf8');
-  const files = readdirSync(join(ground.folder, 'etcdc-report-etcd')).filter((file) => !file.endsWith('.yaml'));
+  await testEnv.etcdc('report', 'etcd', '--namespace=shop');
+  execFileSync('tar', ['-xzf', 'etcdc-report-etcd.tgz'], { cwd: testEnv.folder });
+  const read = (file: string) => readFileSync(join(testEnv.folder, 'etcdc-report-etcd', file), 'utf8');
+  const files = readdirSync(join(testEnv.folder, 'etcdc-report-etcd')).filter((file) => !file.endsWith('.yaml'));
   expect(files.filter((file) => controlCharacter.test(read(file)))).toEqual([]);
   expect(read('status.txt')).not.toMatch(/^FORGED/m);
   expect(JSON.parse(read('etcdusers.json')).items[0].status.username).toBe(text);

@@ -11,7 +11,7 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { grantsKey, grantsConfigMapName, type Grants } from '../../../src/crd/helpers/grants.ts';
 import { startPluginTestEnv, type PluginTestEnv } from '../../support/tenants/plugin-test-env.ts';
 
-let ground: PluginTestEnv;
+let env: PluginTestEnv;
 
 const ready = {
   type: 'Ready',
@@ -23,28 +23,28 @@ const ready = {
 const bound = { observedGeneration: 1, login: 'Certificate', binding: { name: 'a-etcd' }, conditions: [ready] };
 
 beforeAll(async () => {
-  ground = await startPluginTestEnv();
-  for (const name of ['platform', 'shop']) await ground.createNamespace(name);
+  env = await startPluginTestEnv();
+  for (const name of ['platform', 'shop']) await env.createNamespace(name);
   const auth = { enabled: true, delegations: [{ namespaces: ['shop', 'blog'], prefix: '/apps/{namespace}/' }] };
   const status = { endpoint: 'https://etcd-client:2379', auth: { enabled: true } };
-  await ground.put('EtcdCluster', 'platform/etcd', { tls: { client: { mode: 'Require' } }, auth }, status);
+  await env.put('EtcdCluster', 'platform/etcd', { tls: { client: { mode: 'Require' } }, auth }, status);
   const permissions = [{ access: 'Read', key: '/settings' }];
-  await ground.put('EtcdUser', 'platform/etcd', { cluster: { name: 'etcd' }, permissions }, bound);
-  await ground.put('EtcdUser', 'shop/api', { cluster: { name: 'etcd', namespace: 'platform' } }, bound);
-  await ground.put('EtcdUser', 'shop/of-another', { cluster: { name: 'etcd' } });
+  await env.put('EtcdUser', 'platform/etcd', { cluster: { name: 'etcd' }, permissions }, bound);
+  await env.put('EtcdUser', 'shop/api', { cluster: { name: 'etcd', namespace: 'platform' } }, bound);
+  await env.put('EtcdUser', 'shop/of-another', { cluster: { name: 'etcd' } });
   const gone = { uid: '4c5d6', namespace: 'blog', name: 'web', user: 'blog_web_4c5d6', login: 'Certificate' } as const;
   const notes: Grants = { clusterID: 'cafe', grants: [gone] };
   const object = { metadata: { name: grantsConfigMapName('etcd') }, data: { [grantsKey]: JSON.stringify(notes) } };
-  await ground.api.create('/api/v1/namespaces/platform/configmaps', object);
+  await env.api.create('/api/v1/namespaces/platform/configmaps', object);
 }, 600_000);
-afterAll(() => ground.stop());
+afterAll(() => env.stop());
 
 const usersFor = async (namespace: string, ...resources: readonly string[]): Promise<string> =>
-  ground.etcdc('users', '-n', namespace, `--kubeconfig=${await ground.readerOf(namespace, resources)}`);
+  env.etcdc('users', '-n', namespace, `--kubeconfig=${await env.readerOf(namespace, resources)}`);
 
 describe('users', () => {
   test('has the EtcdUsers of all namespaces that name the cluster, and those that have gone', async () => {
-    const text = await ground.etcdc('users', 'etcd', '-n', 'platform');
+    const text = await env.etcdc('users', 'etcd', '-n', 'platform');
     expect(text).toMatch(/EtcdUser shop\/api +Certificate +ready +ReadWrite prefix \/apps\/shop\/\n/);
     expect(text).toMatch(/EtcdUser platform\/etcd .* Read key \/settings\n/);
     expect(text).toMatch(/EtcdUser blog\/web .* STILL HAS ACCESS/);
@@ -68,22 +68,22 @@ describe('users', () => {
 
 test.each(['status', 'users'])('%s with the name of an EtcdUser leads to the right command', async (command) => {
   const stderr = expect.stringMatching(/^api is an EtcdUser.*kubectl etcdc connect api/);
-  await expect(ground.etcdc(command, 'api', '-n', 'shop')).rejects.toMatchObject({ code: 2, stderr });
+  await expect(env.etcdc(command, 'api', '-n', 'shop')).rejects.toMatchObject({ code: 2, stderr });
 });
 
 test('--as has the rights of that user, also in the function that connect prints', async () => {
-  const refused = ground.etcdc('users', '-n', 'shop', '--as=stranger');
+  const refused = env.etcdc('users', '-n', 'shop', '--as=stranger');
   await expect(refused).rejects.toMatchObject({ code: 1, stderr: expect.stringContaining('"stranger" cannot list') });
-  await ground.api.create('/apis/rbac.authorization.k8s.io/v1/clusterrolebindings', {
+  await env.api.create('/apis/rbac.authorization.k8s.io/v1/clusterrolebindings', {
     metadata: { name: 'owner' },
     roleRef: { kind: 'ClusterRole', name: 'cluster-admin' },
     subjects: [{ kind: 'User', name: 'owner' }],
   });
-  expect(await ground.etcdc('connect', 'api', '-n', 'shop', '--as=owner')).toContain('kubectl --as=owner ');
+  expect(await env.etcdc('connect', 'api', '-n', 'shop', '--as=owner')).toContain('kubectl --as=owner ');
 });
 
 describe('connect', () => {
-  const connect = (...args: readonly string[]) => ground.etcdc('connect', '-n', 'platform', ...args);
+  const connect = (...args: readonly string[]) => env.etcdc('connect', '-n', 'platform', ...args);
 
   test.each([
     [['etcd'], 'Write etcdcluster/etcd or etcduser/etcd.'],
@@ -104,15 +104,15 @@ describe('connect', () => {
   });
 
   test('has the words of Kubernetes if the reader can read neither kind', async () => {
-    const refused = connect('etcd', `--kubeconfig=${await ground.readerOf('platform', ['pods'])}`);
+    const refused = connect('etcd', `--kubeconfig=${await env.readerOf('platform', ['pods'])}`);
     await expect(refused).rejects.toMatchObject({ code: 1, stderr: expect.stringContaining('Forbidden') });
   });
 });
 
 test('the report has the EtcdUsers of the cluster', async () => {
-  await ground.etcdc('report', 'etcd', '-n', 'platform');
+  await env.etcdc('report', 'etcd', '-n', 'platform');
   const unpack = ['-xzOf', 'etcdc-report-etcd.tgz', 'etcdc-report-etcd/etcdusers.json'];
-  const { stdout } = await promisify(execFile)('tar', unpack, { cwd: ground.folder });
+  const { stdout } = await promisify(execFile)('tar', unpack, { cwd: env.folder });
   const items = [{ metadata: { namespace: 'platform' } }, { metadata: { name: 'api' }, status: bound }];
   expect(JSON.parse(stdout)).toMatchObject({ listed: 'everywhere', items });
 }, 60_000);

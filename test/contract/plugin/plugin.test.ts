@@ -21,15 +21,15 @@ import {
 
 const main = fileURLToPath(new URL('../../../src/plugin/main.ts', import.meta.url));
 
-let ground: CrdTestEnv;
+let testEnv: CrdTestEnv;
 let kubectl: string;
 beforeAll(async () => {
   const program = await ensureBinaries(['kubernetes'], (line) => console.log(line));
   kubectl = program('kubernetes', 'kubectl');
-  ground = await startCrdTestEnv();
+  testEnv = await startCrdTestEnv();
 }, 600_000);
-afterAll(() => ground.stop());
-afterEach(() => ground.clear());
+afterAll(() => testEnv.stop());
+afterEach(() => testEnv.clear());
 
 interface Said {
   readonly code: number;
@@ -38,7 +38,7 @@ interface Said {
 }
 
 /** `kubectl etcdc`, as an administrator or with the rights of another user. */
-function etcdc(args: readonly string[], kubeconfig = ground.kubeconfig): Promise<Said> {
+function etcdc(args: readonly string[], kubeconfig = testEnv.kubeconfig): Promise<Said> {
   const PATH = [dirname(kubectl), process.env['PATH'] ?? ''].join(delimiter);
   return new Promise((resolve) => {
     const HOME = dirname(kubeconfig);
@@ -60,7 +60,7 @@ async function said(...args: readonly string[]): Promise<string> {
 }
 
 const objectsAt = async (path: string): Promise<readonly Record<string, unknown>[]> => {
-  const { items } = (await ground.api.get(path)).object;
+  const { items } = (await testEnv.api.get(path)).object;
   return Array.isArray(items) ? items : [];
 };
 
@@ -89,8 +89,8 @@ const serving = {
 };
 
 async function running(spec = {}, status = {}): Promise<void> {
-  expect((await ground.create(spec)).message).toBe('');
-  expect((await ground.patchStatus({ ...serving, ...status })).message).toBe('');
+  expect((await testEnv.create(spec)).message).toBe('');
+  expect((await testEnv.patchStatus({ ...serving, ...status })).message).toBe('');
 }
 
 describe('status', () => {
@@ -99,9 +99,9 @@ describe('status', () => {
     const rules = [{ apiGroups: ['etcdoperator.dev'], resources: ['etcdclusters'], verbs: ['get', 'list'] }];
     const rbac = '/apis/rbac.authorization.k8s.io/v1';
     const role = { apiGroup: 'rbac.authorization.k8s.io', kind: 'ClusterRole', name: 'reader' };
-    await ground.api.create(`${rbac}/clusterroles`, { metadata: { name: 'reader' }, rules });
+    await testEnv.api.create(`${rbac}/clusterroles`, { metadata: { name: 'reader' }, rules });
     const subjects = [{ kind: 'User', name: 'reader', apiGroup: 'rbac.authorization.k8s.io' }];
-    await ground.api.create(`${rbac}/clusterrolebindings`, { metadata: { name: 'reader' }, roleRef: role, subjects });
+    await testEnv.api.create(`${rbac}/clusterrolebindings`, { metadata: { name: 'reader' }, roleRef: role, subjects });
     const asReader = await etcdc(['status', 'etcd'], await kubeconfigAs('reader'));
     expect(asReader).toMatchObject({ code: 0, complaint: '' });
     expect(asReader.output).toMatch(/^default\/etcd {2}WORKS, can lose 1 more member\n/);
@@ -115,7 +115,7 @@ describe('status', () => {
 
   test('lists the clusters if there are several', async () => {
     await running();
-    await ground.create({}, 'other');
+    await testEnv.create({}, 'other');
     expect(await said('status')).toMatch(/^default\/etcd .*\ndefault\/other .*\n$/);
   });
 
@@ -127,7 +127,7 @@ describe('status', () => {
 
 /** The administrator, who acts as this user. */
 async function kubeconfigAs(user: string): Promise<string> {
-  const { kubeconfig } = ground;
+  const { kubeconfig } = testEnv;
   const config = JSON.parse(await readFile(kubeconfig, 'utf8'));
   config.users[0].user.as = user;
   const path = join(dirname(kubeconfig), `as-${user}`);
@@ -137,7 +137,7 @@ async function kubeconfigAs(user: string): Promise<string> {
 
 test('the shell completes names of clusters', async () => {
   await running();
-  await ground.create({}, 'other');
+  await testEnv.create({}, 'other');
   expect(await said('__complete', 'pause', '')).toBe('etcd\nother\n:4\n');
   expect(await said('__complete', 'pause', 'ot')).toBe('other\n:4\n');
 });
@@ -145,9 +145,9 @@ test('the shell completes names of clusters', async () => {
 test('pause and resume', async () => {
   await running();
   expect(await said('pause', 'etcd')).toContain('Nothing happens until an operator runs: no operator works here.\n');
-  expect(await ground.stored()).toMatchObject({ metadata: { annotations: { 'etcdoperator.dev/paused': 'true' } } });
+  expect(await testEnv.stored()).toMatchObject({ metadata: { annotations: { 'etcdoperator.dev/paused': 'true' } } });
   await said('resume', 'etcd');
-  expect(await ground.stored()).not.toMatchObject({ metadata: { annotations: expect.anything() } });
+  expect(await testEnv.stored()).not.toMatchObject({ metadata: { annotations: expect.anything() } });
 });
 
 test('resume says if the spec still pauses the cluster', async () => {
@@ -159,9 +159,9 @@ test('resume says if the spec still pauses the cluster', async () => {
 test('hibernate and wake, with the same size as before', async () => {
   await running({ size: 5 }, { size: 5 });
   await said('hibernate', 'etcd');
-  expect(await ground.stored()).toMatchObject({ spec: { size: 0 } });
+  expect(await testEnv.stored()).toMatchObject({ spec: { size: 0 } });
   await said('wake', 'etcd');
-  expect(await ground.stored()).toMatchObject({ spec: { size: 5 } });
+  expect(await testEnv.stored()).toMatchObject({ spec: { size: 5 } });
 });
 
 test('restart creates an EtcdOperation each time', async () => {
@@ -199,7 +199,7 @@ describe('restore', () => {
       metadata: { name: 'first' },
       spec: { clusterName: 'etcd' },
     };
-    expect((await ground.api.create(snapshotsPath, snapshot)).message).toBe('');
+    expect((await testEnv.api.create(snapshotsPath, snapshot)).message).toBe('');
   };
 
   test('asks where', async () => {
@@ -210,7 +210,7 @@ describe('restore', () => {
   test('creates a new cluster with the spec of the old one, but not with its address', async () => {
     await saved();
     await said('restore', 'first', 'copy');
-    const { object } = await ground.api.get(`${clustersPath}/copy`);
+    const { object } = await testEnv.api.get(`${clustersPath}/copy`);
     const bootstrap = { restore: { source: 'Snapshot', snapshotName: 'first' } };
     expect(object).toMatchObject({
       spec: { size: 3, service: { type: 'ClusterIP' }, deletionProtection: false, bootstrap },
@@ -238,7 +238,7 @@ describe('restore', () => {
 
 describe('plan', () => {
   const fileWith = async (spec: object): Promise<string> => {
-    const path = join(dirname(ground.kubeconfig), 'edited.json');
+    const path = join(dirname(testEnv.kubeconfig), 'edited.json');
     const object = { apiVersion: 'etcdoperator.dev/v1alpha1', kind: 'EtcdCluster', metadata: { name: 'etcd' }, spec };
     await writeFile(path, JSON.stringify(object));
     return path;

@@ -32,20 +32,20 @@ const MiB = 2 ** 20;
 export function feederContract(minor: Minor): void {
   describe(`the feeder, ${minor}`, () => {
     jest.setTimeout(120_000);
-    let ground: RealTestEnv;
+    let env: RealTestEnv;
     let source: MemberSite;
     let snapshot: Buffer;
 
     beforeAll(async () => {
-      ground = await realEtcd(minor);
-      source = ground.place('source');
-      ground.start(source, { state: 'new', members: [source], token: 'source' });
-      await until(() => ground.write(source, 'first'));
+      env = await realEtcd(minor);
+      source = env.place('source');
+      env.start(source, { state: 'new', members: [source], token: 'source' });
+      await until(() => env.write(source, 'first'));
       const stream = await snapshotOpener()(source);
       snapshot = await buffer(stream.pieces);
       stream.cancel();
     });
-    afterAll(() => ground.close());
+    afterAll(() => env.close());
 
     async function until(works: () => Promise<unknown>): Promise<void> {
       const fails = () =>
@@ -53,18 +53,18 @@ export function feederContract(minor: Minor): void {
           (result) => result === false,
           () => true,
         );
-      while (await fails()) await ground.tick();
+      while (await fails()) await env.tick();
     }
 
     /** The snapshot has revision 2. */
     async function restored(name: string) {
-      const { host } = ground.place(name);
-      const folder = join(ground.folder, `restore-${name}`);
-      const copy = join(ground.folder, `copy-${name}`);
+      const { host } = env.place(name);
+      const folder = join(env.folder, `restore-${name}`);
+      const copy = join(env.folder, `copy-${name}`);
       for (const own of [folder, copy]) await mkdir(own);
       await writeFile(restorePaths(folder).snapshot, snapshot);
       await writeTemporaryIdentity(copy, isolatedServerName);
-      await runTool(minor, replayPrepareCommand({ version: ground.version, folder, copy }), host);
+      await runTool(minor, replayPrepareCommand({ version: env.version, folder, copy }), host);
       const tools = { host, stopping: new AbortController().signal, patienceMs: 60_000, silenceMs: 20_000 };
       return {
         folder,
@@ -81,9 +81,9 @@ export function feederContract(minor: Minor): void {
       expect(copy.revision).toBe(2n);
       const keys = Array.from({ length: 50 }, (_, n) => `key-${n % 20}`);
       for (const key of keys) await gateway(source, 'kv/put', { key: base64(key), value: base64(key) });
-      await ground.compact(source, 30n);
+      await env.compact(source, 30n);
       await copy.apply([...keys.map((key) => put(key)), entry({ compaction: { revision: 30n } })], 52n);
-      expect(await copy.hash(52n)).toEqual(await ground.etcd.hashKV(source, 52n));
+      expect(await copy.hash(52n)).toEqual(await env.etcd.hashKV(source, 52n));
       await copy.saveSnapshot(join(member.folder, 'saved.db'));
     });
 

@@ -26,18 +26,18 @@ const earlier = attemptAlarmID(copy, 'first');
 const later = attemptAlarmID(copy, 'second');
 const none = { own: 'None', others: [], alarms: [] };
 
-let ground: RealTestEnv;
+let env: RealTestEnv;
 let lines: MemberConnection[] = [];
 
 const run = (at: MemberSite, members = [at]) =>
-  ground.start(at, { state: 'new', members, token: 'source' }, { checkAtBoot: false });
+  env.start(at, { state: 'new', members, token: 'source' }, { checkAtBoot: false });
 
 async function lineTo(at: MemberSite, identity?: ClientIdentity): Promise<MemberConnection> {
   const connection = new EtcdConnection(at, identity);
-  const { header } = await eventually(ground, () => new MemberCall(at, connection, Date.now() + 3_000).status());
+  const { header } = await eventually(env, () => new MemberCall(at, connection, Date.now() + 3_000).status());
   const line = new MemberConnection({ ...at, clusterID: header?.clusterId ?? 0n }, header?.memberId ?? 0n, connection);
   lines.push(line);
-  await eventually(ground, () => line.call().linearizableRead());
+  await eventually(env, () => line.call().linearizableRead());
   return line;
 }
 
@@ -46,8 +46,8 @@ async function started(
   identity?: ClientIdentity,
   modes: Partial<TLSOptions> = {},
 ): Promise<MemberSite> {
-  const tls = identity && { secured: await writeTLSFiles(join(ground.folder, `${name}-tls`), identity, modes) };
-  const at = { ...ground.place(name), ...tls };
+  const tls = identity && { secured: await writeTLSFiles(join(env.folder, `${name}-tls`), identity, modes) };
+  const at = { ...env.place(name), ...tls };
   run(at);
   return at;
 }
@@ -65,9 +65,9 @@ function dying(line: MemberConnection, calls: number) {
 
 function fenceTests(): void {
   test('no member accepts a write after the revision of the fence, no lease ends, and a restart changes nothing', async () => {
-    const members = ['a', 'b', 'c'].map((name) => ground.place(name));
+    const members = ['a', 'b', 'c'].map((name) => env.place(name));
     for (const at of members) run(at, members);
-    const [first = ground.place('nobody')] = members;
+    const [first = env.place('nobody')] = members;
     const line = await lineTo(first);
     await gateway(first, 'lease/grant', { ID: 7, TTL: 4 });
     await gateway(first, 'kv/put', { key: base64('leased'), lease: 7 });
@@ -76,18 +76,18 @@ function fenceTests(): void {
       for (;;) acknowledged.push(BigInt((await gateway(at, 'kv/put', { key: base64('key') })).header.revision));
     }
     const writers = members.map((at) => write(at).catch(String));
-    await eventually(ground, () => acknowledged.length > 20);
+    await eventually(env, () => acknowledged.length > 20);
     const revision = await raiseFence(line, copy);
     expect(await Promise.all(writers)).toEqual(members.map(() => expect.stringContaining('corrupt cluster')));
     expect(acknowledged.filter((each) => each >= revision)).toEqual([revision]);
-    await eventually(ground, async () => Number((await gateway(first, 'lease/timetolive', { ID: 7 })).TTL ?? 0) < 0);
-    await Promise.all(members.map((at) => ground.stop(at)));
+    await eventually(env, async () => Number((await gateway(first, 'lease/timetolive', { ID: 7 })).TTL ?? 0) < 0);
+    await Promise.all(members.map((at) => env.stop(at)));
     for (const at of members) run(at, members);
-    expect(await eventually(ground, () => readFence(line, copy))).toEqual({ ...none, own: 'Whole' });
+    expect(await eventually(env, () => readFence(line, copy))).toEqual({ ...none, own: 'Whole' });
     expect([await keepFence(line, copy), await raiseFence(line, copy)]).toEqual([false, revision]);
     await endFence(line, copy);
     expect(await readFence(line, copy)).toEqual(none);
-    await ground.write(first, 'again');
+    await env.write(first, 'again');
   });
 
   test('wherever the feeder is killed, the alarm never stands without the role, and the next feeder goes on', async () => {
@@ -119,10 +119,10 @@ function fenceTests(): void {
     await endFence(line, copy);
     expect(await readFence(line, copy)).toEqual({ ...none, others: ['a'] });
     expect(await keepFence(line, 'a')).toBe(false);
-    await ground.raiseAlarm(at, { type: 'CORRUPT' });
+    await env.raiseAlarm(at, { type: 'CORRUPT' });
     await endFence(line, 'a');
-    expect((await ground.etcd.status(at)).alarms).toEqual([{ type: 'CORRUPT' }]);
-    await expect(ground.write(at, 'key')).rejects.toThrow('corrupt cluster');
+    expect((await env.etcd.status(at)).alarms).toEqual([{ type: 'CORRUPT' }]);
+    await expect(env.write(at, 'key')).rejects.toThrow('corrupt cluster');
     await expect(raiseFence(line, copy)).rejects.toThrow(FenceRefusedError);
     expect(await readFence(line, copy)).toEqual({ ...none, alarms: ['Corrupt'] });
   });
@@ -141,15 +141,15 @@ function fenceTests(): void {
     const at = await started();
     const line = await lineTo(at);
     await raiseFence(line, copy);
-    await ground.etcd.disarm(at, { type: 'CORRUPT', memberID: BigInt(`0x${copy}`) });
-    await ground.write(at, 'late');
+    await env.etcd.disarm(at, { type: 'CORRUPT', memberID: BigInt(`0x${copy}`) });
+    await env.write(at, 'late');
     expect(await readFence(line, copy)).toEqual({ ...none, own: 'Partly' });
     expect(await keepFence(line, copy)).toBe(true);
-    await ground.raiseAlarm(at, { type: 'NOSPACE' });
-    await ground.etcd.disarm(at, { type: 'NOSPACE' });
+    await env.raiseAlarm(at, { type: 'NOSPACE' });
+    await env.etcd.disarm(at, { type: 'NOSPACE' });
     await line.call().sendUnary(Auth.method.roleDelete, { role: fenceRolePrefix + copy });
     await keepFence(line, copy);
-    await expect(ground.write(at, 'later')).rejects.toThrow('corrupt cluster');
+    await expect(env.write(at, 'later')).rejects.toThrow('corrupt cluster');
     expect(await readFence(line, copy)).toEqual({ ...none, own: 'Whole' });
   });
 
@@ -179,24 +179,24 @@ function attemptTests(): void {
     await endFence(line, copy, earlier);
     expect(await readFence(line, copy)).toEqual({ ...none, own: 'Whole' });
     // The last calls of an end that has begun before the later fence, and all calls of an earlier release.
-    await ground.etcd.disarm(at, { type: 'CORRUPT', memberID: BigInt(`0x${copy}`) });
+    await env.etcd.disarm(at, { type: 'CORRUPT', memberID: BigInt(`0x${copy}`) });
     await line.call().sendUnary(Auth.method.roleDelete, { role: fenceRolePrefix + copy });
-    await expect(ground.write(at, 'lost')).rejects.toThrow('corrupt cluster');
+    await expect(env.write(at, 'lost')).rejects.toThrow('corrupt cluster');
     expect(await keepFence(line, copy, later)).toBe(false);
-    expect((await ground.etcd.status(at)).alarms).toHaveLength(2);
+    expect((await env.etcd.status(at)).alarms).toHaveLength(2);
     await endFence(line, copy, later);
-    await ground.write(at, 'open');
+    await env.write(at, 'open');
   });
 
   test('a recorder, which knows no attempt, gives the alarms their effect back', async () => {
     const at = await started();
     const line = await lineTo(at);
     await raiseFence(line, copy, later);
-    await ground.raiseAlarm(at, { type: 'NOSPACE' });
-    await ground.etcd.disarm(at, { type: 'NOSPACE' });
+    await env.raiseAlarm(at, { type: 'NOSPACE' });
+    await env.etcd.disarm(at, { type: 'NOSPACE' });
     await keepFence(line, copy);
     await endFence(line, copy, earlier);
-    await expect(ground.write(at, 'lost')).rejects.toThrow('corrupt cluster');
+    await expect(env.write(at, 'lost')).rejects.toThrow('corrupt cluster');
   });
 }
 
@@ -215,13 +215,13 @@ const causes = async (looking: ObstacleCheckInputs) => (await findSwitchObstacle
 
 function findingTests(minor: Minor): void {
   test('keys of the v2 API are found', async () => {
-    const { host } = ground.place('old');
+    const { host } = env.place('old');
     const hasV2 = minor === '3.4' || minor === '3.5';
     const urls = ['listen-client-urls', 'advertise-client-urls'].map((flag) => `--${flag}=http://${host}:2379`);
-    const own = [`--listen-peer-urls=http://${host}:2380`, `--data-dir=${join(ground.folder, 'old')}`];
+    const own = [`--listen-peer-urls=http://${host}:2380`, `--data-dir=${join(env.folder, 'old')}`];
     const args = [...urls, ...own, ...(hasV2 ? ['--enable-v2'] : [])];
     await using _ = await startStandaloneEtcd(minor, { args, variables: {} }, host);
-    await eventually(ground, () => gateway({ host }, 'kv/put', { key: base64('key') }));
+    await eventually(env, () => gateway({ host }, 'kv/put', { key: base64('key') }));
     expect(await causes(lookingAt({ host }))).toEqual([]);
     await fetch(`http://${host}:2379/v2/keys/key?value=1`, { method: 'PUT' });
     expect(await causes(lookingAt({ host }))).toEqual(hasV2 ? ['HasV2Keys'] : []);
@@ -237,7 +237,7 @@ function findingTests(minor: Minor): void {
     const clientNames = ['etcd', 'etcd.shop.svc'];
     const looking = { urls: [source], identity, clientNames, get: async () => ({ status: 404, text: '' }) };
     const found = (member: string, more: Partial<ObstacleCheckInputs> = {}) =>
-      eventually(ground, () => causes({ ...looking, members: [member], ...more }));
+      eventually(env, () => causes({ ...looking, members: [member], ...more }));
     const fitting = await serve('fitting', await old('fitting', ['etcd.shop.svc']));
     expect(await found(fitting)).toEqual([]);
     expect(await found(fitting, { identity: { ...identity, certificate: '', key: '' } })).toEqual(['ClientRefused']);
@@ -245,21 +245,21 @@ function findingTests(minor: Minor): void {
     expect(await found(foreign)).toEqual(['CopyNotTrusted', 'ClientRefused', 'NameMissing']);
     expect(await found(foreign, { clientNames: [] })).toEqual([]);
     await expect(
-      findSwitchObstacles({ ...looking, members: [`https://${ground.place('away').host}:2379`] }),
+      findSwitchObstacles({ ...looking, members: [`https://${env.place('away').host}:2379`] }),
     ).rejects.toThrow();
   });
 
   test('members of the source with different data are found', async () => {
-    const first = ground.place('a');
-    const second = ground.place('b');
+    const first = env.place('a');
+    const second = env.place('b');
     for (const at of [first, second]) run(at, [first, second]);
     const both = [await lineTo(first), await lineTo(second)];
-    await ground.write(first, 'key');
-    await ground.compact(first, 2n);
-    expect(await eventually(ground, async () => (await compareSourceMembers(both)) ?? false)).toEqual([]);
+    await env.write(first, 'key');
+    await env.compact(first, 2n);
+    expect(await eventually(env, async () => (await compareSourceMembers(both)) ?? false)).toEqual([]);
     // Until its next commit, etcd has the page in memory, and then writes it over the damage.
-    const found = await eventually(ground, async () => {
-      await ground.damage(second, 'key').catch(() => undefined);
+    const found = await eventually(env, async () => {
+      await env.damage(second, 'key').catch(() => undefined);
       return (await compareSourceMembers(both))?.[0] ?? false;
     });
     expect(found).toMatchObject({ cause: 'MembersDiffer' });
@@ -270,12 +270,12 @@ export function fenceContract(minor: Minor): void {
   describe(`the source of a copy, ${minor}`, () => {
     jest.setTimeout(120_000);
     beforeEach(async () => {
-      ground = await realEtcd(minor);
+      env = await realEtcd(minor);
     });
     afterEach(async () => {
       for (const line of lines) line[Symbol.dispose]();
       lines = [];
-      await ground.close();
+      await env.close();
     });
     fenceTests();
     attemptTests();

@@ -21,14 +21,14 @@ import {
 } from '../../support/environments/standby-members.ts';
 import { allKeys, base64, gateway } from '../../support/environments/gateway.ts';
 
-let ground: RealTestEnv;
+let env: RealTestEnv;
 
 /** Resolves when these members have this revision and one hash. */
 async function expectEqual(members: readonly MemberSite[], revision: bigint): Promise<void> {
   const hashes: DataHash[] = [];
   for (const at of members) {
-    await eventually(ground, async () => (await ground.etcd.status(at)).header.revision >= revision);
-    hashes.push(await ground.etcd.hashKV(at, 0n));
+    await eventually(env, async () => (await env.etcd.status(at)).header.revision >= revision);
+    hashes.push(await env.etcd.hashKV(at, 0n));
   }
   expect(hashes).toEqual(members.map(() => ({ ...hashes[0], revision })));
 }
@@ -36,10 +36,10 @@ async function expectEqual(members: readonly MemberSite[], revision: bigint): Pr
 /** `revision`: the last one that was fed. */
 async function expectOwnCluster(copy: StandbyMembers, revision: bigint, running = copy.members): Promise<void> {
   const at = copy.member(0);
-  await eventually(ground, () => finishTakeover(copy.call(at, 2_000), copy.ownURLs));
-  const listed = (await ground.etcd.members(at)).map(({ name }) => name);
+  await eventually(env, () => finishTakeover(copy.call(at, 2_000), copy.ownURLs));
+  const listed = (await env.etcd.members(at)).map(({ name }) => name);
   expect(listed.toSorted()).toEqual(copy.members.map(({ name }) => name));
-  await ground.write(at, 'afterwards');
+  await env.write(at, 'afterwards');
   await expectEqual(running, revision + 1n);
 }
 
@@ -51,11 +51,11 @@ async function afterFeeder(copy: StandbyMembers) {
     await feeder.feed([putEntry('fed')]);
     await expectEqual(copy.members, 3n);
   }
-  const { raftIndex: index, header } = await ground.etcd.status(copy.member(0));
+  const { raftIndex: index, header } = await env.etcd.status(copy.member(0));
   const heard = new Set<bigint>();
   using port = new RaftTransport(copy, ({ from }) => heard.add(from).has(from));
   await port.listen();
-  await eventually(ground, () => heard.size === copy.members.length);
+  await eventually(env, () => heard.size === copy.members.length);
   const { members } = await port.members(copy.member(0).peerURL);
   const idAt = (url = '') => members.find(({ peerURLs }) => peerURLs.includes(url))?.id ?? 0n;
   const term = header.raftTerm;
@@ -85,16 +85,16 @@ export function takeoverContract(minor: Minor): void {
     let snapshot: Buffer;
     let copies = 0;
     const restored = (more: Partial<Parameters<typeof startStandbyMembers>[2]> = {}) =>
-      startStandbyMembers(ground, minor, { name: `copy${(copies += 1)}`, size: 3, snapshot, ...more });
+      startStandbyMembers(env, minor, { name: `copy${(copies += 1)}`, size: 3, snapshot, ...more });
 
     beforeAll(async () => {
-      ground = await realEtcd(minor);
-      source = ground.place('source');
-      ground.start(source, { state: 'new', members: [source], token: 'source' });
-      await eventually(ground, () => ground.write(source, 'first'));
+      env = await realEtcd(minor);
+      source = env.place('source');
+      env.start(source, { state: 'new', members: [source], token: 'source' });
+      await eventually(env, () => env.write(source, 'first'));
       snapshot = await snapshotOf(source);
     });
-    afterAll(() => ground.close());
+    afterAll(() => env.close());
 
     test('over TLS, the members get the hash of the source, and a lease ends only after the takeover', async () => {
       await using copy = await restored({ issue: await createIssuer('peers') });
@@ -114,7 +114,7 @@ export function takeoverContract(minor: Minor): void {
         expect(feeder.silentMembers).toEqual([]);
         await feeder.takeOver();
       }
-      await eventually(ground, async () => (await allKeys(copy.member(1))).length === 8);
+      await eventually(env, async () => (await allKeys(copy.member(1))).length === 8);
       await expectOwnCluster(copy, 34n);
     });
 
@@ -136,7 +136,7 @@ export function takeoverContract(minor: Minor): void {
       await using copy = await restored({ size: 1 });
       using feeder = await copy.open(1);
       await feeder.lead();
-      const { header } = await ground.etcd.status(copy.member(0));
+      const { header } = await env.etcd.status(copy.member(0));
       const body = Buffer.from(
         encodeRaftMessage({ type: MessageType.MSG_APP, from: header.memberID, term: header.raftTerm + 1n }),
       );
@@ -157,27 +157,27 @@ export function takeoverContract(minor: Minor): void {
         using feeder = await copy.open(1);
         await feeder.lead();
         await expectEqual(copy.members, 2n);
-        await ground.stop(third);
+        await env.stop(third);
         const fed = feeder.feed([putEntry('a'), putEntry('b')]);
-        await eventually(ground, () => feeder.silentMembers.length === 1);
+        await eventually(env, () => feeder.silentMembers.length === 1);
         expect(feeder.silentMembers).toMatchObject([{ peerURL: third.peerURL, error: expect.stringMatching(/ECONN/) }]);
         await expectEqual([first, second], 2n);
         copy.start(third);
         await fed;
         await expectEqual(copy.members, 4n);
         // Two members get these, and the next feeder replaces them.
-        await ground.stop(first);
+        await env.stop(first);
         feeder.feed([putEntry('lost'), putEntry('lost too'), putEntry('and lost')]).catch(() => undefined);
-        await eventually(ground, () => feeder.silentMembers.length === 1);
+        await eventually(env, () => feeder.silentMembers.length === 1);
       }
-      await ground.stop(second);
+      await env.stop(second);
       for (const at of [first, second]) copy.start(at);
       using feeder = await copy.open(2);
       await feeder.lead();
       await feeder.feed([putEntry('c')]);
       await expectEqual(copy.members, 5n);
       // The others take over without a member that fails now.
-      await ground.stop(third);
+      await env.stop(third);
       await feeder.takeOver();
       await expectOwnCluster(copy, 5n, [first, second]);
       copy.start(third);
@@ -186,7 +186,7 @@ export function takeoverContract(minor: Minor): void {
 
     test('a feeder with a higher number replaces one that still runs, and never the other way round', async () => {
       await using copy = await restored();
-      const moved = { listenHost: ground.place('old Pod').host };
+      const moved = { listenHost: env.place('old Pod').host };
       const { send } = await afterFeeder(copy);
       const heartbeats = setInterval(() => void send([0, 1, 2], []).catch(() => undefined), 100);
       try {
@@ -208,7 +208,7 @@ export function takeoverContract(minor: Minor): void {
     test('a member that was restored again alone is refused, by the feeder that runs and by the next', async () => {
       await using copy = await restored();
       const again = async (token?: string) => {
-        await ground.stop(copy.member(1));
+        await env.stop(copy.member(1));
         await copy.restore(copy.member(1), token);
         copy.start(copy.member(1));
       };
@@ -217,7 +217,7 @@ export function takeoverContract(minor: Minor): void {
         await feeder.lead();
         await feeder.feed([putEntry('a')]);
         await again();
-        expect(await eventually(ground, () => feeder.fatalError ?? false)).toMatchObject({ why: 'LogsDiffer' });
+        expect(await eventually(env, () => feeder.fatalError ?? false)).toMatchObject({ why: 'LogsDiffer' });
       }
       {
         using feeder = await copy.open(2);
@@ -226,7 +226,7 @@ export function takeoverContract(minor: Minor): void {
       await again('another base');
       using feeder = await copy.open(3);
       await expect(feeder.lead()).rejects.toMatchObject({ why: 'WrongMembers' });
-      expect(ground.exitMessage(copy.member(1))).toBeUndefined();
+      expect(env.exitMessage(copy.member(1))).toBeUndefined();
     });
 
     test('members answer reads of users only while the feeder asks for that', async () => {
@@ -284,7 +284,7 @@ export function takeoverContract(minor: Minor): void {
       const without = (count: number) => ({ peerURLs: peerURLs.slice(0, -count), lostURLs: peerURLs.slice(-count) });
       await send(have, removals);
       await send(know, [...removals, emptyEntry], 3);
-      await ground.stop(lost);
+      await env.stop(lost);
       await expect(copy.open(2, without(2))).rejects.toMatchObject({ why: 'WrongMembers' });
       {
         using feeder = await copy.open(2, without(1));
@@ -302,7 +302,7 @@ export function takeoverContract(minor: Minor): void {
         using feeder = await copy.open(2);
         await expect(feeder.lead()).rejects.toMatchObject({ why: 'TakenOver' });
       }
-      await ground.stop(at);
+      await env.stop(at);
       copy.start(at);
       await expectOwnCluster(copy, 3n);
     });

@@ -27,13 +27,13 @@ describe('an earlier attempt', () => {
     await using move = await Migration.open({ from: '3.6' });
     let isConnected = false;
     using network = await startServiceProxy(
-      move.ground.place('network').host,
+      move.env.place('network').host,
       () => move.sources,
       () => isConnected,
     );
     await move.begin();
     await move.fence('first');
-    const at = { host: move.ground.place('stale').host, key: feederKey };
+    const at = { host: move.env.place('stale').host, key: feederKey };
     const stale = move.spawnFeeder({ kind: 'Feed', number: 0, source: { urls: [network.url] }, host: at.host });
     await using _ = { [Symbol.asyncDispose]: async () => void (await stale.kill('SIGKILL')) };
     const { run } = await move.until(() => feederClient.state(at));

@@ -21,9 +21,9 @@ jest.setTimeout(180_000);
 /** Replaces the source with one that has flags which no member of ours can have. */
 async function sourceWith(move: Migration, minor: Minor, flags: Readonly<Record<string, string>>) {
   const { host } = move.source;
-  await move.ground.stop(move.source);
+  await move.env.stop(move.source);
   const all = {
-    'data-dir': join(move.ground.folder, 'alone'),
+    'data-dir': join(move.env.folder, 'alone'),
     'listen-peer-urls': `http://${host}:2380`,
     'listen-client-urls': `http://${host}:2379`,
     'advertise-client-urls': `http://${host}:2379`,
@@ -42,9 +42,7 @@ async function behindHealthCheck(minor: Minor) {
       ({ ok }) => ok,
       () => false,
     );
-  const balancer = stack.use(
-    await startServiceProxy(move.ground.place('balancer').host, () => move.sources, isHealthy),
-  );
+  const balancer = stack.use(await startServiceProxy(move.env.place('balancer').host, () => move.sources, isHealthy));
   const source = stack.use(await sourceWith(move, minor, { 'advertise-client-urls': balancer.url }));
   await move.until(() => move.put('first'));
   move.sourceSettings = { urls: [balancer.url] };
@@ -61,8 +59,8 @@ async function stateAfter(move: Migration, milliseconds: number): Promise<Feeder
 
 describe('a source behind a health check', () => {
   test('the fence ends, also after a call has failed', async () => {
-    await using ground = await behindHealthCheck('3.6');
-    const { move, source } = ground;
+    await using env = await behindHealthCheck('3.6');
+    const { move, source } = env;
     await move.fence('first');
     await freeze(source.pid);
     await move.waitForState(({ trouble }) => trouble !== undefined);
@@ -73,8 +71,8 @@ describe('a source behind a health check', () => {
   });
 
   test.each(['3.4', '3.6'] as const)('etcd %s is taken over, and is silent only when it has stopped', async (minor) => {
-    await using ground = await behindHealthCheck(minor);
-    const { move, source } = ground;
+    await using env = await behindHealthCheck(minor);
+    const { move, source } = env;
     await move.takeOver('first', await move.fence('first'));
     expect((await stateAfter(move, 3_000)).answering).toHaveLength(1);
     await source[Symbol.asyncDispose]();
@@ -85,11 +83,11 @@ describe('a source behind a health check', () => {
 test('a member that advertises only its Service, and has only that in its certificate, is seen after the Service has moved', async () => {
   await using move = await Migration.open({ from: '3.6' });
   const { host, peerURL } = move.source;
-  const service = move.ground.place('service').host;
+  const service = move.env.place('service').host;
   let targets = move.sources;
   using front = await startServiceProxy(service, () => targets);
   const url = `https://${service}:2379`;
-  const files = join(move.ground.folder, feederFolders.sourceTLS);
+  const files = join(move.env.folder, feederFolders.sourceTLS);
   await move.mount(feederFolders.sourceTLS, filesOf(await move.issue('source', [service])));
   await using _ = await sourceWith(move, '3.6', {
     'listen-client-urls': `https://${host}:2379`,
@@ -128,7 +126,7 @@ describe('the checks before a switch', () => {
     ['3.6', { quota: 2 ** 31 }],
   ] as const)('etcd %s whose client port serves only gRPC can switch', async (minor, expected) => {
     await using move = await Migration.open({ from: minor });
-    const web = move.ground.place('web');
+    const web = move.env.place('web');
     await using _ = await sourceWith(move, minor, { 'listen-client-http-urls': `http://${web.host}:2379` });
     await move.begin();
     expect((await stateAfter(move, 4_000)).source).toMatchObject({ findings: [], ...expected });
@@ -142,14 +140,14 @@ describe('the checks before a switch', () => {
       copyTLS: { client: 'Require' },
     });
     const [url = ''] = move.sourceSettings.urls;
-    const files = join(move.ground.folder, 'files');
+    const files = join(move.env.folder, 'files');
     const missingNames = ['*.example.org', move.source.host, 'etcd.example.com'];
     const others = ['etcd.shop.svc', 'localhost', '::1', peerName];
     await move.mount('files', filesOf(await move.issue('source', [...missingNames, ...others])));
     await using _ = await sourceWith(move, '3.5', {
       'listen-client-urls': url,
       'advertise-client-urls': url,
-      'listen-client-http-urls': `https://${move.ground.place('web').host}:2379`,
+      'listen-client-http-urls': `https://${move.env.place('web').host}:2379`,
       'cert-file': join(files, 'tls.crt'),
       'key-file': join(files, 'tls.key'),
     });
@@ -167,7 +165,7 @@ describe('the checks before a switch', () => {
     await using move = await Migration.open({ from: '3.6' });
     let isOpen = true;
     using front = await startServiceProxy(
-      move.ground.place('front').host,
+      move.env.place('front').host,
       () => move.sources,
       () => isOpen,
     );
@@ -186,10 +184,10 @@ test.each(['3.5', '3.6'] as const)('a full copy with etcd %s is defragmented bef
   const options = { quotaBytes: 8 * 2 ** 20 };
   await using move = await Migration.open({ from: minor, sizes: [1, 2], sourceOptions: options, copyOptions: options });
   await move.begin();
-  await move.ground.fill(move.source, 'one key');
+  await move.env.fill(move.source, 'one key');
   await move.follow();
   const { header } = await move.callAsRoot('kv/range', { key: 'AA==' });
-  await move.ground.compact(move.source, BigInt(header.revision));
+  await move.env.compact(move.source, BigInt(header.revision));
   await move.callAsRoot('maintenance/defragment');
   await move.callAsRoot('maintenance/alarm', { action: 'DEACTIVATE', alarm: 'NOSPACE', memberID: header.member_id });
   const { copy } = await stateAfter(move, 8_000);

@@ -22,7 +22,7 @@ async function following(sizes: readonly [number, number] = [1, 1]): Promise<Mig
 
 test('the feeder, the leader of the source and the copy are killed in each phase, and no acknowledged write is lost', async () => {
   await using move = await Migration.open({ from: '3.6', sizes: [3, 3] });
-  using front = await startServiceProxy(move.ground.place('service').host, () => move.sources);
+  using front = await startServiceProxy(move.env.place('service').host, () => move.sources);
   move.sourceSettings = { urls: [front.url] };
   await using writers = new MigrationWriters(move);
   const killAll = async () => {
@@ -32,7 +32,7 @@ test('the feeder, the leader of the source and the copy are killed in each phase
   const lost = await move.takeBase();
   await killAll();
   await move.takeBase().then((base) => move.restore(base));
-  await expect(move.restoreMember(move.ground.place('late'), lost.id)).rejects.toMatchObject({
+  await expect(move.restoreMember(move.env.place('late'), lost.id)).rejects.toMatchObject({
     reason: 'SnapshotNotFound',
   });
   await move.follow();
@@ -86,7 +86,7 @@ describe('orders', () => {
 
   test('with a member away, nothing is fenced, and the switch is taken back without the members', async () => {
     await using move = await following();
-    await move.ground.stop(move.member);
+    await move.env.stop(move.member);
     await move.put('behind');
     expect((await move.order({ kind: 'Fence', ...move.switchOrderFields('first') })).switch?.phase).toBe('Fencing');
     await move.waitForState(({ trouble }) => trouble?.cause === 'MembersUnreachable');
@@ -99,7 +99,7 @@ describe('orders', () => {
 
   test('a source with an alarm of others is not fenced, and keeps its alarm', async () => {
     await using move = await following();
-    await move.ground.raiseAlarm(move.source, { type: 'CORRUPT', memberID: 0n });
+    await move.env.raiseAlarm(move.source, { type: 'CORRUPT', memberID: 0n });
     const { switch: failed } = await move.orderUntilPhase('Failed', {
       kind: 'Fence',
       ...move.switchOrderFields('first'),
@@ -110,9 +110,9 @@ describe('orders', () => {
 
   test('a copy with other data than its source is not equal', async () => {
     await using move = await Migration.open({ from: '3.6' });
-    await move.ground.write(move.source, 'damaged');
+    await move.env.write(move.source, 'damaged');
     await move.begin();
-    await move.ground.damage(move.member, 'damaged');
+    await move.env.damage(move.member, 'damaged');
     const { switch: failed } = await move.orderUntilPhase('Failed', {
       kind: 'Fence',
       ...move.switchOrderFields('first'),
@@ -166,7 +166,7 @@ describe('orders', () => {
 
   test('a feeder that could not reach the source for 10 s does not fence it afterwards', async () => {
     await using move = await following();
-    await move.ground.stop(move.source);
+    await move.env.stop(move.source);
     await move.order({ kind: 'Fence', ...move.switchOrderFields('first') });
     const orderedAt = Date.now();
     await move.waitForState(({ time }) => Date.parse(time) > orderedAt + 10_000);
@@ -178,7 +178,7 @@ describe('orders', () => {
   test('a new feeder takes over without the source, and obeys nothing else then', async () => {
     await using move = await following();
     const revision = await move.fence('first');
-    await move.ground.stop(move.source);
+    await move.env.stop(move.source);
     await move.startFeeder();
     await move.takeOver('first', revision);
     await move.put('after', {}, move.member);
@@ -191,7 +191,7 @@ describe('orders', () => {
   test('after the takeover, the alarm is raised again at the source, and never at the copy behind the same Service', async () => {
     await using move = await Migration.open({ from: '3.6' });
     let targets = move.sources;
-    using front = await startServiceProxy(move.ground.place('service').host, () => targets);
+    using front = await startServiceProxy(move.env.place('service').host, () => targets);
     move.sourceSettings = { urls: [front.url] };
     await move.begin();
     const { answering: answered = [] } = await move.waitForState(({ answering }) => answering?.length === 2);
@@ -206,7 +206,7 @@ describe('orders', () => {
     await move.disarmAlarms();
     await move.waitForState((state) => state.switch?.raisedAgain === 1);
     await expect(move.put('late')).rejects.toThrow('corrupt cluster');
-    await move.ground.stop(move.source);
+    await move.env.stop(move.source);
     await move.waitForState(({ answering }) => answering?.length === 0);
     await move.put('after', {}, move.member);
     expect((await move.callAsRoot('auth/role/list', {}, move.member)).roles).toBeUndefined();
@@ -224,7 +224,7 @@ describe('a source that does not continue the copy', () => {
     const old = move.copy;
     await move.endFeeder();
     await move.put('second');
-    await move.ground.compact(move.source, BigInt((await move.put('third')).header.revision));
+    await move.env.compact(move.source, BigInt((await move.put('third')).header.revision));
     await move.startFeeder();
     await halted(move, 'Compacted');
     const base = await move.takeBase({ instead: old.base, origin: old.origin });
@@ -236,8 +236,8 @@ describe('a source that does not continue the copy', () => {
 
   test('another cluster ID: the copy keeps its data until a person decides', async () => {
     await using move = await following();
-    await move.ground.stop(move.source);
-    await move.ground.wipe(move.source);
+    await move.env.stop(move.source);
+    await move.env.wipe(move.source);
     move.startSource(move.source, 'another');
     for (const name of ['a', 'b', 'c']) await move.until(() => move.put(name));
     await halted(move, 'OtherCluster');
@@ -251,30 +251,30 @@ describe('a source that does not continue the copy', () => {
 
   test('a lower revision, and then another history with the same revisions, also for a new feeder', async () => {
     await using move = await following();
-    await move.ground.stop(move.source);
-    await move.ground.wipe(move.source);
+    await move.env.stop(move.source);
+    await move.env.wipe(move.source);
     move.startSource(move.source);
     await halted(move, 'LowerRevision');
     for (const name of ['a', 'b', 'c']) await move.put(name);
     await halted(move, 'OtherHistory');
     await move.startFeeder();
     await halted(move, 'OtherHistory');
-    await move.ground.compact(move.source, 4n);
+    await move.env.compact(move.source, 4n);
     const { halt, copy } = await move.waitForState((state) => state.halt?.message.includes('compacted') === true);
     expect([halt?.cause, copy?.members[0]?.revision]).toEqual(['OtherHistory', '2']);
   });
 
   test('a lower term: the feeder goes on when the right source is back', async () => {
     await using move = await following();
-    const data = join(move.ground.folder, move.source.name);
-    const kept = (name: string) => join(move.ground.folder, name);
+    const data = join(move.env.folder, move.source.name);
+    const kept = (name: string) => join(move.env.folder, name);
     const restart = async (meanwhile: () => Promise<unknown>) => {
-      await move.ground.quit(move.source);
+      await move.env.quit(move.source);
       await meanwhile();
       move.startSource(move.source);
       return (await move.until(() => move.callAsRoot('kv/range', { key: 'AA==' }))).header.raft_term;
     };
-    const from = (name: string) => move.ground.wipe(move.source).then(() => cp(kept(name), data, { recursive: true }));
+    const from = (name: string) => move.env.wipe(move.source).then(() => cp(kept(name), data, { recursive: true }));
     await restart(() => cp(data, kept('early'), { recursive: true }));
     const term = await restart(() => Promise.resolve());
     await move.waitForState(({ source }) => source?.term === term);
@@ -289,10 +289,10 @@ describe('a source that does not continue the copy', () => {
 
   test('members with different data get no entry', async () => {
     await using move = await Migration.open({ from: '3.6', sizes: [1, 2] });
-    await move.ground.write(move.source, 'damaged');
+    await move.env.write(move.source, 'damaged');
     await move.startFeeder();
     await move.restore(await move.takeBase());
-    await move.ground.damage(move.member, 'damaged');
+    await move.env.damage(move.member, 'damaged');
     await move.put('later');
     await halted(move, 'CopyDiffers');
     expect((await move.state()).copy?.members).toMatchObject([{ revision: '2' }, { revision: '2' }]);

@@ -20,7 +20,7 @@ test.each(['before', 'after'])(
     const revision = await move.fence('go');
     if (when === 'after') await move.takeOver('go', revision).then(() => writers.waitForWrites('members'));
     await move.endFeeder();
-    await Promise.all(move.members.slice(2).map((at) => move.ground.stop(at)));
+    await Promise.all(move.members.slice(2).map((at) => move.env.stop(at)));
     const { members } = move.copy;
     move.copy = { ...move.copy, members: members.slice(0, 2), lostURLs: members.slice(2).map((m) => m.peerURL) };
     await move.startFeeder();
@@ -38,7 +38,7 @@ test.each(['the same', 'a new'])(
     await move.begin();
     await move.put('last');
     const revision = await move.fence('go');
-    await move.ground.stop(move.source);
+    await move.env.stop(move.source);
     if (which === 'a new') await move.startFeeder();
     expect((await move.takeOver('go', revision)).switch?.revision).toBe(revision);
     expect((await move.callAsRoot('kv/range', { key: base64('last') }, move.member)).count).toBe('1');
@@ -53,7 +53,7 @@ test('writes behind a fence that somebody has ended reach the members, also if t
   await move.disarmAlarms();
   const { header } = await move.put('late');
   await move.waitForState(({ source }) => source?.revision === header.revision);
-  await move.ground.stop(move.source);
+  await move.env.stop(move.source);
   expect((await move.takeOver('go', revision)).switch?.revision).toBe(header.revision);
   expect((await move.callAsRoot('kv/range', { key: base64('late') }, move.member)).count).toBe('1');
 });
@@ -62,7 +62,7 @@ test('the switch is taken back by a new feeder whose order names no base, becaus
   await using move = await Migration.open({ from: '3.6' });
   await move.begin();
   await move.fence('go');
-  await move.ground.stop(move.member);
+  await move.env.stop(move.member);
   await move.startFeeder();
   move.copy = { ...move.copy, base: '' };
   await move.takeBack('go');

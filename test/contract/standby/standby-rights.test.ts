@@ -76,8 +76,8 @@ describe('a source that checks no rights behind the fence', () => {
   test('is one in which a single voter is old', async () => {
     await using move = await Migration.open({ from: '3.4', to: '3.5', sizes: [2, 1], copyTLS });
     const upgrade = async (at = move.source) => {
-      await move.ground.quit(at);
-      move.ground.start(at, toVoidedTicket(at, { token: 'source' }), { checkAtBoot: false }, versions.etcd['3.5']);
+      await move.env.quit(at);
+      move.env.start(at, toVoidedTicket(at, { token: 'source' }), { checkAtBoot: false }, versions.etcd['3.5']);
       await move.until(() => move.put('upgraded', {}, at));
     };
     await upgrade();

@@ -75,8 +75,8 @@ test('the only member of a large source is hashed once, unless it could have bee
   expect(await callsOf(move.source, 'HashKV')).toBe(1);
 
   await move.endFeeder();
-  await move.ground.stop(move.source);
-  await move.ground.wipe(move.source);
+  await move.env.stop(move.source);
+  await move.env.wipe(move.source);
   move.startSource(move.source);
   await move.until(() => fill(move, 'other'));
   await move.startFeeder();
@@ -95,7 +95,7 @@ test('the leader of a large source is hashed once', async () => {
   await move.startFeeder();
   await move.follow();
   await finishChecks(move);
-  const statuses = await Promise.all(move.sources.map((at) => move.ground.etcd.status(at)));
+  const statuses = await Promise.all(move.sources.map((at) => move.env.etcd.status(at)));
   expect(before).not.toContain(0);
   expect((await hashes()).map((count, at) => count === before[at])).toEqual(
     statuses.map(({ leader, header }) => leader === header.memberID),
@@ -105,7 +105,7 @@ test('the leader of a large source is hashed once', async () => {
 test('a large leader is hashed again before a difference halts the standby', async () => {
   await using move = await Migration.open({ from: '3.6' });
   await fill(move, 'first');
-  using direct = await new SourceClient(move.sourceSettings, move.ground.folder).connect();
+  using direct = await new SourceClient(move.sourceSettings, move.env.folder).connect();
   const revision = await direct.call().linearizableRead();
   const right = await hashAtRevision(direct, revision);
   const wrong = toBinary(HashKVResponseSchema, create(HashKVResponseSchema, { ...right, hash: 1 }));
@@ -119,7 +119,7 @@ test('a large leader is hashed again before a difference halts the standby', asy
   });
   const members = { revision, hashes: () => Promise.resolve([right]), apply: () => Promise.resolve() };
   const leaderHashes = new LeaderHashes(move.copy, new AbortController().signal);
-  const source = new SourceClient({ urls: [proxy.url] }, move.ground.folder);
+  const source = new SourceClient({ urls: [proxy.url] }, move.env.folder);
   const comparer = new HashComparer({ members, leaderHashes, comparedBefore: undefined }, source, new Mutex());
   await expect(comparer.compare()).resolves.toBeUndefined();
   expect([comparer.compared?.revision, hashes]).toEqual([String(revision), 2]);
@@ -140,10 +140,10 @@ test('the first feeder takes one snapshot, and knows the leases in it', async ()
 
 test('a source or a feeder that answers too late is told from one that is not there', async () => {
   await using move = await Migration.open({ from: '3.6' });
-  await move.ground.freeze(move.source);
+  await move.env.freeze(move.source);
   await move.startFeeder();
   expect((await move.waitForState(({ trouble }) => trouble !== undefined)).trouble?.cause).toBe('SourceBusy');
-  await move.ground.stop(move.source);
+  await move.env.stop(move.source);
   await move.waitForState(({ trouble }) => trouble?.cause === 'SourceUnreachable');
   await freeze(move.pid);
   await expect(move.state()).rejects.toMatchObject({ code: 'DeadlineExceeded' });

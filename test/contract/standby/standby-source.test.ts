@@ -44,7 +44,7 @@ test('each wrong URL gets its cause', async () => {
   await using other = await Migration.open({ from: '3.5', sourceTLS: { client: 'Require' } });
   await using third = await Migration.open({ from: '3.5' });
   const { host } = move.source;
-  const free = move.ground.place('free').host;
+  const free = move.env.place('free').host;
   await using web = createServer((_, answer) => answer.writeHead(404).end());
   await once(web.listen(8080, free), 'listening');
   await named(await withURLs(move, `http://${free}:2379`), 'SourceUnreachable', 'urls');
@@ -66,7 +66,7 @@ test('a name that DNS cannot have, and a source without quorum, get their causes
   // No resolver sends a label of more than 63 characters to a server.
   await named(await withURLs(move, `http://${'a'.repeat(64)}.invalid:2379`), 'NameUnknown', 'urls');
   await works(await withURLs(move, ...urls));
-  await move.ground.stop(move.source);
+  await move.env.stop(move.source);
   await named(move, 'SourceHasNoLeader', 'no leader');
   move.startSource(move.source);
   await works(move);
@@ -92,7 +92,7 @@ test('each mistake in the Secret for TLS gets its cause, and its correction need
   }
   await move.mount(feederFolders.sourceTLS, right);
   await works(move);
-  using front = await startServiceProxy(move.ground.place('service').host, () => move.sources);
+  using front = await startServiceProxy(move.env.place('service').host, () => move.sources);
   await named(await withURLs(move, front.url.replace('http:', 'https:')), 'NameNotInCertificate', 'urls');
 });
 

@@ -21,17 +21,17 @@ import type { FaultyTestEnv } from './outages.contract.ts';
 
 jest.setTimeout(60_000);
 
-let ground: FaultyTestEnv;
+let env: FaultyTestEnv;
 let tools: SnapshotTools;
 let task: SnapshotTask;
 
-beforeAll(async () => void (ground = await startS3TestEnv()));
-afterAll(() => ground.close());
+beforeAll(async () => void (env = await startS3TestEnv()));
+afterAll(() => env.close());
 
 beforeEach(async () => {
-  ground.proxy.reset();
-  task = { ...example, destination: { ...ground.destination, prefix: crypto.randomUUID() }, compression: 'None' };
-  tools = toolsWith(await openStoreWith(task.destination, ground.credentials));
+  env.proxy.reset();
+  task = { ...example, destination: { ...env.destination, prefix: crypto.randomUUID() }, compression: 'None' };
+  tools = toolsWith(await openStoreWith(task.destination, env.credentials));
 });
 
 /** Resolves to the name of the manifest. */
@@ -53,35 +53,35 @@ const isList: RequestMatcher = ({ method, url }) => method === 'GET' && /[?&](li
 const denied = s3Error(403, 'AccessDenied', 'Access Denied');
 
 test('keys that can only write and read take a snapshot, and restore it by its name', async () => {
-  ground.proxy.fault = (seen) => (isList(seen) || seen.method === 'DELETE' ? denied : undefined);
+  env.proxy.fault = (seen) => (isList(seen) || seen.method === 'DELETE' ? denied : undefined);
   const manifest = await take();
   expect(await download(manifest)).toMatchObject({ ok: true, manifestName: manifest });
 });
 
 test('keys that cannot list delete a snapshot', async () => {
   const manifest = await take();
-  ground.proxy.fault = (seen) => (isList(seen) ? denied : undefined);
+  env.proxy.fault = (seen) => (isList(seen) ? denied : undefined);
   const answer = await removeSnapshot({ kind: 'Delete', destination: task.destination, manifest }, tools.store);
-  ground.proxy.reset();
+  env.proxy.reset();
   expect([answer.ok, await stored()]).toEqual([true, []]);
 });
 
 test.each(['.db', '.json'])('if %s is in an archive tier, the status has room for what to do', async (ending) => {
   const manifest = await take();
   const archived = s3Error(403, 'InvalidObjectState', "The operation is not valid for the object's storage class");
-  ground.proxy.fault = ({ url }) => (url.includes(`${ending}?`) ? archived : undefined);
+  env.proxy.fault = ({ url }) => (url.includes(`${ending}?`) ? archived : undefined);
   const message = expect.stringMatching(/^.{0,150}archive tier/);
   expect(await download(manifest)).toMatchObject({ reason: 'StoreRefused', message });
 });
 
 test.each([
-  ['a reset', () => faultTimes(1, ground.isDownload, { after: 100_000 })],
-  ['an answer that ends early', () => faultTimes(1, ground.isDownload, { after: 100_000, next: 'end' })],
-  ['an outage that is longer than etcd can be silent', () => faultDuring(300, ground.isDownload, 'reset')],
+  ['a reset', () => faultTimes(1, env.isDownload, { after: 100_000 })],
+  ['an answer that ends early', () => faultTimes(1, env.isDownload, { after: 100_000, next: 'end' })],
+  ['an outage that is longer than etcd can be silent', () => faultDuring(300, env.isDownload, 'reset')],
 ])('the read-back gets over %s, and nothing is stored twice', async (_, faults) => {
   tools = { ...tools, silenceMs: 100 };
-  ground.proxy.fault = faults();
+  env.proxy.fault = faults();
   await take();
-  const changes = ground.proxy.seen.map(({ method }) => method).filter((method) => method !== 'GET');
+  const changes = env.proxy.seen.map(({ method }) => method).filter((method) => method !== 'GET');
   expect(changes).toEqual(['PUT', 'PUT']);
 });

@@ -25,7 +25,7 @@ import { runRestore } from '../../support/environments/restores.ts';
 
 jest.setTimeout(90_000);
 
-let ground: TestEnv;
+let testEnv: TestEnv;
 let place: MemberSite;
 /** With the folders that a Pod would mount. */
 let root: string;
@@ -34,15 +34,15 @@ let folder: string;
 let task: SnapshotTask;
 
 beforeAll(async () => {
-  ground = await realEtcd('3.6');
-  place = ground.place('a');
-  ground.start(place, { state: 'new', members: [place], token: 't' });
-  while (!(await isReady())) await ground.tick();
+  testEnv = await realEtcd('3.6');
+  place = testEnv.place('a');
+  testEnv.start(place, { state: 'new', members: [place], token: 't' });
+  while (!(await isReady())) await testEnv.tick();
   for (let n = 0; n < 48; n += 1) await put(`large-${n}`, randomBytes(1024 * 1024));
   root = await mkdtemp(join(tmpdir(), 'agent-'));
   folder = join(root, volumeFolder, 'x/etcd');
   await mkdir(folder, { recursive: true });
-  const { clusterID, memberID } = (await ground.etcd.status(place)).header;
+  const { clusterID, memberID } = (await testEnv.etcd.status(place)).header;
   task = {
     kind: 'Snapshot',
     snapshot: { namespace: 'x', name: 's', uid: '1a2b3c4d-0000' },
@@ -59,12 +59,12 @@ beforeAll(async () => {
 });
 
 afterAll(async () => {
-  await ground.close();
+  await testEnv.close();
   await rm(root, { recursive: true });
 });
 
 const isReady = (): Promise<boolean> =>
-  ground.etcd.members(place).then(
+  testEnv.etcd.members(place).then(
     () => true,
     () => false,
   );
@@ -115,7 +115,7 @@ test('the next attempt removes what a killed agent has left', async () => {
 
 test('a snapshot is restored once, also if the Pod runs again', async () => {
   const volume = { folder: join(root, 'restore-t'), dataDir: join(root, 'data') };
-  const { version } = ground;
+  const { version } = testEnv;
   const { destination, cluster } = task;
   const download: AgentTask = {
     kind: 'Fetch',

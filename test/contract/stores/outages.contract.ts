@@ -29,26 +29,26 @@ const hasty: RetryPolicy = { ...shortTimeouts, outageMs: 200, silenceMs: 100 };
 export function outagesContract(name: string, prepare: () => Promise<FaultyTestEnv>): void {
   describe(`outages, ${name}`, () => {
     jest.setTimeout(90_000);
-    let ground: FaultyTestEnv;
+    let env: FaultyTestEnv;
     let proxy: FaultyProxy;
     let store: Store;
     let whole: string;
     let count = 0;
 
-    const open = (patience: RetryPolicy) => openStoreWith(ground.destination, ground.credentials, { patience });
+    const open = (patience: RetryPolicy) => openStoreWith(env.destination, env.credentials, { patience });
     const newName = () => `outages/${(count += 1)}`;
     const seen = (matches: RequestMatcher) => proxy.seen.filter(matches).length;
 
     beforeAll(async () => {
-      ground = await prepare();
-      proxy = ground.proxy;
+      env = await prepare();
+      proxy = env.proxy;
       store = await open(bridging);
       await store.write('stored/db', bodyOfSize(size));
       whole = await digest(bodyOfSize(size));
     });
 
     beforeEach(() => proxy.reset());
-    afterAll(() => ground.close());
+    afterAll(() => env.close());
 
     describe('an upload', () => {
       test.each<[string, number, Fault]>([
@@ -59,15 +59,15 @@ export function outagesContract(name: string, prepare: () => Promise<FaultyTestE
         ['silence', 1, 'silence'],
       ])('goes on after %s for %d parts in a row', async (_, count, fault) => {
         const name = newName();
-        const isFirst = nthRequests(ground.isPart, 1);
-        proxy.fault = faultTimes(count, (request) => !isFirst(request) && ground.isPart(request), fault);
+        const isFirst = nthRequests(env.isPart, 1);
+        proxy.fault = faultTimes(count, (request) => !isFirst(request) && env.isPart(request), fault);
         await store.write(name, bodyOfSize(size));
         expect(await digest(store.read(name))).toBe(whole);
       });
 
       test('goes on after any number of short outages', async () => {
         const name = newName();
-        const isEven = nthRequests(ground.isPart, 2, 4, 6, 8, 10);
+        const isEven = nthRequests(env.isPart, 2, 4, 6, 8, 10);
         proxy.fault = (request) => (isEven(request) ? unavailable : undefined);
         await store.write(name, bodyOfSize(3 * size));
         expect(await digest(store.read(name))).toBe(await digest(bodyOfSize(3 * size)));
@@ -75,23 +75,23 @@ export function outagesContract(name: string, prepare: () => Promise<FaultyTestE
 
       test('goes on after the answer to a part was lost', async () => {
         const name = newName();
-        proxy.fault = faultTimes(1, ground.isPart, 'lostAnswer');
+        proxy.fault = faultTimes(1, env.isPart, 'lostAnswer');
         await store.write(name, bodyOfSize(size));
         expect(await digest(store.read(name))).toBe(whole);
       });
 
       test.each([100, size])('of %d bytes is done although its last answer was lost', async (size) => {
         const name = newName();
-        proxy.fault = faultTimes(1, ground.isLast, 'lostAnswer');
+        proxy.fault = faultTimes(1, env.isLast, 'lostAnswer');
         await store.write(name, bodyOfSize(size));
-        expect(seen(ground.isLast)).toBeGreaterThan(0);
+        expect(seen(env.isLast)).toBeGreaterThan(0);
         expect(await digest(store.read(name))).toBe(await digest(bodyOfSize(size)));
       });
 
       test('does not take another object of the same size for its own', async () => {
         const name = newName();
         await store.write(name, bytesOf('theirs'));
-        proxy.fault = faultTimes(1, ground.isLast, 'lostAnswer');
+        proxy.fault = faultTimes(1, env.isLast, 'lostAnswer');
         await expect(store.write(name, bytesOf('my own'))).rejects.toMatchObject(storeErrorWith('Exists'));
         expect(await textOf(store.read(name))).toBe('theirs');
       });
@@ -105,26 +105,26 @@ export function outagesContract(name: string, prepare: () => Promise<FaultyTestE
         ['silence', { after, next: 'silence' }],
         ['an end that looks whole', { after, next: 'end' }],
       ])('goes on from its last byte after %s, again and again', async (_, fault) => {
-        proxy.fault = (request) => (ground.isDownload(request) ? fault : undefined);
+        proxy.fault = (request) => (env.isDownload(request) ? fault : undefined);
         expect(await digest(store.read('stored/db'))).toBe(whole);
-        expect(seen(ground.isDownload)).toBeGreaterThanOrEqual(3);
+        expect(seen(env.isDownload)).toBeGreaterThanOrEqual(3);
       });
 
       test('gives no byte twice if its range is ignored', async () => {
         proxy.fault = (request) => {
-          if (!ground.isDownload(request)) return undefined;
-          const first = proxy.seen.find(ground.isDownload) ?? request;
+          if (!env.isDownload(request)) return undefined;
+          const first = proxy.seen.find(env.isDownload) ?? request;
           // The range is signed, so the store gets the first request again.
           return request === first ? { after } : { instead: first };
         };
         expect(await digest(store.read('stored/db'))).toBe(whole);
-        expect(seen(ground.isDownload)).toBeGreaterThan(1);
+        expect(seen(env.isDownload)).toBeGreaterThan(1);
       });
 
       test('never joins two objects', async () => {
         const name = newName();
         await store.write(name, bodyOfSize(size));
-        proxy.fault = faultTimes(1, ground.isDownload, { after: megabytes, next: 'silence' });
+        proxy.fault = faultTimes(1, env.isDownload, { after: megabytes, next: 'silence' });
         const reading = store.read(name)[Symbol.asyncIterator]();
         await reading.next();
         await store.delete(name);

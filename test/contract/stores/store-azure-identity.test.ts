@@ -16,7 +16,7 @@ import { bytesOf, textOf } from '../../support/builders/store-bodies.ts';
 import { bucket, openStoreWith, shortTimeouts } from '../../support/environments/store.ts';
 import { trustedCertificate } from '../../support/environments/trusted-certificate.ts';
 
-let ground: AzureTestEnv;
+let env: AzureTestEnv;
 let store: FaultyProxy;
 let metadata: FaultyProxy;
 let authority: FaultyProxy;
@@ -33,10 +33,10 @@ const at = ({ port }: { readonly port: number }): string => `127.0.0.1:${port}`;
 
 beforeAll(async () => {
   const certificate = await trustedCertificate();
-  ground = await startAzureTestEnv();
+  env = await startAzureTestEnv();
   [store, authority] = [await FaultyProxy.start(certificate), await FaultyProxy.start(certificate)];
   metadata = await FaultyProxy.start();
-  store.target = ground.proxy.target;
+  store.target = env.proxy.target;
   folder = await mkdtemp(join(tmpdir(), 'azure-'));
   await writeFile(join(folder, 'token'), 'of-kubernetes');
 });
@@ -53,7 +53,7 @@ beforeEach(() => {
 });
 
 afterAll(async () => {
-  await Promise.all([ground, store, metadata, authority].map((server) => server.close()));
+  await Promise.all([env, store, metadata, authority].map((server) => server.close()));
   await rm(folder, { recursive: true });
 });
 

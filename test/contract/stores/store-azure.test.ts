@@ -16,10 +16,10 @@ storeContract('Azure Blob Storage', startAzureTestEnv);
 outagesContract('Azure Blob Storage', startAzureTestEnv);
 
 describe('Azure Blob Storage', () => {
-  let ground: AzureTestEnv;
+  let env: AzureTestEnv;
 
-  const open = (keys = ground.credentials) => openStoreWith(ground.destination, keys);
-  const saying = (words: string) => ({ code: 'Refused', message: expect.stringContaining(words) });
+  const open = (keys = env.credentials) => openStoreWith(env.destination, keys);
+  const saying = (text: string) => ({ code: 'Refused', message: expect.stringContaining(text) });
   const tokenOf = (permissions: string, expiresOn = new Date(Date.now() + 3_600_000)): string =>
     generateBlobSASQueryParameters(
       { containerName: bucket, permissions: ContainerSASPermissions.parse(permissions), expiresOn },
@@ -27,30 +27,30 @@ describe('Azure Blob Storage', () => {
     ).toString();
 
   beforeAll(async () => {
-    ground = await startAzureTestEnv();
+    env = await startAzureTestEnv();
     await (await open()).write('stored', bytesOf('text'));
   });
 
-  afterEach(() => ground.proxy.reset());
-  afterAll(() => ground.close());
+  afterEach(() => env.proxy.reset());
+  afterAll(() => env.close());
 
   test('the parts follow the size of the database', async () => {
     await (await open()).write('large', bodyOfSize(20 * megabytes), 100 * 2 ** 30);
-    expect(Math.max(...ground.proxy.seen.map(({ size }) => size))).toBeGreaterThan(10 << 20);
+    expect(Math.max(...env.proxy.seen.map(({ size }) => size))).toBeGreaterThan(10 << 20);
   });
 
   test('an account without tiers is asked for one only once', async () => {
     const store = await open();
-    ground.proxy.reset();
-    ground.proxy.fault = ({ headers }) => ('x-ms-access-tier' in headers ? { status: 400 } : undefined);
+    env.proxy.reset();
+    env.proxy.fault = ({ headers }) => ('x-ms-access-tier' in headers ? { status: 400 } : undefined);
     for (const name of ['premium/a', 'premium/b']) await store.write(name, Buffer.from('text'));
-    expect(ground.proxy.seen.map(({ headers }) => headers['x-ms-access-tier'])).toEqual(['Hot', undefined, undefined]);
+    expect(env.proxy.seen.map(({ headers }) => headers['x-ms-access-tier'])).toEqual(['Hot', undefined, undefined]);
   });
 
   test('a blob with snapshots is deleted', async () => {
     const store = await open();
     await store.write('with-snapshots', bytesOf('text'));
-    await ground.container.getBlobClient('with-snapshots').createSnapshot();
+    await env.container.getBlobClient('with-snapshots').createSnapshot();
     await store.delete('with-snapshots');
     expect(await store.list('with-snapshots')).toEqual([]);
   });
@@ -58,26 +58,26 @@ describe('Azure Blob Storage', () => {
   test('a blob with a lease is not deleted, and a person must act', async () => {
     const store = await open();
     await store.write('leased', bytesOf('text'));
-    await ground.container.getBlobClient('leased').getBlobLeaseClient().acquireLease(-1);
+    await env.container.getBlobClient('leased').getBlobLeaseClient().acquireLease(-1);
     await expect(store.delete('leased')).rejects.toMatchObject(saying('LeaseIdMissing'));
   });
 
   test('an archived blob is listed, and the refusal to read it says what helps', async () => {
     const store = await open();
     await store.write('archived', bytesOf('text'));
-    await ground.container.getBlobClient('archived').setAccessTier('Archive');
+    await env.container.getBlobClient('archived').setAccessTier('Archive');
     expect(await store.list('archived')).toEqual([{ name: 'archived', size: 4 }]);
     await expect(textOf(store.read('archived'))).rejects.toMatchObject(saying('Rehydrate'));
   });
 
   test('the name of the account stays in messages', async () => {
     const body = '<Error><Code>ServerBusy</Code><Message>Ingress is over the account limit.</Message></Error>';
-    ground.proxy.fault = () => ({ status: 503, headers: { 'content-type': 'application/xml' }, body });
+    env.proxy.fault = () => ({ status: 503, headers: { 'content-type': 'application/xml' }, body });
     await expect((await open()).list('')).rejects.toMatchObject({ message: expect.stringContaining('account limit') });
   });
 
   test('a page of a proxy is no empty list', async () => {
-    ground.proxy.fault = () => ({ status: 200, headers: { 'content-type': 'text/html' }, body: '<html>Log in</html>' });
+    env.proxy.fault = () => ({ status: 200, headers: { 'content-type': 'text/html' }, body: '<html>Log in</html>' });
     await expect((await open()).list('')).rejects.toMatchObject({ name: 'StoreError' });
   });
 
@@ -102,7 +102,7 @@ describe('Azure Blob Storage', () => {
 
   describe('a SAS token', () => {
     test.each(['', '?', 'URL?'])('after "%s" does everything', async (before) => {
-      const store = await open({ sasToken: `${before.replace('URL', ground.container.url)}${tokenOf('rwdl')}` });
+      const store = await open({ sasToken: `${before.replace('URL', env.container.url)}${tokenOf('rwdl')}` });
       await store.write('sas/db', bodyOfSize(10 * megabytes));
       expect(await store.list('sas/')).toEqual([{ name: 'sas/db', size: 10 * megabytes }]);
       expect(await digest(store.read('sas/db'))).toBe(await digest(bodyOfSize(10 * megabytes)));
@@ -112,7 +112,7 @@ describe('Azure Blob Storage', () => {
 
     test('that can only write and read does both, also after a lost answer, and the rest names the permissions', async () => {
       const store = await open({ sasToken: tokenOf('rw') });
-      ground.proxy.fault = faultTimes(1, ground.isLast, 'lostAnswer');
+      env.proxy.fault = faultTimes(1, env.isLast, 'lostAnswer');
       await store.write('few-rights', bytesOf('text'));
       expect(await textOf(store.read('few-rights'))).toBe('text');
       await expect(store.list('')).rejects.toMatchObject(saying('rwdl'));
@@ -129,7 +129,7 @@ describe('Azure Blob Storage', () => {
       const signature = new URLSearchParams(sasToken).get('sig') ?? '';
       const echo = `${encodeURIComponent(signature)} or ${signature} is blocked`;
       const body = `<Error><Code>Blocked</Code><Message>${echo}</Message></Error>`;
-      ground.proxy.fault = () => ({ status: 403, headers: { 'content-type': 'application/xml' }, body });
+      env.proxy.fault = () => ({ status: 403, headers: { 'content-type': 'application/xml' }, body });
       const error = await (await open({ sasToken })).list('').catch((error: unknown) => error);
       expect(error).toMatchObject(saying('Blocked: … or … is blocked'));
     });

@@ -29,18 +29,18 @@ storeContract('Google Cloud Storage', startGoogleTestEnv);
 outagesContract('Google Cloud Storage', startGoogleTestEnv);
 
 describe('Google Cloud Storage', () => {
-  let ground: GoogleTestEnv;
+  let env: GoogleTestEnv;
   let environment: NodeJS.ProcessEnv;
   let folder: string;
 
   const bridging = { ...shortTimeouts, outageMs: 30_000, silenceMs: 2_000 };
-  const open = (patience = bridging) => openStoreWith(ground.destination, {}, { patience });
+  const open = (patience = bridging) => openStoreWith(env.destination, {}, { patience });
   const withSecret = (keys: Record<string, string>) =>
     openStoreWith({ type: 'GCS', gcs: { bucket, credentialsSecret: 'google' } }, keys);
-  const saying = (code: string, words: string) => ({ code, message: expect.stringContaining(words) });
+  const saying = (code: string, text: string) => ({ code, message: expect.stringContaining(text) });
 
   beforeAll(async () => {
-    ground = await startGoogleTestEnv();
+    env = await startGoogleTestEnv();
     environment = { ...process.env };
     folder = await mkdtemp(join(tmpdir(), 'google-'));
     await writeFile(join(folder, 'token'), 'of-kubernetes');
@@ -48,19 +48,19 @@ describe('Google Cloud Storage', () => {
 
   afterEach(() => {
     process.env = { ...environment };
-    ground.proxy.reset();
-    ground.metadata.reset();
-    ground.metadata.fault = () => podToken;
+    env.proxy.reset();
+    env.metadata.reset();
+    env.metadata.fault = () => podToken;
   });
 
   afterAll(async () => {
-    await ground.close();
+    await env.close();
     await rm(folder, { recursive: true });
   });
 
   test('the parts follow the size of the database', async () => {
     await (await open()).write('large', bodyOfSize(20 * megabytes), 100 * 2 ** 30);
-    const [first] = ground.proxy.seen.filter(ground.isPart);
+    const [first] = env.proxy.seen.filter(env.isPart);
     expect(first?.size).toBeGreaterThan(10 << 20);
     expect((first?.size ?? 1) % (256 << 10)).toBe(0);
   });
@@ -85,7 +85,7 @@ describe('Google Cloud Storage', () => {
 
   test('the last request has the CRC32C of the object, so that the store checks it', async () => {
     await (await open()).write('checked', bytesOf('123456789'));
-    expect(ground.proxy.seen.find(ground.isLast)?.headers['x-goog-hash']).toBe('crc32c=4waSgw==');
+    expect(env.proxy.seen.find(env.isLast)?.headers['x-goog-hash']).toBe('crc32c=4waSgw==');
   });
 
   test.each<[string, number, Fault]>([
@@ -93,13 +93,13 @@ describe('Google Cloud Storage', () => {
     ['last', 2, { status: 308, headers: { range: `bytes=0-${(8 << 20) - 1}` } }],
   ])('the %s part is sent again if the store has kept nothing of it', async (name, number, fault) => {
     const store = await open();
-    ground.proxy.fault = faultTimes(1, nthRequests(ground.isPart, number), fault);
+    env.proxy.fault = faultTimes(1, nthRequests(env.isPart, number), fault);
     await store.write(name, bodyOfSize(10 * megabytes));
     expect(await digest(store.read(name))).toBe(await digest(bodyOfSize(10 * megabytes)));
   });
 
   test('an upload that the store has dropped is no refusal', async () => {
-    ground.proxy.fault = faultTimes(1, ground.isPart, { status: 410 });
+    env.proxy.fault = faultTimes(1, env.isPart, { status: 410 });
     await expect((await open()).write('dropped', bytesOf('text'))).rejects.toMatchObject(storeErrorWith('Unreachable'));
   });
 
@@ -109,18 +109,18 @@ describe('Google Cloud Storage', () => {
       { status: 200, body: '{"items": [' },
       jsonResponse(200, { items: [{ name: 'b', size: '2' }], nextPageToken: '' }),
     ];
-    ground.proxy.fault = () => pages.shift();
+    env.proxy.fault = () => pages.shift();
     expect(await (await open()).list('')).toEqual([
       { name: 'a', size: 1 },
       { name: 'b', size: 2 },
     ]);
-    expect(ground.proxy.seen.map(({ url }) => url.includes('pageToken=next'))).toEqual([false, true, true]);
+    expect(env.proxy.seen.map(({ url }) => url.includes('pageToken=next'))).toEqual([false, true, true]);
   });
 
   test('an identity that can only create and read does both, also after a lost answer', async () => {
-    const lost = faultTimes(1, ground.isLast, 'lostAnswer');
-    ground.proxy.fault = (seen) =>
-      seen.url.startsWith('/upload/') || ground.isDownload(seen) ? lost(seen) : { status: 403 };
+    const lost = faultTimes(1, env.isLast, 'lostAnswer');
+    env.proxy.fault = (seen) =>
+      seen.url.startsWith('/upload/') || env.isDownload(seen) ? lost(seen) : { status: 403 };
     const store = await open();
     await store.write('few-rights', bytesOf('text'));
     expect(await textOf(store.read('few-rights'))).toBe('text');
@@ -130,29 +130,29 @@ describe('Google Cloud Storage', () => {
     const name = 'long/'.repeat(30);
     const until = '2031-01-02T03:04:05.678901-08:00';
     const message = `Object '${bucket}/${name}' is subject to bucket's retention policy or object retention and cannot be deleted or overwritten until ${until}`;
-    ground.proxy.fault = () => jsonResponse(403, { error: { message, errors: [{ reason: 'retentionPolicyNotMet' }] } });
+    env.proxy.fault = () => jsonResponse(403, { error: { message, errors: [{ reason: 'retentionPolicyNotMet' }] } });
     await expect((await open()).delete(name)).rejects.toMatchObject(saying('Refused', until));
   });
 
   describe('the identity', () => {
     test.each<Fault>([{ status: 503 }, 'reset', 'silence'])('is waited for after %j', async (fault) => {
       const outage = faultTimes(fault === 'silence' ? 1 : 6, anyRequest, fault);
-      ground.metadata.fault = (seen) => outage(seen) ?? podToken;
+      env.metadata.fault = (seen) => outage(seen) ?? podToken;
       await (await open()).list('');
-      expect(ground.proxy.seen.map(({ headers }) => headers.authorization)).toEqual(['Bearer of-the-pod']);
+      expect(env.proxy.seen.map(({ headers }) => headers.authorization)).toEqual(['Bearer of-the-pod']);
     });
 
     test.each<[Fault, string]>([
       ['silence', 'Unreachable'],
       [{ status: 404, body: 'no such account' }, 'Refused'],
     ])('with %j is named, and no object is missing', async (fault, code) => {
-      ground.metadata.fault = () => fault;
+      env.metadata.fault = () => fault;
       const store = await open({ ...shortTimeouts, outageMs: 200, silenceMs: fault === 'silence' ? 400 : 20_000 });
       await expect(textOf(store.read('any'))).rejects.toMatchObject(saying(code, 'token'));
     });
 
     test('is not blamed for a store that stays away in an upload', async () => {
-      ground.proxy.fault = (seen) => (ground.isPart(seen) ? { status: 503 } : undefined);
+      env.proxy.fault = (seen) => (env.isPart(seen) ? { status: 503 } : undefined);
       const written = (await open(shortTimeouts)).write('away', bytesOf('text'));
       await expect(written).rejects.toMatchObject(saying('Unreachable', '503'));
     });
@@ -175,7 +175,7 @@ describe('Google Cloud Storage', () => {
     beforeAll(async () => {
       const certificate = await trustedCertificate();
       [store, tokens] = [await FaultyProxy.start(certificate), await FaultyProxy.start(certificate)];
-      store.target = ground.port;
+      store.target = env.port;
       tokens.fault = () => jsonResponse(200, { access_token: 'of-the-key', expires_in: 3600 });
     });
 
@@ -196,7 +196,7 @@ describe('Google Cloud Storage', () => {
 
     test('a proxy gets the requests to the store, and none to the metadata server', async () => {
       expect(await proxied({}, async () => (await open()).list(''))).toEqual([`127.0.0.1:${store.port}`]);
-      expect(ground.metadata.seen).not.toEqual([]);
+      expect(env.metadata.seen).not.toEqual([]);
     });
 
     test('a proxy gets the requests for tokens, and none to a range in NO_PROXY', async () => {
@@ -207,7 +207,7 @@ describe('Google Cloud Storage', () => {
 
     test.each(['key.json', 'credentials.json', 'cloud'])('the key can have the name %s', async (name) => {
       await (await withSecret({ [name]: federated(tokens.port) })).list('');
-      expect(ground.proxy.seen.map(({ headers }) => headers.authorization)).toEqual(['Bearer of-the-key']);
+      expect(env.proxy.seen.map(({ headers }) => headers.authorization)).toEqual(['Bearer of-the-key']);
     });
   });
 

@@ -49,23 +49,23 @@ const all =
     faults.map((fault) => fault(seen)).find((fault) => fault !== undefined);
 
 storeContract('S3 with Object Lock and without conditional writes', async () => {
-  const ground = await startS3TestEnv();
-  ground.proxy.fault = all(withoutConditions(s3Error(501, 'NotImplemented')), locked('content-md5'));
-  return ground;
+  const env = await startS3TestEnv();
+  env.proxy.fault = all(withoutConditions(s3Error(501, 'NotImplemented')), locked('content-md5'));
+  return env;
 });
 
 describe('a bucket', () => {
-  let ground: FaultyTestEnv;
+  let env: FaultyTestEnv;
   let count = 0;
   const size = 9 * megabytes;
   const open = (more: Partial<S3Destination> = {}) =>
-    openStoreWith(s3At(`http://127.0.0.1:${ground.proxy.port}`, more), ground.credentials);
+    openStoreWith(s3At(`http://127.0.0.1:${env.proxy.port}`, more), env.credentials);
 
   beforeAll(async () => {
-    ground = await startS3TestEnv();
+    env = await startS3TestEnv();
   });
-  beforeEach(() => ground.proxy.reset());
-  afterAll(() => ground.close());
+  beforeEach(() => env.proxy.reset());
+  afterAll(() => env.close());
 
   test.each<[string, FaultInjector, Partial<S3Destination>?]>([
     ['answers a condition with 400', withoutConditions(s3Error(400, 'NotImplemented'))],
@@ -87,7 +87,7 @@ describe('a bucket', () => {
     ],
     ['wants a storage class', demanding('x-amz-storage-class', 'STANDARD_IA'), { storageClass: 'STANDARD_IA' }],
   ])('that %s takes small and large objects', async (_, fault, details = {}) => {
-    ground.proxy.fault = fault;
+    env.proxy.fault = fault;
     const store = await open(details);
     for (const [name, bytes] of [[`${(count += 1)}.db`, size] as const, [`${count}.json`, 100] as const]) {
       await store.write(name, bodyOfSize(bytes));
@@ -96,24 +96,24 @@ describe('a bucket', () => {
   });
 
   test('keeps no upload of the tries for its checksum', async () => {
-    ground.proxy.fault = locked('x-amz-checksum-crc32');
+    env.proxy.fault = locked('x-amz-checksum-crc32');
     const store = await open();
     await store.write('tries/db', bodyOfSize(size));
-    ground.proxy.reset();
+    env.proxy.reset();
     await store.clean('tries/');
-    expect(ground.proxy.seen.map(({ method }) => method)).toEqual(['GET']);
+    expect(env.proxy.seen.map(({ method }) => method)).toEqual(['GET']);
   });
 
   test('gets no checksum, storage class or ACL that nobody asked for', async () => {
     await (await open()).write('plain/db', bodyOfSize(size));
-    const headers = ground.proxy.seen.flatMap(({ headers }) => Object.keys(headers));
+    const headers = env.proxy.seen.flatMap(({ headers }) => Object.keys(headers));
     expect(headers.filter((name) => /checksum|md5|storage-class|acl|encryption/.test(name))).toEqual([]);
   });
 
   test('gets the data in the storage class, and the manifest in its default', async () => {
     const store = await open({ storageClass: 'GLACIER_IR' });
     for (const name of ['class/a.db', 'class/a.json']) await store.write(name, bytesOf('text'));
-    const classes = ground.proxy.seen.filter(isPut).map(({ headers }) => headers['x-amz-storage-class']);
+    const classes = env.proxy.seen.filter(isPut).map(({ headers }) => headers['x-amz-storage-class']);
     expect(classes).toEqual(['GLACIER_IR', undefined]);
   });
 
@@ -121,28 +121,28 @@ describe('a bucket', () => {
     const disabled: FaultInjector = (seen) => (hasData(seen) ? s3Error(400, 'KMS.DisabledException') : undefined);
     const noCRC: FaultInjector = ({ headers }) =>
       'x-amz-checksum-crc32' in headers ? s3Error(400, 'BadRequest') : undefined;
-    ground.proxy.fault = all(noCRC, locked('content-md5'), disabled);
+    env.proxy.fault = all(noCRC, locked('content-md5'), disabled);
     const refusal = { code: 'Refused', cause: { name: 'KMS.DisabledException' } };
     await expect((await open()).write('other/db', bodyOfSize(size))).rejects.toMatchObject(refusal);
   });
 
   test('that hangs up on a write with wrong keys names the keys', async () => {
-    ground.proxy.fault = (seen) => (isPut(seen) ? 'reset' : s3Error(403, 'SignatureDoesNotMatch'));
+    env.proxy.fault = (seen) => (isPut(seen) ? 'reset' : s3Error(403, 'SignatureDoesNotMatch'));
     const refusal = { code: 'Refused', message: expect.stringContaining('`s3.credentialsSecret`') };
     await expect((await open()).write('keys/db', bytesOf('text'))).rejects.toMatchObject(refusal);
   });
 
   test('that hangs up on a key that only writes is unreachable', async () => {
-    ground.proxy.fault = (seen) => (isPut(seen) ? 'reset' : denied);
+    env.proxy.fault = (seen) => (isPut(seen) ? 'reset' : denied);
     await expect((await open()).write('rights/db', bytesOf('text'))).rejects.toMatchObject(
       storeErrorWith('Unreachable'),
     );
   });
 
   test('gets parts that follow the size of the database, and each of them once', async () => {
-    ground.proxy.fault = faultTimes(1, nthRequests(isPart, 2), { status: 503 });
+    env.proxy.fault = faultTimes(1, nthRequests(isPart, 2), { status: 503 });
     await (await open()).write('large/db', bodyOfSize(30 << 20), 100 * 2 ** 30);
-    const sizes = ground.proxy.seen.filter(isPart).map(({ size }) => size >> 20);
+    const sizes = env.proxy.seen.filter(isPart).map(({ size }) => size >> 20);
     expect(new Set(sizes)).toEqual(new Set([12, 6]));
     expect(sizes).toHaveLength(4);
   });
@@ -151,7 +151,7 @@ describe('a bucket', () => {
     await expect((await open()).write('huge/db', bodyOfSize(size), 6 * 2 ** 40)).rejects.toMatchObject(
       storeErrorWith('Refused'),
     );
-    expect(ground.proxy.seen).toEqual([]);
+    expect(env.proxy.seen).toEqual([]);
   });
 
   test.each<[string, CannedResponse]>([
@@ -159,7 +159,7 @@ describe('a bucket', () => {
     ['spaces behind the status 200', { status: 200, body: '<?xml version="1.0" encoding="UTF-8"?>\n   ' }],
     ['a conflict', s3Error(409, 'ConditionalRequestConflict')],
   ])('that answers the last request with %s is asked again', async (_, answer) => {
-    ground.proxy.fault = faultTimes(1, isCompletion, answer);
+    env.proxy.fault = faultTimes(1, isCompletion, answer);
     const store = await open();
     const name = `${(count += 1)}.db`;
     await store.write(name, bodyOfSize(size));
@@ -169,7 +169,7 @@ describe('a bucket', () => {
   test.each([s3Error(404, 'NoSuchUpload'), s3Error(412, 'PreconditionFailed')])(
     'that answers $status after its last answer was lost has the object',
     async (answer) => {
-      ground.proxy.fault = all(faultTimes(1, isCompletion, 'lostAnswer'), (seen) =>
+      env.proxy.fault = all(faultTimes(1, isCompletion, 'lostAnswer'), (seen) =>
         isCompletion(seen) ? answer : undefined,
       );
       const store = await open();
@@ -180,7 +180,7 @@ describe('a bucket', () => {
   );
 
   test('that has lost the upload needs no person', async () => {
-    ground.proxy.fault = (seen) => (isLast(seen) ? s3Error(404, 'NoSuchUpload') : undefined);
+    env.proxy.fault = (seen) => (isLast(seen) ? s3Error(404, 'NoSuchUpload') : undefined);
     await expect((await open()).write('lost/db', bodyOfSize(size))).rejects.toMatchObject(
       storeErrorWith('Unreachable'),
     );
@@ -189,7 +189,7 @@ describe('a bucket', () => {
   test('whose clock is ahead is asked again', async () => {
     const skewed = s3Error(403, 'RequestTimeTooSkewed');
     const date = new Date(Date.now() + 600_000).toUTCString();
-    ground.proxy.fault = faultTimes(1, anyRequest, { ...skewed, headers: { ...skewed.headers, date } });
+    env.proxy.fault = faultTimes(1, anyRequest, { ...skewed, headers: { ...skewed.headers, date } });
     expect(await (await open()).list('clock/')).toEqual([]);
   });
 });

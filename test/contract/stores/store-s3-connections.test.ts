@@ -25,7 +25,7 @@ jest.setTimeout(90_000);
 const password = 'pass/word#1';
 const before = { environment: { ...process.env }, authorities: getCACertificates() };
 
-let ground: FaultyTestEnv;
+let env: FaultyTestEnv;
 let ca: string;
 let leaf: KeyPair;
 /** The store with TLS, and the service for tokens. */
@@ -41,9 +41,9 @@ beforeAll(async () => {
   const common = await issueAuthority('public', lifetime);
   setDefaultCACertificates([common.certificate]);
   [ca, leaf] = [own.certificate, await issueLeaf(own, request)];
-  ground = await startS3TestEnv();
+  env = await startS3TestEnv();
   [secure, tokens] = [await FaultyProxy.start(leaf), await FaultyProxy.start(await issueLeaf(common, request))];
-  secure.target = ground.proxy.target;
+  secure.target = env.proxy.target;
   forward = await startForwardProxy(`me:${password}`);
   folder = await mkdtemp(join(tmpdir(), 'identity-'));
   await writeFile(join(folder, 'token'), 'the token of the Pod');
@@ -51,13 +51,13 @@ beforeAll(async () => {
 
 afterEach(() => {
   process.env = { ...before.environment };
-  for (const server of [secure, tokens, ground.proxy]) server.reset();
+  for (const server of [secure, tokens, env.proxy]) server.reset();
   forward.targets.length = 0;
 });
 
 afterAll(async () => {
   setDefaultCACertificates(before.authorities);
-  await Promise.all([secure, tokens, forward, ground].map((server) => server.close()));
+  await Promise.all([secure, tokens, forward, env].map((server) => server.close()));
   await rm(folder, { recursive: true });
 });
 
@@ -106,9 +106,9 @@ describe('a mistake is reported with its field, and not tried again', () => {
   });
 
   test('https for http', async () => {
-    const store = await open(`https://127.0.0.1:${ground.proxy.port}`, {});
+    const store = await open(`https://127.0.0.1:${env.proxy.port}`, {});
     expect(await failureOf(store)).toMatchObject(naming('Unreachable', '`s3.endpoint`'));
-    expect(ground.proxy.connections).toBe(1);
+    expect(env.proxy.connections).toBe(1);
   });
 
   test('a certificate without the bucket in its names', async () => {
@@ -128,8 +128,8 @@ describe('a proxy', () => {
 
   test('in HTTP_PROXY passes the requests on', async () => {
     process.env['HTTP_PROXY'] = proxyURL();
-    await expectWorking(await open(`http://store.test:${ground.proxy.port}`));
-    expect(new Set(forward.targets)).toEqual(new Set([`store.test:${ground.proxy.port}`]));
+    await expectWorking(await open(`http://store.test:${env.proxy.port}`));
+    expect(new Set(forward.targets)).toEqual(new Set([`store.test:${env.proxy.port}`]));
   });
 
   test('is not used for a store in NO_PROXY', async () => {
@@ -194,8 +194,8 @@ describe('a cloud identity', () => {
   });
 
   test('of the node is not asked through the proxy', async () => {
-    ground.proxy.fault = () => ({ status: 200, body: JSON.stringify({ ...keys, Token: '' }) });
-    const node = { AWS_CONTAINER_CREDENTIALS_FULL_URI: `http://127.0.0.1:${ground.proxy.port}/` };
+    env.proxy.fault = () => ({ status: 200, body: JSON.stringify({ ...keys, Token: '' }) });
+    const node = { AWS_CONTAINER_CREDENTIALS_FULL_URI: `http://127.0.0.1:${env.proxy.port}/` };
     await expectWorking(await openWithIdentity({ ...node, HTTP_PROXY: proxyURL(), HTTPS_PROXY: proxyURL() }), 100);
     expect(new Set(forward.targets)).toEqual(new Set([`127.0.0.1:${secure.port}`]));
   });

@@ -17,15 +17,15 @@ export function storeContract(name: string, prepare: () => Promise<StoreTestEnv>
   describe(`store, ${name}`, () => {
     // For a small machine that runs several servers at once.
     jest.setTimeout(90_000);
-    let ground: StoreTestEnv;
+    let env: StoreTestEnv;
     let store: Store;
 
     beforeAll(async () => {
-      ground = await prepare();
-      store = await openStoreWith(ground.destination, ground.credentials, { volume: ground.volume });
+      env = await prepare();
+      store = await openStoreWith(env.destination, env.credentials, { volume: env.volume });
     });
 
-    afterAll(() => ground.close());
+    afterAll(() => env.close());
 
     const namesIn = async (prefix: string) => (await store.list(prefix)).map(({ name }) => name);
     const write = (name: string, text: string) => store.write(name, bytesOf(text));
@@ -99,7 +99,7 @@ export function storeContract(name: string, prepare: () => Promise<StoreTestEnv>
       await store.clean('other/');
       await store.clean('clean/');
       goOn();
-      expect(await written).toBe(ground.cleans ? 'failed' : 'written');
+      expect(await written).toBe(env.cleans ? 'failed' : 'written');
       expect(await textOf(store.read('clean/kept'))).toBe('text');
     });
 
@@ -113,37 +113,37 @@ export function storeContract(name: string, prepare: () => Promise<StoreTestEnv>
     });
 
     test('without its bucket the store refuses, and says so', async () => {
-      const other = await openStoreWith(ground.missing, ground.credentials, { volume: `${ground.volume}-missing` });
+      const other = await openStoreWith(env.missing, env.credentials, { volume: `${env.volume}-missing` });
       await expect(other.write('a', bytesOf('text'))).rejects.toMatchObject(storeErrorWith('Refused'));
       await expect(other.write('a', bodyOfSize(20 * megabytes))).rejects.toMatchObject(storeErrorWith('Refused'));
       await expect(other.list('a')).rejects.toMatchObject(storeErrorWith('Refused'));
     });
 
     test('wrong credentials are refused, and not shown', async () => {
-      if (ground.wrong === undefined) return;
-      const other = await openStoreWith(ground.destination, ground.wrong);
+      if (env.wrong === undefined) return;
+      const other = await openStoreWith(env.destination, env.wrong);
       const error = await other.write('a', bytesOf('text')).catch((error: unknown) => error);
       expect(error).toMatchObject(storeErrorWith('Refused'));
-      for (const value of Object.values(ground.wrong)) expect(String(error)).not.toContain(value);
+      for (const value of Object.values(env.wrong)) expect(String(error)).not.toContain(value);
       // A store can answer and hang up while the body is still on its way.
       await expect(other.write('a', bodyOfSize(8 * megabytes))).rejects.toMatchObject(storeErrorWith('Refused'));
     });
 
     test('a Secret without its keys is refused, with the name of the key', async () => {
-      const [key] = Object.keys(ground.credentials);
+      const [key] = Object.keys(env.credentials);
       if (key === undefined) return;
-      await expect(openStoreWith(ground.destination, {})).rejects.toMatchObject({
+      await expect(openStoreWith(env.destination, {})).rejects.toMatchObject({
         code: 'Refused',
         message: `The Secret credentials does not exist, or has no value for ${key}.`,
       });
     });
 
     test('a server that ends in the middle is unreachable', async () => {
-      if (ground.stop === undefined) return;
+      if (env.stop === undefined) return;
       const { body, reached, goOn } = pausedBody(40 * megabytes);
       const written = store.write('gone/db', body).catch((error: unknown) => error);
       await reached;
-      await ground.stop();
+      await env.stop();
       goOn();
       expect(await written).toMatchObject(storeErrorWith('Unreachable'));
       await expect(store.list('')).rejects.toMatchObject(storeErrorWith('Unreachable'));

@@ -17,39 +17,39 @@ export const shop = { ...at, name: 'shop' };
 
 /** An operator with a cluster that has these settings. `pullSecrets`: of the Pod of the operator. */
 export async function operatorWith(spec: SpecChanges = {}, pullSecrets: readonly string[] = []) {
-  const ground = new SnapshotTestEnv();
-  await ground.createSurroundings();
+  const env = new SnapshotTestEnv();
+  await env.createSurroundings();
   const own = { namespace: 'operators', name: 'op' };
-  const { spec: { containers = [] } = {} } = await ground.others.get(podKind, own);
-  ground.others.remove(podKind, own);
+  const { spec: { containers = [] } = {} } = await env.others.get(podKind, own);
+  env.others.remove(podKind, own);
   const imagePullSecrets = pullSecrets.map((name) => ({ name }));
-  await ground.others.create(podKind, { metadata: own, spec: { containers, imagePullSecrets } });
-  await ground.createCluster();
-  await ground.others.patch(etcdClusters, shop, { spec });
-  return { ground, operator: new SnapshotControllerHarness(ground) };
+  await env.others.create(podKind, { metadata: own, spec: { containers, imagePullSecrets } });
+  await env.createCluster();
+  await env.others.patch(etcdClusters, shop, { spec });
+  return { env, operator: new SnapshotControllerHarness(env) };
 }
 
 export type OperatorFixture = Awaited<ReturnType<typeof operatorWith>>;
 
 async function storeSnapshot(
-  { ground, operator }: OperatorFixture,
+  { env, operator }: OperatorFixture,
   spec: Partial<EtcdSnapshotSpec>,
   name?: string,
 ): Promise<void> {
-  await ground.create(spec, name);
-  while ((await ground.snapshot(name))?.status?.location === undefined) {
+  await env.create(spec, name);
+  while ((await env.snapshot(name))?.status?.location === undefined) {
     await operator.pass();
-    await ground.agentsAnswer(storedAnswer);
+    await env.agentsAnswer(storedAnswer);
   }
 }
 
-export async function deleteSnapshot({ ground }: OperatorFixture, name = at.name): Promise<void> {
-  await ground.others.delete(etcdSnapshots, { ...at, name }, (await ground.snapshot(name))?.metadata?.uid ?? '');
+export async function deleteSnapshot({ env }: OperatorFixture, name = at.name): Promise<void> {
+  await env.others.delete(etcdSnapshots, { ...at, name }, (await env.snapshot(name))?.metadata?.uid ?? '');
 }
 
 /** After each of these, the next reconcile creates the Pod of this kind. */
 export const prepareFor = {
-  snapshot: ({ ground }: OperatorFixture) => ground.create(),
+  snapshot: ({ env }: OperatorFixture) => env.create(),
   verification: (working: OperatorFixture) => storeSnapshot(working, { verify: 'Restore' }),
   async deletion(working: OperatorFixture) {
     await storeSnapshot(working, { deletionPolicy: 'Delete' });
@@ -58,7 +58,7 @@ export const prepareFor = {
   },
   async 'deletion without the cluster'(working: OperatorFixture) {
     await prepareFor.deletion(working);
-    working.ground.others.remove(etcdClusters, shop);
+    working.env.others.remove(etcdClusters, shop);
   },
 };
 
@@ -76,15 +76,15 @@ export async function podFor(kind: PodKind, spec?: SpecChanges, pullSecrets?: re
   return onlyAgentPod(working);
 }
 
-export async function onlyAgentPod({ ground, operator }: OperatorFixture): Promise<Pod> {
-  const [pod, other] = await ground.agents();
+export async function onlyAgentPod({ env, operator }: OperatorFixture): Promise<Pod> {
+  const [pod, other] = await env.agents();
   if (pod === undefined || other !== undefined) throw new Error('not one agent', { cause: operator.errors });
   return pod;
 }
 
-async function podOfMember(kind: PodKind, { ground }: OperatorFixture): Promise<Pod> {
-  const object = await ground.others.get(etcdClusters, shop);
-  const program = (await resolveAgentProgram(ground.kube, agentSource)) ?? foundSnapshot.program;
+async function podOfMember(kind: PodKind, { env }: OperatorFixture): Promise<Pod> {
+  const object = await env.others.get(etcdClusters, shop);
+  const program = (await resolveAgentProgram(env.kube, agentSource)) ?? foundSnapshot.program;
   const cluster = clusterNameOf(object, 'cluster.local');
   const member = 'shop-aaaaa';
   const version = '3.6.16';

@@ -102,6 +102,14 @@ interface Settings {
   readonly replica?: string;
 }
 
+const storedSnapshot = { manifest: hostileText, time: hostileText, revision: '1', bytes: 1, version: hostileText };
+const inventory = [{ clusterID: hostileText, revision: '1', windows: [], snapshots: [storedSnapshot] }];
+const terminated = { exitCode: 0, message: '{"ok":true}' };
+const finishedAgent = {
+  spec: { containers: [{ name: 'agent' }] },
+  status: { containerStatuses: [{ name: 'agent', state: { terminated } }] },
+};
+
 export class HostileKubectl extends Kubectl {
   readonly calls: (readonly string[])[] = [];
   readonly settings: Settings;
@@ -150,6 +158,8 @@ export class HostileKubectl extends Kubectl {
       etcdusers: () => ({ ...user, items: [user] }),
       etcdsnapshots: () => ({ spec: { clusterName: hostileText } }),
       etcdoperations: () => ({ status: this.#polls++ === 0 ? words : finishedOperation }),
+      logs: () => ({ inventory }),
+      'pod/': () => finishedAgent,
       statefulsets: () => statefulSet,
     };
     return Object.entries(answers).find(([start]) => has(start))?.[1]() ?? { items: [] };

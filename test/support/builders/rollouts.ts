@@ -23,7 +23,7 @@ export const outdated = (short: string, ...modifiers: readonly MemberModifier[])
 export const allOutdated = members(outdated('a'), outdated('b'), outdated('c'));
 
 export const restarts = (name: string) =>
-  ({ kind: 'act', reason: 'RestartingMember', steps: [`EvictPod ${name}`] }) as const;
+  ({ kind: 'act', reason: 'RestartingMember', steps: [`DryRunPod ${name}`, `EvictPod ${name}`] }) as const;
 export const waits = (reason: string) => ({ kind: 'wait', reason, holds: [] }) as const;
 
 /** A maintenance window of one hour. The observation is at midnight. */

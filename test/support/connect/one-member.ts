@@ -39,7 +39,7 @@ export class SingleMemberSite implements Site, AsyncDisposable {
     const issuer = await issueAuthority('first CA', lifetime);
     const version = minor ?? minorOf(clusterOf(guide).spec.version ?? '') ?? '3.6';
     const members = await SecuredMembers.create(version, [issuer]);
-    const [place = members.ground.place('a')] = members.places;
+    const [place = members.env.place('a')] = members.places;
     const member = new SingleMemberSite(guide, members, place, issuer);
     await member.#start();
     await member.#addUsers();
@@ -72,7 +72,7 @@ export class SingleMemberSite implements Site, AsyncDisposable {
   /** Clients must connect again. */
   async restart(): Promise<void> {
     // A member that ends in order waits some seconds for open watches.
-    await this.#members.ground.stop(this.#place);
+    await this.#members.env.stop(this.#place);
     await this.#start();
   }
 
@@ -122,7 +122,7 @@ export class SingleMemberSite implements Site, AsyncDisposable {
   }
 
   async #start(): Promise<void> {
-    this.#members.ground.start(this.#place, { state: 'new', members: [this.#place], token: 't' });
+    this.#members.env.start(this.#place, { state: 'new', members: [this.#place], token: 't' });
     await this.issue(tlsNames(this.#name).operator, 'root');
     await until('the member to answer', async () => ({ is: await this.asRoot('get', 'key') }), 60);
   }

@@ -38,8 +38,8 @@ const timesOf = (plan: NonNullable<NonNullable<EtcdCluster['status']>['plan']>, 
 
 function formatRelativeTime(ms: number): string {
   const seconds = Math.round(Math.abs(ms) / 1000);
-  const words = seconds < 120 ? `${String(seconds)} s` : `${String(Math.floor(seconds / 60))} min`;
-  return ms <= 0 ? `${words} ago` : `in ${words}`;
+  const text = seconds < 120 ? `${String(seconds)} s` : `${String(Math.floor(seconds / 60))} min`;
+  return ms <= 0 ? `${text} ago` : `in ${text}`;
 }
 
 const eventLine = ({ type, reason, message }: EventContent): string =>

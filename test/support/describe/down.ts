@@ -12,30 +12,30 @@ const fatal = JSON.stringify({
 });
 
 const crashAll = async (s: Scene, count: number): Promise<void> => {
-  for (const name of (await s.members()).slice(0, count)) s.ground.kubelet.crash(name, killed);
+  for (const name of (await s.members()).slice(0, count)) s.env.kubelet.crash(name, killed);
 };
 
 const eachHost = async (s: Scene, does: (host: string) => void): Promise<void> => {
   for (const name of await s.members()) does(s.host(name));
 };
 
-const nodeOfFollower = async (s: Scene): Promise<string> => s.ground.kubelet.nodeOf(await s.follower());
+const nodeOfFollower = async (s: Scene): Promise<string> => s.env.kubelet.nodeOf(await s.follower());
 
 export const outageSituations: readonly Situation[] = [
   {
     title: 'a follower is killed for its memory limit',
-    happens: async (s) => s.ground.kubelet.crash(await s.follower(), killed),
+    happens: async (s) => s.env.kubelet.crash(await s.follower(), killed),
     until: 'MemberDown',
   },
   {
     title: 'a follower crashes with an error',
-    happens: async (s) => s.ground.kubelet.crash(await s.follower(), { message: fatal }),
+    happens: async (s) => s.env.kubelet.crash(await s.follower(), { message: fatal }),
     until: 'MemberDown',
   },
   {
     title: 'a follower crashes, and the spec forbids replacements',
     spec: { recovery: { replaceAfter: 'Never' } },
-    happens: async (s) => s.ground.kubelet.crash(await s.follower(), { message: fatal }),
+    happens: async (s) => s.env.kubelet.crash(await s.follower(), { message: fatal }),
     until: 'MemberDown',
   },
   { title: 'two of three are down', happens: (s) => crashAll(s, 2), until: 'QuorumLost' },
@@ -46,44 +46,44 @@ export const outageSituations: readonly Situation[] = [
     happens: (s) => crashAll(s, 1),
     until: 'QuorumLost',
   },
-  { title: 'all Pods are deleted', happens: (s) => s.ground.deletePods(), until: 'WaitingForQuorum', passes: true },
+  { title: 'all Pods are deleted', happens: (s) => s.env.deletePods(), until: 'WaitingForQuorum', passes: true },
   {
     title: 'a follower hangs',
-    happens: async (s) => s.ground.etcd.cutOff(s.host(await s.follower())),
+    happens: async (s) => s.env.etcd.cutOff(s.host(await s.follower())),
     until: 'MemberDown',
   },
   {
     title: 'a follower hangs and its probes fail',
     async happens(s) {
-      s.ground.etcd.cutOff(s.host(await s.follower()));
-      s.ground.kubelet.failProbes(await s.follower());
+      s.env.etcd.cutOff(s.host(await s.follower()));
+      s.env.kubelet.failProbes(await s.follower());
     },
   },
-  { title: 'all hang', happens: (s) => eachHost(s, (host) => s.ground.etcd.cutOff(host)), until: 'Unreachable' },
+  { title: 'all hang', happens: (s) => eachHost(s, (host) => s.env.etcd.cutOff(host)), until: 'Unreachable' },
   {
     title: 'the operator cannot reach one member',
-    happens: async (s) => s.ground.etcd.hide(s.host(await s.follower())),
+    happens: async (s) => s.env.etcd.hide(s.host(await s.follower())),
     until: 'MemberDown',
   },
   {
     title: 'the operator cannot reach any member',
-    happens: (s) => eachHost(s, (host) => s.ground.etcd.hide(host)),
+    happens: (s) => eachHost(s, (host) => s.env.etcd.hide(host)),
     until: 'Unreachable',
   },
   {
     title: 'the node of a follower is down',
-    happens: async (s) => s.ground.kubelet.loseNode(await nodeOfFollower(s)),
+    happens: async (s) => s.env.kubelet.loseNode(await nodeOfFollower(s)),
     until: 'MemberDown',
   },
   {
     title: 'the node of the leader is down',
-    happens: async (s) => s.ground.kubelet.loseNode(s.ground.kubelet.nodeOf(await s.leader())),
+    happens: async (s) => s.env.kubelet.loseNode(s.env.kubelet.nodeOf(await s.leader())),
     until: 'MemberDown',
   },
   {
     title: 'a follower is down, and its replacement is created',
     async happens(s) {
-      await s.ground.kubelet.loseNode(await nodeOfFollower(s));
+      await s.env.kubelet.loseNode(await nodeOfFollower(s));
       await s.advanceMinutes(5);
     },
     until: 'WaitingForReplacement',
@@ -92,8 +92,8 @@ export const outageSituations: readonly Situation[] = [
   {
     title: 'a follower is down, and its replacement finds no node',
     async happens(s) {
-      await s.ground.kubelet.loseNode(await nodeOfFollower(s));
-      s.ground.kubelet.breakNew({ unschedulable: noNodeMessage });
+      await s.env.kubelet.loseNode(await nodeOfFollower(s));
+      s.env.kubelet.breakNew({ unschedulable: noNodeMessage });
       await s.advanceMinutes(6);
     },
     until: 'WaitingForReplacement',
@@ -101,7 +101,7 @@ export const outageSituations: readonly Situation[] = [
   {
     title: 'a Pod stays in Terminating on a node that is down',
     async happens(s) {
-      await s.ground.kubelet.loseNode(await nodeOfFollower(s));
+      await s.env.kubelet.loseNode(await nodeOfFollower(s));
       await s.remove(podKind, await s.follower());
     },
     until: 'WaitingForDeletedPods',
@@ -109,7 +109,7 @@ export const outageSituations: readonly Situation[] = [
   {
     title: 'the Pod of a member that was replaced stays in Terminating',
     async happens(s) {
-      await s.ground.kubelet.loseNode(await nodeOfFollower(s));
+      await s.env.kubelet.loseNode(await nodeOfFollower(s));
       await s.advanceMinutes(6);
     },
     until: 'WaitingForRemovedPod',
@@ -118,7 +118,7 @@ export const outageSituations: readonly Situation[] = [
     title: 'the Node of a member is deleted',
     async happens(s) {
       const node = await nodeOfFollower(s);
-      await s.ground.kubelet.loseNode(node);
+      await s.env.kubelet.loseNode(node);
       await s.remove(nodeKind, node);
     },
     until: 'MemberDown',
@@ -126,8 +126,8 @@ export const outageSituations: readonly Situation[] = [
   {
     title: 'two of three nodes are down',
     async happens(s) {
-      await s.ground.kubelet.loseNode('node-1');
-      await s.ground.kubelet.loseNode('node-2');
+      await s.env.kubelet.loseNode('node-1');
+      await s.env.kubelet.loseNode('node-2');
     },
     until: 'QuorumLost',
   },
@@ -138,7 +138,7 @@ export const outageSituations: readonly Situation[] = [
   {
     title: 'the node of the only member is cordoned',
     spec: { size: 1 },
-    happens: async (s) => cordon(s, s.ground.kubelet.nodeOf(await s.leader())),
+    happens: async (s) => cordon(s, s.env.kubelet.nodeOf(await s.leader())),
     until: 'WaitingForReplacement',
     passes: true,
   },
@@ -148,5 +148,5 @@ export const noNodeMessage = '0/3 nodes are available: 3 Insufficient memory. pr
 
 async function cordon(s: Scene, name: string): Promise<void> {
   const unschedulable = { metadata: {}, spec: { unschedulable: true } };
-  await s.ground.others.patch(nodeKind, { name }, unschedulable);
+  await s.env.others.patch(nodeKind, { name }, unschedulable);
 }

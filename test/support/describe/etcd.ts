@@ -23,25 +23,25 @@ const idOf = async (s: Scene, name: string): Promise<bigint> =>
 
 async function raiseAlarmOnFollower(s: Scene, type: 'NOSPACE' | 'CORRUPT' | 'UNKNOWN'): Promise<void> {
   const name = await s.follower();
-  s.ground.etcd.raiseAlarm(s.host(name), { memberID: await idOf(s, name), type });
+  s.env.etcd.raiseAlarm(s.host(name), { memberID: await idOf(s, name), type });
 }
 
 /** Each of them has other data than all others. */
 async function damageAndRestart(s: Scene, members: readonly string[]): Promise<void> {
-  for (const name of members) await corruptDisk(s.ground, name, `a value of ${name}`);
-  await s.ground.deletePods();
+  for (const name of members) await corruptDisk(s.env, name, `a value of ${name}`);
+  await s.env.deletePods();
 }
 
 const foreignPeerURL = 'http://10.9.9.9:2380';
 
 async function addByHand(s: Scene): Promise<MemberListEntry> {
-  const { member } = await s.ground.etcd.addLearner(await leaderAt(s), foreignPeerURL);
+  const { member } = await s.env.etcd.addLearner(await leaderAt(s), foreignPeerURL);
   return member;
 }
 
 async function startForeignMember(s: Scene, { id }: MemberListEntry): Promise<void> {
   const at = await leaderAt(s);
-  const list = await s.ground.etcd.members(at);
+  const list = await s.env.etcd.members(at);
   const initialCluster = list.map((m) => `${m.id === id ? 'stranger' : m.name}=${m.peerURLs.join()}`).join();
   const start = {
     host: '10.9.9.9',
@@ -51,14 +51,14 @@ async function startForeignMember(s: Scene, { id }: MemberListEntry): Promise<vo
     token: '',
     version: '3.6.16',
   };
-  s.ground.etcd.start({ ...start, state: 'existing', disk: new FakeDisk() });
-  s.ground.etcd.tick(3);
+  s.env.etcd.start({ ...start, state: 'existing', disk: new FakeDisk() });
+  s.env.etcd.tick(3);
 }
 
 /** The cluster grows from one to three, and `does` stops its learner. */
 async function holdLearner(s: Scene, does: (host: string) => void): Promise<void> {
   await s.edit({ size: 3 });
-  while ((await s.learner()) === '' || !s.ground.etcd.isRunning(s.host(await s.learner()))) await s.tick();
+  while ((await s.learner()) === '' || !s.env.etcd.isRunning(s.host(await s.learner()))) await s.tick();
   does(s.host(await s.learner()));
 }
 
@@ -66,7 +66,7 @@ export const etcdSituations: readonly Situation[] = [
   {
     title: 'NOSPACE',
     async happens(s) {
-      s.ground.etcd.fill(s.host(await s.follower()), { live: 3_600_000_000, old: 0 });
+      s.env.etcd.fill(s.host(await s.follower()), { live: 3_600_000_000, old: 0 });
       await raiseAlarmOnFollower(s, 'NOSPACE');
     },
     until: 'NoSpace',
@@ -74,7 +74,7 @@ export const etcdSituations: readonly Situation[] = [
   {
     title: 'a database is full of old values',
     async happens(s) {
-      s.ground.etcd.bloat(s.host(await s.follower()));
+      s.env.etcd.bloat(s.host(await s.follower()));
       await raiseAlarmOnFollower(s, 'NOSPACE');
     },
     until: 'FreeingSpace',
@@ -83,9 +83,9 @@ export const etcdSituations: readonly Situation[] = [
   {
     title: 'a person defragments a member',
     async happens(s) {
-      s.ground.etcd.space.ticks = 20;
+      s.env.etcd.space.ticks = 20;
       const host = s.host(await s.follower());
-      await s.ground.etcd.defragment({ host, serverName: host });
+      await s.env.etcd.defragment({ host, serverName: host });
     },
     until: 'Defragmenting',
   },
@@ -102,7 +102,7 @@ export const etcdSituations: readonly Situation[] = [
   },
   {
     title: 'the check at the start finds different data',
-    happens: async (s) => s.ground.kubelet.crash(await s.follower(), { message: inconsistent }),
+    happens: async (s) => s.env.kubelet.crash(await s.follower(), { message: inconsistent }),
     until: 'ReplacingCorrupt',
     passes: true,
   },
@@ -127,8 +127,8 @@ export const etcdSituations: readonly Situation[] = [
   {
     title: 'membership lists differ',
     async happens(s) {
-      const list = await s.ground.etcd.members(await leaderAt(s));
-      s.ground.etcd.lie(s.host(await s.follower()), list.slice(0, 2));
+      const list = await s.env.etcd.members(await leaderAt(s));
+      s.env.etcd.lie(s.host(await s.follower()), list.slice(0, 2));
     },
     until: 'MembershipDiverged',
   },
@@ -137,9 +137,9 @@ export const etcdSituations: readonly Situation[] = [
     async happens(s) {
       const stranger = await addByHand(s);
       await startForeignMember(s, stranger);
-      await s.ground.etcd.promote(await leaderAt(s), stranger.id);
+      await s.env.etcd.promote(await leaderAt(s), stranger.id);
       // The operator connects only to Pods. It knows other members only from the list.
-      s.ground.etcd.hide('10.9.9.9');
+      s.env.etcd.hide('10.9.9.9');
     },
     until: 'ForeignMember',
   },
@@ -152,7 +152,7 @@ export const etcdSituations: readonly Situation[] = [
     title: 'a member is removed with etcdctl',
     async happens(s) {
       const id = await idOf(s, await s.follower());
-      await s.ground.etcd.removeMember(await leaderAt(s), id);
+      await s.env.etcd.removeMember(await leaderAt(s), id);
     },
     passes: true,
   },
@@ -160,9 +160,9 @@ export const etcdSituations: readonly Situation[] = [
     title: 'a learner has much to catch up',
     spec: { size: 1 },
     async happens(s) {
-      await holdLearner(s, (host) => s.ground.etcd.holdBack(host, 10_000));
+      await holdLearner(s, (host) => s.env.etcd.holdBack(host, 10_000));
       const at = await leaderAt(s);
-      for (let i = 0; i < 1_234; i += 1) await s.ground.etcd.write(at, `more-${String(i)}`);
+      for (let i = 0; i < 1_234; i += 1) await s.env.etcd.write(at, `more-${String(i)}`);
     },
     until: 'LearnerCatchingUp',
     passes: true,
@@ -171,7 +171,7 @@ export const etcdSituations: readonly Situation[] = [
     title: 'a learner does not answer',
     spec: { size: 1 },
     async happens(s) {
-      await holdLearner(s, (host) => s.ground.etcd.cutOff(host));
+      await holdLearner(s, (host) => s.env.etcd.cutOff(host));
       await s.ticks(10);
     },
     until: 'WaitingForLearner',
@@ -180,7 +180,7 @@ export const etcdSituations: readonly Situation[] = [
     title: 'a learner that makes no progress is removed',
     spec: { size: 1 },
     async happens(s) {
-      await holdLearner(s, (host) => s.ground.etcd.cutOff(host));
+      await holdLearner(s, (host) => s.env.etcd.cutOff(host));
       await s.advanceMinutes(4.5);
     },
     until: 'RemovingLearner',

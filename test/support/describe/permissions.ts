@@ -5,45 +5,45 @@ import type { Situation } from './situation.ts';
 export const permissionSituations: readonly Situation[] = [
   {
     title: 'no permission to list Pods',
-    happens: async (s) => s.ground.kube.forbid('list', 'Pod'),
+    happens: async (s) => s.env.kube.forbid('list', 'Pod'),
     until: 'MissingPermission',
   },
   {
     title: 'no permission to list PVCs and to list Services',
     async happens(s) {
-      s.ground.kube.forbid('list', 'PersistentVolumeClaim');
-      s.ground.kube.forbid('list', 'Service');
+      s.env.kube.forbid('list', 'PersistentVolumeClaim');
+      s.env.kube.forbid('list', 'Service');
     },
     until: 'MissingPermission',
   },
   {
     title: 'no permission to write the status',
     async happens(s) {
-      s.ground.kube.forbid('apply', 'EtcdCluster/status');
-      await s.ground.resize(5);
+      s.env.kube.forbid('apply', 'EtcdCluster/status');
+      await s.env.resize(5);
     },
   },
   {
     title: 'no permission to create Pods',
     async happens(s) {
-      s.ground.kube.forbid('create', 'Pod');
+      s.env.kube.forbid('create', 'Pod');
       await s.remove(podKind, await s.follower());
     },
   },
   {
     title: 'no permission to delete Pods',
     async happens(s) {
-      s.ground.kube.forbid('delete', 'Pod');
-      await s.ground.resize(1);
+      s.env.kube.forbid('delete', 'Pod');
+      await s.env.resize(1);
     },
     until: 'CleaningUpMember',
   },
   {
     title: 'no permission to read Nodes and volumes, and a node is down',
     async happens(s) {
-      s.ground.kube.forbid('get', 'Node');
-      s.ground.kube.forbid('get', 'PersistentVolume');
-      await s.ground.kubelet.loseNode(s.ground.kubelet.nodeOf(await s.follower()));
+      s.env.kube.forbid('get', 'Node');
+      s.env.kube.forbid('get', 'PersistentVolume');
+      await s.env.kubelet.loseNode(s.env.kubelet.nodeOf(await s.follower()));
     },
     until: 'MemberDown',
   },

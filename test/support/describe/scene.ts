@@ -10,28 +10,28 @@ import type { EventContent } from '../../../src/kube/events.ts';
 import { expectAccurateStatus, actualStateOf } from './truth.ts';
 
 export class Scene {
-  readonly ground = new TestEnv();
-  readonly operator = new TestOperator(this.ground, undefined, { random: sequentialRandom() });
+  readonly env = new TestEnv();
+  readonly operator = new TestOperator(this.env, undefined, { random: sequentialRandom() });
   #before: readonly EventContent[] = [];
 
   constructor() {
-    this.ground.kubelet.nodes = 3;
+    this.env.kubelet.nodes = 3;
   }
 
   /** Creates the cluster, and waits until it is settled. */
   async begin(changes: SpecChanges): Promise<void> {
-    await createCluster(this.ground, changes);
-    await reconcileUntil(this.ground, this.operator, async () => isSteady((await this.status()).plan));
+    await createCluster(this.env, changes);
+    await reconcileUntil(this.env, this.operator, async () => isSteady((await this.status()).plan));
     await this.operator.pass();
     this.#before = [...this.operator.events];
   }
 
   /** Reconciles once, checks the status against the real state, and advances the fakes by two seconds. */
   async tick(): Promise<void> {
-    const truth = await actualStateOf(this.ground);
+    const truth = await actualStateOf(this.env);
     await this.operator.pass();
-    if (this.operator.accessDenied === undefined) expectAccurateStatus(truth, await this.ground.cluster());
-    await this.ground.moves();
+    if (this.operator.accessDenied === undefined) expectAccurateStatus(truth, await this.env.cluster());
+    await this.env.moves();
   }
 
   async ticks(count: number): Promise<void> {
@@ -50,7 +50,7 @@ export class Scene {
   /** Advances the clock, and reconciles often enough that no timer is reset. */
   async advanceMinutes(count: number): Promise<void> {
     for (let i = 0; i < count * 2; i += 1) {
-      this.ground.now += 28_000;
+      this.env.now += 28_000;
       await this.tick();
     }
   }
@@ -59,7 +59,7 @@ export class Scene {
   async statusChanges(meanwhile: (i: number) => Promise<void>): Promise<readonly string[]> {
     const changed: string[] = [];
     for (let i = 0; i < 5; i += 1) {
-      this.ground.now += 1_000;
+      this.env.now += 1_000;
       await meanwhile(i);
       const before = await this.#lines();
       await this.operator.pass();
@@ -78,7 +78,7 @@ export class Scene {
   }
 
   async status(): Promise<EtcdClusterStatus> {
-    return (await this.ground.cluster()).status ?? { observedGeneration: -1 };
+    return (await this.env.cluster()).status ?? { observedGeneration: -1 };
   }
 
   async members(is: (m: MemberStatus) => boolean = () => true): Promise<readonly string[]> {
@@ -98,15 +98,15 @@ export class Scene {
   }
 
   host(member: string): string {
-    return this.ground.kubelet.addressOf(member);
+    return this.env.kubelet.addressOf(member);
   }
 
   edit(spec: object): Promise<void> {
-    return editSpec(this.ground, spec);
+    return editSpec(this.env, spec);
   }
 
   async remove<T extends KubeObject>(kind: Kind<T>, name: string): Promise<void> {
-    await this.ground.others.delete(kind, kind.namespaced ? { ...at, name } : { name }, '');
+    await this.env.others.delete(kind, kind.namespaced ? { ...at, name } : { name }, '');
   }
 
   async loseVolume(member: string): Promise<void> {

@@ -20,12 +20,12 @@ export interface ActualState {
   readonly open: boolean;
 }
 
-export async function actualStateOf(ground: TestEnv): Promise<ActualState> {
-  const { leads, voters, serving } = ground.etcd.truth();
+export async function actualStateOf(env: TestEnv): Promise<ActualState> {
+  const { leads, voters, serving } = env.etcd.truth();
   const ours = voters.filter((name) => name.startsWith('shop-'));
-  const ending = await shuttingDown(ground);
+  const ending = await shuttingDown(env);
   const stays = serving.filter((address) => !ending.includes(address));
-  const open = (await ground.others.list(podKind, {})).items.some(
+  const open = (await env.others.list(podKind, {})).items.some(
     (pod) => findPodCondition(pod, inQuorumGate)?.status === 'True',
   );
   const count = { voters: voters.length, ours: ours.length, serving: stays.length };

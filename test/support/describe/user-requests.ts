@@ -13,12 +13,12 @@ import { createOperation } from '../loop/operations.ts';
 import type { Scene } from './scene.ts';
 import type { Situation } from './situation.ts';
 
-const resize = (size: number) => (s: Scene) => s.ground.resize(size);
+const resize = (size: number) => (s: Scene) => s.env.resize(size);
 
 /** Another tool has a finalizer on a PVC. */
 async function pinClaim(s: Scene): Promise<void> {
   const pinned = { metadata: { finalizers: ['example.com/backup', 'kubernetes.io/pvc-protection'] } };
-  await s.ground.others.patch(claimKind, { ...at, name: await s.follower() }, pinned);
+  await s.env.others.patch(claimKind, { ...at, name: await s.follower() }, pinned);
 }
 
 export const requestSituations: readonly Situation[] = [
@@ -35,7 +35,7 @@ export const requestSituations: readonly Situation[] = [
   {
     title: 'three become one, the leader leaves',
     async happens(s) {
-      await s.ground.resize(1);
+      await s.env.resize(1);
     },
     until: 'RemovingVoter',
     passes: true,
@@ -44,11 +44,11 @@ export const requestSituations: readonly Situation[] = [
     title: 'one becomes three, and a new member is not ready',
     spec: { size: 1 },
     async happens(s) {
-      s.ground.kubelet.breakNew({ unschedulable: '0/1 nodes are available: 1 node(s) had taints.' });
-      await s.ground.resize(3);
+      s.env.kubelet.breakNew({ unschedulable: '0/1 nodes are available: 1 node(s) had taints.' });
+      await s.env.resize(3);
       await s.until('WaitingForMembers');
       const [first = ''] = await s.members((m) => m.role === 'joining');
-      s.ground.kubelet.mend(first);
+      s.env.kubelet.mend(first);
     },
     until: 'WaitingForThirdMember',
   },
@@ -58,16 +58,16 @@ export const requestSituations: readonly Situation[] = [
     title: 'a cluster is hibernated, and a PVC is deleted while its member runs',
     async happens(s) {
       await s.remove(claimKind, await s.follower());
-      await s.ground.resize(0);
+      await s.env.resize(0);
     },
     until: 'PVCDeleted',
   },
   {
     title: 'a cluster is hibernated, and all PVCs are deleted',
     async happens(s) {
-      await s.ground.resize(0);
+      await s.env.resize(0);
       await s.until('Hibernated');
-      for (const { metadata } of (await s.ground.others.list(claimKind, at)).items)
+      for (const { metadata } of (await s.env.others.list(claimKind, at)).items)
         await s.remove(claimKind, metadata?.name ?? '');
     },
     until: 'DataLost',
@@ -114,7 +114,7 @@ export const requestSituations: readonly Situation[] = [
   {
     title: 'a node has no room for a resize yet',
     async happens(s) {
-      s.ground.kubelet.resizing = 'Deferred';
+      s.env.kubelet.resizing = 'Deferred';
       await s.edit({ resources: { requests: { cpu: '1' } } });
       await s.ticks(2);
     },
@@ -124,7 +124,7 @@ export const requestSituations: readonly Situation[] = [
   {
     title: 'an EtcdOperation asks for a restart',
     async happens(s) {
-      await createOperation(s.ground, 'tonight');
+      await createOperation(s.env, 'tonight');
       await s.until('RestartingMember');
     },
     until: 'CreatingPods',
@@ -136,9 +136,9 @@ export const requestSituations: readonly Situation[] = [
       await s.edit({ etcd: { extraArgs: { 'no-such-flag': 'x' } } });
       await s.until('RestartingMember');
       const first = (await s.status()).step?.target ?? '';
-      s.ground.kubelet.crash(first, { message: 'flag provided but not defined: -no-such-flag', exitCode: 2 });
+      s.env.kubelet.crash(first, { message: 'flag provided but not defined: -no-such-flag', exitCode: 2 });
       await s.ticks(3);
-      s.ground.now += 20_000;
+      s.env.now += 20_000;
     },
     until: 'RolloutStalled',
   },
@@ -146,10 +146,10 @@ export const requestSituations: readonly Situation[] = [
     title: 'the first members do not start',
     spec: 'never',
     async happens(s) {
-      await s.ground.create(3);
+      await s.env.create(3);
       await s.until('WaitingForMembers');
       for (const name of await s.members())
-        s.ground.kubelet.crash(name, { message: 'flag provided but not defined: -no-such-flag', exitCode: 2 });
+        s.env.kubelet.crash(name, { message: 'flag provided but not defined: -no-such-flag', exitCode: 2 });
       await s.until('WaitingForStart');
       await s.advanceMinutes(1);
     },
@@ -166,18 +166,18 @@ export const requestSituations: readonly Situation[] = [
     title: 'a name is taken',
     spec: 'never',
     async happens(s) {
-      await s.ground.others.create(serviceKind, { metadata: { ...at, name: 'shop-client' } });
-      await s.ground.create(3);
+      await s.env.others.create(serviceKind, { metadata: { ...at, name: 'shop-client' } });
+      await s.env.create(3);
     },
     until: 'NameTaken',
   },
   {
     title: 'PVCs of an earlier cluster exist',
     async happens(s) {
-      await deleteCluster(s.ground, 'Background');
-      for (let i = 0; i < 3; i += 1) await s.ground.moves();
+      await deleteCluster(s.env, 'Background');
+      for (let i = 0; i < 3; i += 1) await s.env.moves();
       await s.operator.pass();
-      await createCluster(s.ground, {});
+      await createCluster(s.env, {});
     },
     until: 'RetainedPVCs',
   },
@@ -185,8 +185,8 @@ export const requestSituations: readonly Situation[] = [
     title: 'a deletion waits for a PVC',
     spec: whenDeleted('Delete'),
     async happens(s) {
-      s.ground.kube.forbid('delete', 'PersistentVolumeClaim');
-      await deleteCluster(s.ground, 'Background');
+      s.env.kube.forbid('delete', 'PersistentVolumeClaim');
+      await deleteCluster(s.env, 'Background');
     },
   },
   {
@@ -194,8 +194,8 @@ export const requestSituations: readonly Situation[] = [
     spec: whenDeleted('Delete'),
     async happens(s) {
       await pinClaim(s);
-      await s.ground.kubelet.loseNode(s.ground.kubelet.nodeOf(await s.follower()));
-      await deleteCluster(s.ground, 'Foreground');
+      await s.env.kubelet.loseNode(s.env.kubelet.nodeOf(await s.follower()));
+      await deleteCluster(s.env, 'Foreground');
       await nextTick();
     },
   },
@@ -209,8 +209,8 @@ export const requestSituations: readonly Situation[] = [
     title: 'deletion protection without permission to check it',
     spec: { deletionProtection: true },
     async happens(s) {
-      s.ground.kube.forbid('list', admissionPolicyKind.kind);
-      s.ground.kube.forbid('list', admissionPolicyBindingKind.kind);
+      s.env.kube.forbid('list', admissionPolicyKind.kind);
+      s.env.kube.forbid('list', admissionPolicyBindingKind.kind);
     },
     until: 'ProtectionUnknown',
   },
@@ -218,17 +218,17 @@ export const requestSituations: readonly Situation[] = [
     title: 'the status is lost while the cluster is created',
     spec: 'never',
     async happens(s) {
-      await s.ground.create(3);
+      await s.env.create(3);
       await s.until('WaitingForMembers');
       const empty = { metadata: {}, status: null };
-      await s.ground.others.patch(etcdClusters, at, empty, 'status');
+      await s.env.others.patch(etcdClusters, at, empty, 'status');
     },
     until: 'StatusLost',
   },
   {
     title: 'a cluster is created',
     spec: 'never',
-    happens: (s) => s.ground.create(3),
+    happens: (s) => s.env.create(3),
     until: 'StartingMembers',
     passes: true,
   },

@@ -28,20 +28,20 @@ const settingUp: StartBlocker = { reason: 'ContainerCreating', message: '' };
 /** The Pod of a follower is deleted, and the new one does not start. */
 async function recreatePodWith(s: Scene, why: StartBlocker): Promise<void> {
   const name = await s.follower();
-  s.ground.kubelet.break(name, why);
+  s.env.kubelet.break(name, why);
   await s.remove(podKind, name);
 }
 
 async function grow(s: Scene, why: StartBlocker): Promise<void> {
-  s.ground.kubelet.breakNew(why);
+  s.env.kubelet.breakNew(why);
   await s.edit({ size: 5 });
 }
 
 async function losePersistentVolume(s: Scene, member: string): Promise<void> {
-  const claim = await s.ground.others.get(claimKind, { namespace: 'prod', name: member });
+  const claim = await s.env.others.get(claimKind, { namespace: 'prod', name: member });
   await s.remove(volumeKind, claim.spec?.volumeName ?? '');
   const lost = { metadata: {}, status: { phase: 'Lost' } };
-  await s.ground.others.patch(claimKind, { namespace: 'prod', name: member }, lost, 'status');
+  await s.env.others.patch(claimKind, { namespace: 'prod', name: member }, lost, 'status');
 }
 
 /** The spec asks for larger volumes. Without `allowVolumeExpansion` the StorageClass does not exist. */
@@ -50,12 +50,12 @@ async function requestLargerVolumes(
   { allowVolumeExpansion, driver }: { allowVolumeExpansion?: boolean; driver?: ExpansionBehavior },
 ): Promise<void> {
   if (allowVolumeExpansion !== undefined)
-    await s.ground.others.create(storageClassKind, {
+    await s.env.others.create(storageClassKind, {
       metadata: { name: 'fast' },
       provisioner: 'test',
       allowVolumeExpansion,
     });
-  s.ground.driver.manner = driver ?? 'Online';
+  s.env.driver.manner = driver ?? 'Online';
   await s.edit({ storage: { size: '16Gi' } });
 }
 
@@ -71,7 +71,7 @@ export const volumeAndImageSituations: readonly Situation[] = [
   {
     title: 'a volume is lost, and that of the replacement is not bound',
     async happens(s) {
-      s.ground.kubelet.breakNew({ unschedulable: unbound });
+      s.env.kubelet.breakNew({ unschedulable: unbound });
       await s.loseVolume(await s.follower());
     },
     until: 'WaitingForReplacement',
@@ -106,21 +106,21 @@ export const volumeAndImageSituations: readonly Situation[] = [
     title: 'a disk is wiped',
     async happens(s) {
       const name = await s.follower();
-      s.ground.kubelet.breakNew({ unschedulable: noNodeMessage });
-      await s.ground.kubelet.wipe(name);
-      s.ground.kubelet.kill(name);
+      s.env.kubelet.breakNew({ unschedulable: noNodeMessage });
+      await s.env.kubelet.wipe(name);
+      s.env.kubelet.kill(name);
     },
     until: 'WaitingForReplacement',
   },
   {
     title: 'a volume is full',
-    happens: async (s) => s.ground.kubelet.crash(await s.follower(), { message: diskFullLog, exitCode: 2 }),
+    happens: async (s) => s.env.kubelet.crash(await s.follower(), { message: diskFullLog, exitCode: 2 }),
     until: 'MemberDown',
   },
   {
     title: 'all volumes are full',
     async happens(s) {
-      for (const name of await s.members()) s.ground.kubelet.crash(name, { message: diskFullLog, exitCode: 2 });
+      for (const name of await s.members()) s.env.kubelet.crash(name, { message: diskFullLog, exitCode: 2 });
     },
     until: 'QuorumLost',
   },
@@ -160,7 +160,7 @@ export const volumeAndImageSituations: readonly Situation[] = [
     title: 'volumes cannot grow, and the operator is not allowed to check that',
     spec: fast,
     async happens(s) {
-      s.ground.kube.forbid('get', 'StorageClass');
+      s.env.kube.forbid('get', 'StorageClass');
       await requestLargerVolumes(s, { allowVolumeExpansion: false });
     },
     until: 'GrowingVolume',
@@ -176,8 +176,8 @@ export const volumeAndImageSituations: readonly Situation[] = [
     title: 'the image of a new cluster cannot be pulled',
     spec: 'never',
     async happens(s) {
-      s.ground.kubelet.breakNew(notPulled);
-      await s.ground.create(3);
+      s.env.kubelet.breakNew(notPulled);
+      await s.env.create(3);
     },
     until: 'WaitingForMembers',
     meanwhile: alternatePullErrors,
@@ -186,8 +186,8 @@ export const volumeAndImageSituations: readonly Situation[] = [
     title: 'the image of a new cluster cannot be pulled for minutes',
     spec: 'never',
     async happens(s) {
-      s.ground.kubelet.breakNew(notPulled);
-      await s.ground.create(3);
+      s.env.kubelet.breakNew(notPulled);
+      await s.env.create(3);
       await s.advanceMinutes(5);
     },
     until: 'NewMemberStuck',
@@ -203,8 +203,8 @@ export const volumeAndImageSituations: readonly Situation[] = [
     title: 'a new cluster finds no node',
     spec: 'never',
     async happens(s) {
-      s.ground.kubelet.breakNew({ unschedulable: noNodeMessage });
-      await s.ground.create(3);
+      s.env.kubelet.breakNew({ unschedulable: noNodeMessage });
+      await s.env.create(3);
     },
     until: 'WaitingForMembers',
   },
@@ -212,8 +212,8 @@ export const volumeAndImageSituations: readonly Situation[] = [
     title: 'Kubernetes refuses the Pods of a new cluster',
     spec: 'never',
     async happens(s) {
-      s.ground.kube.forbid('create', 'Pod');
-      await s.ground.create(3);
+      s.env.kube.forbid('create', 'Pod');
+      await s.env.create(3);
     },
   },
   {
@@ -237,7 +237,7 @@ export const volumeAndImageSituations: readonly Situation[] = [
     async happens(s) {
       const name = await s.follower();
       await s.edit({ resources: { requests: { memory: '16Mi' }, limits: { memory: '16Mi' } } });
-      s.ground.kubelet.crash(name, { message: '', exitCode: 137, reason: 'OOMKilled' });
+      s.env.kubelet.crash(name, { message: '', exitCode: 137, reason: 'OOMKilled' });
       await s.remove(podKind, name);
     },
     until: 'RolloutStalled',
@@ -247,7 +247,7 @@ export const volumeAndImageSituations: readonly Situation[] = [
 /** The kubelet reports in turns that a pull has failed, and that it waits. */
 async function alternatePullErrors(s: Scene, i: number): Promise<void> {
   for (const name of await s.members((m) => !m.healthy)) {
-    s.ground.kubelet.break(name, i % 2 === 0 ? backOff : notPulled);
+    s.env.kubelet.break(name, i % 2 === 0 ? backOff : notPulled);
   }
-  await s.ground.kubelet.sync();
+  await s.env.kubelet.sync();
 }

@@ -86,6 +86,8 @@ export const untestedCommands: Readonly<Record<string, string>> = {
   'etcd-operator ': 'runs until the user ends it. test/contract/packaging/package.test.ts does the same',
   'age-keygen ': 'needs the program age',
   'kubectl exec -i upload ': 'needs a Pod of the user',
+  'sha256sum snapshot.db ': 'needs a Pod of the user',
+  'rclone copy ': 'test/contract/stores/stolen-credentials.test.ts runs it',
   'kind ': 'needs Docker',
   'minikube ': 'needs Docker',
   'ctr ': 'the local cluster imports the same archive with the same program',

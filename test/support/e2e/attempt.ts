@@ -9,7 +9,7 @@ import { mostSevereError, type Attempt, type AttemptOutcome } from './runner.ts'
 import type { TestEnv, Scenario, ScenarioRun } from './scenario.ts';
 
 /** Saves what is known of a failure under this name, and answers where. */
-type SaveDiagnostics = (trial: ScenarioRun, name: string, error: unknown) => Promise<string>;
+type SaveDiagnostics = (run: ScenarioRun, name: string, error: unknown) => Promise<string>;
 
 /** Far beyond what any machine needs, as each wait's deadline is. */
 const scenarioTimeoutSeconds = 2400;
@@ -21,25 +21,25 @@ interface Options {
 
 /** `tell` is given what a scenario says while it runs. */
 export function scenarioAttemptOn(
-  ground: TestEnv,
-  tell: (scenario: string, words: string) => void,
+  env: TestEnv,
+  tell: (scenario: string, text: string) => void,
   { save = saveDiagnostics, seconds = scenarioTimeoutSeconds }: Options = {},
 ): Attempt {
   return async (scenario) => {
     // What an earlier run left on a cluster of somebody's must not be in the way.
     const namespace = `e2e-${scenario.name}-${randomBytes(2).toString('hex')}`;
     const checks: (() => Promise<void>)[] = [];
-    const trial: ScenarioRun = {
-      ...ground,
+    const run: ScenarioRun = {
+      ...env,
       namespace,
       logProgress: (words) => tell(scenario.name, words),
       atEnd: (check) => checks.unshift(check),
     };
     const errors = await runWithFinalChecks(
-      () => runWithDeadline(scenario, trial, scenario.timeoutSeconds ?? seconds),
+      () => runWithDeadline(scenario, run, scenario.timeoutSeconds ?? seconds),
       checks,
     );
-    return { ...(await outcomeOfErrors(scenario, trial, errors, save)), ...(await cleanUp(trial, scenario, save)) };
+    return { ...(await outcomeOfErrors(scenario, run, errors, save)), ...(await cleanUp(run, scenario, save)) };
   };
 }
 
@@ -51,35 +51,35 @@ async function runWithFinalChecks(run: () => Promise<void>, checks: (() => Promi
   return errors;
 }
 
-async function runWithDeadline(scenario: Scenario, trial: ScenarioRun, seconds: number): Promise<void> {
-  await createNamespace(trial.api, trial.namespace);
-  watchIdentities(trial);
+async function runWithDeadline(scenario: Scenario, run: ScenarioRun, seconds: number): Promise<void> {
+  await createNamespace(run.api, run.namespace);
+  watchIdentities(run);
   const ended = new AbortController();
   const late = sleep(seconds * 1000, undefined, { signal: ended.signal }).then(() => {
     throw new DeadlineMissed(`not done in ${seconds} s`);
   });
   late.catch(() => undefined);
-  await Promise.race([scenario.run(trial), late]).finally(() => ended.abort());
+  await Promise.race([scenario.run(run), late]).finally(() => ended.abort());
 }
 
 async function outcomeOfErrors(
   scenario: Scenario,
-  trial: ScenarioRun,
+  run: ScenarioRun,
   errors: readonly unknown[],
   save: SaveDiagnostics,
 ): Promise<AttemptOutcome> {
   if (errors.length === 0) return {};
   const error = mostSevereError(errors);
-  for (const other of errors.filter((one) => one !== error)) trial.logProgress(`failed as well: ${String(other)}`);
-  return { error, diagnostics: await save(trial, scenario.name, error) };
+  for (const other of errors.filter((one) => one !== error)) run.logProgress(`failed as well: ${String(other)}`);
+  return { error, diagnostics: await save(run, scenario.name, error) };
 }
 
-async function cleanUp(trial: ScenarioRun, scenario: Scenario, save: SaveDiagnostics): Promise<AttemptOutcome> {
+async function cleanUp(run: ScenarioRun, scenario: Scenario, save: SaveDiagnostics): Promise<AttemptOutcome> {
   try {
-    await removeNamespace(trial.api, trial.namespace);
+    await removeNamespace(run.api, run.namespace);
     return {};
   } catch (error) {
-    const diagnostics = await save(trial, `${scenario.name}-left-behind`, error);
+    const diagnostics = await save(run, `${scenario.name}-left-behind`, error);
     return { left: error instanceof Error ? error.message : String(error), diagnostics };
   }
 }

@@ -20,39 +20,39 @@ export interface ExpectedMembers {
  * and no more of them, all Pods Ready and of this version, and each member answers a linearizable read. Resolves to their names.
  */
 export async function checkMembers(
-  trial: ScenarioRun,
+  run: ScenarioRun,
   cluster: string,
   expected: ExpectedMembers,
 ): Promise<readonly string[]> {
   const names = await until(`${expected.size} Ready Pods of ${cluster}, and nothing left over`, async () => {
-    const all = await memberPods(trial, cluster);
+    const all = await memberPods(run, cluster);
     const found = namesOf(all);
     const ready = all.filter(isReady).length;
     const claimed = [...(expected.inMemory === true ? [] : found), ...(expected.kept ?? [])];
-    const over = await describeLeftovers(trial, cluster, found, claimed);
+    const over = await describeLeftovers(run, cluster, found, claimed);
     const good = all.length === expected.size && ready === expected.size && over === '';
     return good ? { is: found } : { seen: `${all.length} Pods, ${ready} of them Ready${over}` };
   });
-  await Promise.all(names.map((name) => checkMember(trial, name, names, expected.version)));
-  trial.logProgress(`${cluster}: each of ${names.join(', ')} is a voter and answers a linearizable read`);
+  await Promise.all(names.map((name) => checkMember(run, name, names, expected.version)));
+  run.logProgress(`${cluster}: each of ${names.join(', ')} is a voter and answers a linearizable read`);
   return names;
 }
 
 /** The same, of a cluster that is to have kept exactly these members. */
-export async function checkSameMembers(trial: ScenarioRun, cluster: string, names: readonly string[]): Promise<void> {
-  const end = await checkMembers(trial, cluster, { size: names.length });
+export async function checkSameMembers(run: ScenarioRun, cluster: string, names: readonly string[]): Promise<void> {
+  const end = await checkMembers(run, cluster, { size: names.length });
   assertInvariant(end.join() === names.join(), `the members were ${names.join()}, and are ${end.join()}`);
 }
 
 /** Describes PVCs and tickets that differ from the expected ones. Empty if there are none. */
 async function describeLeftovers(
-  trial: ScenarioRun,
+  run: ScenarioRun,
   cluster: string,
   names: readonly string[],
   wanted: readonly string[],
 ) {
-  const claimed = namesOf(await memberClaims(trial, cluster));
-  const tickets = namesOf(await memberTickets(trial, cluster));
+  const claimed = namesOf(await memberClaims(run, cluster));
+  const tickets = namesOf(await memberTickets(run, cluster));
   const words = [
     ...(claimed.join() === [...wanted].sort().join() ? [] : [`the claims ${claimed.join()}`]),
     ...(tickets.join() === names.map((name) => `${name}-ticket`).join() ? [] : [`the tickets ${tickets.join()}`]),
@@ -60,12 +60,12 @@ async function describeLeftovers(
   return words.map((one) => `, ${one}`).join('');
 }
 
-async function checkMember(trial: ScenarioRun, name: string, all: readonly string[], version?: string): Promise<void> {
-  const members = await until(`a linearizable answer of ${name}`, async () => ({ is: await listMembers(trial, name) }));
+async function checkMember(run: ScenarioRun, name: string, all: readonly string[], version?: string): Promise<void> {
+  const members = await until(`a linearizable answer of ${name}`, async () => ({ is: await listMembers(run, name) }));
   const voters = members.filter(({ isLearner }) => !isLearner).map((member) => member.name || 'not started');
   assertInvariant(members.length === voters.length, `${name} lists a learner`);
   assertInvariant(voters.sort().join() === all.join(), `${name} lists the voters ${voters.join()}, not ${all.join()}`);
   if (version === undefined) return;
-  const answered = await statusOf(trial, name);
+  const answered = await statusOf(run, name);
   assertInvariant(answered.version === version, `${name} runs ${answered.version}, not ${version}`);
 }

@@ -1,4 +1,4 @@
-// Records the TCP connections to the Pods of a trial, from the connection tracking of the local nodes. The kernel keeps an entry for at least
+// Records the TCP connections to the Pods of a run, from the connection tracking of the local nodes. The kernel keeps an entry for at least
 // 10 s after its connection has ended, so short connections are recorded too.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NetworkPolicy, Pod } from '../../../src/kube/objects.ts';
@@ -40,15 +40,15 @@ interface Entry extends TrackedConnection {
 const sampleIntervalMs = 1_000;
 
 /** Resolves to a function that ends the recording, and returns all connections since the start. */
-export async function recordConnections(trial: ScenarioRun): Promise<() => Promise<readonly RecordedConnection[]>> {
+export async function recordConnections(run: ScenarioRun): Promise<() => Promise<readonly RecordedConnection[]>> {
   const keyOf = ({ from, fromPort, to, port }: Entry): string => [from, fromPort, to, port].join();
-  const known = new Set((await sampleConnections(trial)).map(keyOf));
+  const known = new Set((await sampleConnections(run)).map(keyOf));
   const seen: (Entry & Pick<RecordedConnection, 'policies'>)[] = [];
   const byAddress = new Map<string, Pod>();
   const ended = new AbortController();
   const note = async (): Promise<void> => {
-    const fresh = (await sampleConnections(trial)).filter((entry) => !known.has(keyOf(entry)));
-    const policies = await trial.api.list(networkPolicyKind, { namespace: trial.namespace });
+    const fresh = (await sampleConnections(run)).filter((entry) => !known.has(keyOf(entry)));
+    const policies = await run.api.list(networkPolicyKind, { namespace: run.namespace });
     for (const entry of fresh) known.add(keyOf(entry));
     seen.push(...fresh.map((entry) => ({ ...entry, policies })));
   };
@@ -56,11 +56,11 @@ export async function recordConnections(trial: ScenarioRun): Promise<() => Promi
     while (!ended.signal.aborted) await work().then(() => sleep(sampleIntervalMs));
   };
   const notePods = async (): Promise<void> => {
-    for await (const { object } of trial.api.watch(podKind, {}, ended.signal))
+    for await (const { object } of run.api.watch(podKind, {}, ended.signal))
       if (object.status?.podIP !== undefined) byAddress.set(object.status.podIP, object);
   };
   const running = Promise.allSettled([repeat(note), repeat(notePods)]);
-  trial.atEnd(async () => ended.abort());
+  run.atEnd(async () => ended.abort());
   return async () => {
     ended.abort();
     const [sampling] = await running;
@@ -68,7 +68,7 @@ export async function recordConnections(trial: ScenarioRun): Promise<() => Promi
     await note();
     return seen.flatMap(({ node, from, to, port, policies }) => {
       const pod = byAddress.get(to);
-      if (pod?.metadata?.namespace !== trial.namespace) return [];
+      if (pod?.metadata?.namespace !== run.namespace) return [];
       return [{ from: byAddress.get(from) ?? from, to: pod, port, isFromNode: isOfNode(node, from), policies }];
     });
   };

@@ -16,17 +16,17 @@ export interface CreationCounts {
 }
 
 /** Begins with what is there. */
-export function countCreations(trial: ScenarioRun, cluster: string): CreationCounts {
+export function countCreations(run: ScenarioRun, cluster: string): CreationCounts {
   const seen = { claims: new Set<string>(), pods: new Set<string>(), memberIDs: new Set<string>() };
   const ended = new AbortController();
   const watching = Promise.all([
-    collectUIDs(trial, claimKind, cluster, seen.claims, ended.signal),
-    collectUIDs(trial, podKind, cluster, seen.pods, ended.signal),
-    pollMemberIDs(trial, cluster, seen.memberIDs, ended.signal),
+    collectUIDs(run, claimKind, cluster, seen.claims, ended.signal),
+    collectUIDs(run, podKind, cluster, seen.pods, ended.signal),
+    pollMemberIDs(run, cluster, seen.memberIDs, ended.signal),
   ]);
-  // It is looked at when the trial ends, also by a trial that fails before.
+  // It is looked at when the run ends, also by a run that fails before.
   watching.catch(() => undefined);
-  trial.atEnd(async () => {
+  run.atEnd(async () => {
     ended.abort();
     await watching;
   });
@@ -52,16 +52,11 @@ async function collectUIDs(
   if (!signal.aborted) throw new Error(`the watch of ${kind.plural} of ${cluster} ended early`);
 }
 
-async function pollMemberIDs(
-  trial: ScenarioRun,
-  cluster: string,
-  ids: Set<string>,
-  signal: AbortSignal,
-): Promise<void> {
+async function pollMemberIDs(run: ScenarioRun, cluster: string, ids: Set<string>, signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
-    // Whoever can't answer now is asked again; the last look at the end of a trial is checkMembers'.
-    const [pod] = (await memberPods(trial, cluster).catch(() => [])).filter(isReady);
-    const found = pod === undefined ? [] : await listMembers(trial, pod.metadata.name).catch(() => []);
+    // Whoever can't answer now is asked again; the last look at the end of a run is checkMembers'.
+    const [pod] = (await memberPods(run, cluster).catch(() => [])).filter(isReady);
+    const found = pod === undefined ? [] : await listMembers(run, pod.metadata.name).catch(() => []);
     for (const { id } of found) ids.add(id);
     await sleep(pollIntervalMs, undefined, { signal }).catch(() => undefined);
   }

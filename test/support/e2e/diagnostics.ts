@@ -13,31 +13,31 @@ const dumpedResources =
   'etcdclusters,etcdoperations,etcdsnapshots,etcdsnapshotschedules,etcdusers,pods,persistentvolumeclaims,configmaps,services,endpointslices,poddisruptionbudgets,events.events.k8s.io';
 
 /** Saves objects, logs and dumps, and returns the folder. If one cannot be read, its file has the error instead. */
-export async function saveDiagnostics(trial: ScenarioRun, scenario: string, error: unknown): Promise<string> {
+export async function saveDiagnostics(run: ScenarioRun, scenario: string, error: unknown): Promise<string> {
   const folder = join(diagnosticsFolder, scenario);
   await rm(folder, { recursive: true, force: true });
   await mkdir(folder, { recursive: true });
   const save = async (file: string, args: readonly string[]) => {
-    const content = await trial.kubectl(args).catch((problem: unknown) => `could not be had: ${String(problem)}`);
+    const content = await run.kubectl(args).catch((problem: unknown) => `could not be had: ${String(problem)}`);
     await writeFile(join(folder, file), content);
   };
-  const here = ['--namespace', trial.namespace];
+  const here = ['--namespace', run.namespace];
   await writeFile(join(folder, 'error.txt'), error instanceof Error ? `${error.stack}\n` : String(error));
   await save('objects.yaml', ['get', dumpedResources, ...here, '--output=yaml']);
   await save('objects.txt', ['get', dumpedResources, ...here, '--output=wide']);
   await save('describe.txt', ['describe', 'etcdclusters,etcdoperations,pods,persistentvolumeclaims', ...here]);
   await save('nodes-and-volumes.txt', ['get', 'nodes,persistentvolumes', '--output=wide']);
-  for (const namespace of [trial.namespace, operatorNamespace]) await saveLogs(trial, namespace, save);
-  for (const cluster of await trial.api.list(etcdClusters, { namespace: trial.namespace }).catch(() => [])) {
+  for (const namespace of [run.namespace, operatorNamespace]) await saveLogs(run, namespace, save);
+  for (const cluster of await run.api.list(etcdClusters, { namespace: run.namespace }).catch(() => [])) {
     const { name } = cluster.metadata;
-    await saveDump(trial, name, folder);
+    await saveDump(run, name, folder);
   }
   return folder;
 }
 
 /** What the operator saw last, and what it would do about that. */
-async function saveDump(trial: ScenarioRun, cluster: string, folder: string): Promise<void> {
-  const dump = await lastDump(trial, cluster).catch((problem: unknown) => `could not be had: ${String(problem)}`);
+async function saveDump(run: ScenarioRun, cluster: string, folder: string): Promise<void> {
+  const dump = await lastDump(run, cluster).catch((problem: unknown) => `could not be had: ${String(problem)}`);
   await writeFile(join(folder, `dump-${cluster}.json`), dump);
   await writeFile(join(folder, `explain-${cluster}.txt`), explainDump(dump));
 }

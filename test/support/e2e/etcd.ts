@@ -35,21 +35,21 @@ interface MemberListResponse {
 }
 
 /** As `etcdctl put` does. */
-export async function put(trial: ScenarioRun, member: string, key: string, value: string): Promise<void> {
-  await callGateway(trial, member, 'kv/put', { key: base64(key), value: base64(value) });
+export async function put(run: ScenarioRun, member: string, key: string, value: string): Promise<void> {
+  await callGateway(run, member, 'kv/put', { key: base64(key), value: base64(value) });
 }
 
 /** As this very member has it. */
-export async function valueOf(trial: ScenarioRun, member: string, key: string): Promise<string | undefined> {
+export async function valueOf(run: ScenarioRun, member: string, key: string): Promise<string | undefined> {
   const { kvs = [] }: { kvs?: { value: string }[] } = JSON.parse(
-    await callGateway(trial, member, 'kv/range', { key: base64(key), serializable: true }),
+    await callGateway(run, member, 'kv/range', { key: base64(key), serializable: true }),
   );
   return kvs[0] && Buffer.from(kvs[0].value, 'base64').toString();
 }
 
 /** As `etcdctl compact` does. */
-export async function compact(trial: ScenarioRun, member: string, revision: number): Promise<void> {
-  await callGateway(trial, member, 'kv/compaction', { revision: String(revision) });
+export async function compact(run: ScenarioRun, member: string, revision: number): Promise<void> {
+  await callGateway(run, member, 'kv/compaction', { revision: String(revision) });
 }
 
 const fillingBytes = 1_000_000;
@@ -59,14 +59,14 @@ const fillingBytes = 1_000_000;
  * first key.
  */
 export async function fillUntilNoSpace(
-  trial: ScenarioRun,
+  run: ScenarioRun,
   member: string,
   keys: 'one key' | 'many keys',
   from = 0,
 ): Promise<number> {
   for (let count = from; count < from + maxFillWrites; count += 1) {
     const key = keys === 'one key' ? 'filling' : `filling-${count}`;
-    const full = await put(trial, member, key, 'x'.repeat(fillingBytes)).then(
+    const full = await put(run, member, key, 'x'.repeat(fillingBytes)).then(
       () => false,
       (error: unknown) => String(error).includes('database space exceeded') || Promise.reject(error),
     );
@@ -78,10 +78,10 @@ export async function fillUntilNoSpace(
 const maxFillWrites = 200;
 
 /** All keys, and the revision of the last write to each. */
-export async function revisionsOf(trial: ScenarioRun, member: string): Promise<ReadonlyMap<string, number>> {
+export async function revisionsOf(run: ScenarioRun, member: string): Promise<ReadonlyMap<string, number>> {
   const all = { key: base64('\0'), range_end: base64('\0'), keys_only: true };
   const { kvs = [] }: { kvs?: { key: string; mod_revision: string }[] } = JSON.parse(
-    await callGateway(trial, member, 'kv/range', all),
+    await callGateway(run, member, 'kv/range', all),
   );
   return new Map(kvs.map((kv) => [Buffer.from(kv.key, 'base64').toString(), Number(kv.mod_revision)]));
 }
@@ -90,17 +90,17 @@ export async function revisionsOf(trial: ScenarioRun, member: string): Promise<R
  * Fails where the member is not connected to a quorum, and in the moment of an election. A linearizable read at this very member goes
  * first: on 3.4 it makes the member's list a fresh one as well.
  */
-export async function listMembers(trial: ScenarioRun, member: string): Promise<EtcdMember[]> {
-  await callGateway(trial, member, 'kv/range', { key: base64('a-key-that-need-not-exist') });
+export async function listMembers(run: ScenarioRun, member: string): Promise<EtcdMember[]> {
+  await callGateway(run, member, 'kv/range', { key: base64('a-key-that-need-not-exist') });
   const { members }: MemberListResponse = JSON.parse(
-    await callGateway(trial, member, 'cluster/member/list', { linearizable: true }),
+    await callGateway(run, member, 'cluster/member/list', { linearizable: true }),
   );
   return members.map(({ ID: id, name = '', isLearner = false, peerURLs = [] }) => ({ id, name, isLearner, peerURLs }));
 }
 
-export async function statusOf(trial: ScenarioRun, member: string): Promise<EtcdStatus> {
+export async function statusOf(run: ScenarioRun, member: string): Promise<EtcdStatus> {
   const answer: { header: { member_id: string; revision: string }; version: string; leader?: string } = JSON.parse(
-    await callGateway(trial, member, 'maintenance/status', {}),
+    await callGateway(run, member, 'maintenance/status', {}),
   );
   return {
     version: answer.version,
@@ -111,10 +111,10 @@ export async function statusOf(trial: ScenarioRun, member: string): Promise<Etcd
 }
 
 /** The Pod of the member that leads, according to the first one that answers. During an election there is none. */
-export function leaderOf(trial: ScenarioRun, cluster: string): Promise<MemberPod> {
+export function leaderOf(run: ScenarioRun, cluster: string): Promise<MemberPod> {
   return until(`a leader of ${cluster}`, async () => {
-    const found = await memberPods(trial, cluster);
-    const statuses = await Promise.allSettled(found.map((pod) => statusOf(trial, pod.metadata.name)));
+    const found = await memberPods(run, cluster);
+    const statuses = await Promise.allSettled(found.map((pod) => statusOf(run, pod.metadata.name)));
     const known = statuses.flatMap((one) => (one.status === 'fulfilled' ? [one.value] : []));
     const index = statuses.findIndex((one) => one.status === 'fulfilled' && one.value.id === known[0]?.leader);
     const leader = found[index];
@@ -122,30 +122,30 @@ export function leaderOf(trial: ScenarioRun, cluster: string): Promise<MemberPod
   });
 }
 
-export async function followerOf(trial: ScenarioRun, cluster: string): Promise<MemberPod> {
-  const leader = await leaderOf(trial, cluster);
-  const follower = (await memberPods(trial, cluster)).find(({ metadata }) => metadata.uid !== leader.metadata.uid);
+export async function followerOf(run: ScenarioRun, cluster: string): Promise<MemberPod> {
+  const leader = await leaderOf(run, cluster);
+  const follower = (await memberPods(run, cluster)).find(({ metadata }) => metadata.uid !== leader.metadata.uid);
   assertInvariant(follower !== undefined, `there is only one Pod of ${cluster}`);
   return follower;
 }
 
 /** As `etcdctl move-leader` does. */
-export async function moveLeader(trial: ScenarioRun, cluster: string, to: string): Promise<void> {
-  const leader = await leaderOf(trial, cluster);
+export async function moveLeader(run: ScenarioRun, cluster: string, to: string): Promise<void> {
+  const leader = await leaderOf(run, cluster);
   if (leader.metadata.name === to) return;
-  const { id } = await statusOf(trial, to);
-  await callGateway(trial, leader.metadata.name, 'maintenance/transfer-leadership', { targetID: id });
+  const { id } = await statusOf(run, to);
+  await callGateway(run, leader.metadata.name, 'maintenance/transfer-leadership', { targetID: id });
 }
 
 /** As `etcdctl member remove` does, asked at another member. */
-export async function removeByHand(trial: ScenarioRun, at: string, id: string): Promise<void> {
-  await callGateway(trial, at, 'cluster/member/remove', { ID: id });
+export async function removeByHand(run: ScenarioRun, at: string, id: string): Promise<void> {
+  await callGateway(run, at, 'cluster/member/remove', { ID: id });
 }
 
 /** As `etcdctl member add --learner` does. Resolves to the ID. */
-export async function addLearnerByHand(trial: ScenarioRun, at: string, peerURL: string): Promise<string> {
+export async function addLearnerByHand(run: ScenarioRun, at: string, peerURL: string): Promise<string> {
   const answer: { member: { ID: string } } = JSON.parse(
-    await callGateway(trial, at, 'cluster/member/add', { peerURLs: [peerURL], isLearner: true }),
+    await callGateway(run, at, 'cluster/member/add', { peerURLs: [peerURL], isLearner: true }),
   );
   return answer.member.ID;
 }

@@ -1,6 +1,5 @@
 // Creates and changes EtcdClusters in a scenario, and waits for their status.
 import type { Condition, EtcdCluster, EtcdClusterSpec } from '../../../src/crd/schema/etcdcluster.ts';
-import type { Restore } from '../../../src/crd/schema/restore.ts';
 import type { Stored } from './api.ts';
 import { etcdClusters } from './kinds.ts';
 import type { ScenarioRun } from './scenario.ts';
@@ -14,18 +13,19 @@ export interface ClusterSpecInput {
   readonly deletionProtection?: boolean;
   readonly storage?: {
     readonly size?: string;
+    readonly maxSize?: string;
     readonly storageClassName?: string;
     readonly medium?: 'Disk' | 'Memory';
     readonly updatePolicy?: 'InPlace' | 'Replace';
     readonly retention?: Partial<Record<'whenDeleted' | 'whenScaled' | 'whenReplaced', 'Retain' | 'Delete'>>;
   };
   readonly recovery?: { readonly replaceAfter?: string; readonly quorumLoss?: object };
-  readonly bootstrap?: { readonly retainedClaims?: 'Adopt' | 'Ignore'; readonly restore?: Restore };
+  readonly bootstrap?: EtcdClusterSpec['bootstrap'];
   readonly standby?: { readonly endpoints: object; readonly services?: readonly string[] };
   readonly networkPolicy?: EtcdClusterSpec['networkPolicy'];
   readonly image?: { readonly repository: string };
   readonly inheritedMetadata?: { readonly labels: Readonly<Record<string, string>> };
-  readonly pod?: {
+  readonly pod?: Pick<NonNullable<EtcdClusterSpec['pod']>, 'env' | 'volumes' | 'volumeMounts'> & {
     readonly labels?: Readonly<Record<string, string>>;
     readonly nodeSelector?: Readonly<Record<string, string>>;
     readonly affinity?: object;
@@ -72,15 +72,15 @@ export interface ClusterSpecInput {
 }
 
 /** Makes it, or changes it to this. */
-export async function applyCluster(trial: ScenarioRun, name: string, wish: ClusterSpecInput): Promise<void> {
-  const spec = { ...wish, storage: { size: '1Gi', ...wish.storage } };
-  const object: object = { metadata: { name, namespace: trial.namespace }, spec };
-  await trial.api.apply(etcdClusters, object);
-  trial.logProgress(`${name}: applied ${JSON.stringify(wish)}`);
+export async function applyCluster(run: ScenarioRun, name: string, wanted: ClusterSpecInput): Promise<void> {
+  const spec = { ...wanted, storage: { size: '1Gi', ...wanted.storage } };
+  const object: object = { metadata: { name, namespace: run.namespace }, spec };
+  await run.api.apply(etcdClusters, object);
+  run.logProgress(`${name}: applied ${JSON.stringify(wanted)}`);
 }
 
-export function getCluster(trial: ScenarioRun, name: string): Promise<Stored<EtcdCluster>> {
-  return trial.api.get(etcdClusters, { namespace: trial.namespace, name });
+export function getCluster(run: ScenarioRun, name: string): Promise<Stored<EtcdCluster>> {
+  return run.api.get(etcdClusters, { namespace: run.namespace, name });
 }
 
 /** Waits until the object itself shows it. Each state is seen, however short it is. */
@@ -95,26 +95,26 @@ export function untilCluster<T>(
 }
 
 /** Waits until the status for the current generation is Ready and Settled. */
-export async function waitUntilSettled(trial: ScenarioRun, name: string): Promise<Stored<EtcdCluster>> {
-  const cluster = await untilCluster(trial, name, 'to be settled', (seen) =>
+export async function waitUntilSettled(run: ScenarioRun, name: string): Promise<Stored<EtcdCluster>> {
+  const cluster = await untilCluster(run, name, 'to be settled', (seen) =>
     isSettled(seen) ? { is: seen } : { seen: formatClusterStatus(seen) },
   );
-  trial.logProgress(`${name}: settled, ${cluster.status?.membersReady} members of ${cluster.status?.version}`);
+  run.logProgress(`${name}: settled, ${cluster.status?.membersReady} members of ${cluster.status?.version}`);
   return cluster;
 }
 
 /** Waits until the plan for the current generation has this reason. */
-export async function waitForPlan(trial: ScenarioRun, name: string, reason: string): Promise<Stored<EtcdCluster>> {
-  const cluster = await untilCluster(trial, name, `to have the plan ${reason}`, (seen) =>
+export async function waitForPlan(run: ScenarioRun, name: string, reason: string): Promise<Stored<EtcdCluster>> {
+  const cluster = await untilCluster(run, name, `to have the plan ${reason}`, (seen) =>
     seen.status?.plan?.reason === reason && isCurrent(seen) ? { is: seen } : { seen: formatClusterStatus(seen) },
   );
-  trial.logProgress(`${name}: ${cluster.status?.plan?.message}`);
+  run.logProgress(`${name}: ${cluster.status?.plan?.message}`);
   return cluster;
 }
 
 /** Waits until the status no longer lists this member. That rules out a status from before its loss, which has the same generation. */
-export async function waitUntilUnlisted(trial: ScenarioRun, name: string, member: string): Promise<void> {
-  await untilCluster(trial, name, `to forget ${member}`, (seen) => {
+export async function waitUntilUnlisted(run: ScenarioRun, name: string, member: string): Promise<void> {
+  await untilCluster(run, name, `to forget ${member}`, (seen) => {
     const listed = seen.status?.members?.some((one) => one.name === member) ?? false;
     return listed ? { seen: formatClusterStatus(seen) } : { is: true };
   });
@@ -128,17 +128,17 @@ export function conditionOf({ status }: Pick<EtcdCluster, 'status'>, type: strin
 export type Cascade = 'Background' | 'Foreground' | 'Orphan';
 
 /** Deletes it as `kubectl delete` does, and waits until the object itself is gone. */
-export async function deleteCluster(trial: ScenarioRun, name: string, cascade: Cascade = 'Background'): Promise<void> {
-  const place = { namespace: trial.namespace, name };
-  await trial.api.delete(etcdClusters, place, { propagationPolicy: cascade });
+export async function deleteCluster(run: ScenarioRun, name: string, cascade: Cascade = 'Background'): Promise<void> {
+  const place = { namespace: run.namespace, name };
+  await run.api.delete(etcdClusters, place, { propagationPolicy: cascade });
   await until(`${name} to be deleted`, async () => {
-    const left = await trial.api.list(etcdClusters, { namespace: trial.namespace });
+    const left = await run.api.list(etcdClusters, { namespace: run.namespace });
     const found = left.find((one) => one.metadata.name === name);
     return found === undefined
       ? { is: true }
       : { seen: `${formatClusterStatus(found)}, ${found.metadata.finalizers?.join()}` };
   });
-  trial.logProgress(`${name}: deleted (${cascade})`);
+  run.logProgress(`${name}: deleted (${cascade})`);
 }
 
 export function isSettled(cluster: Stored<EtcdCluster>): boolean {

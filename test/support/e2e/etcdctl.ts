@@ -2,5 +2,5 @@
 import type { ScenarioRun } from './scenario.ts';
 
 /** `where`: a Pod, or `svc/NAME` for any member. Throws with the words of etcdctl if it fails. */
-export const etcdctl = (trial: ScenarioRun, where: string, ...args: readonly string[]): Promise<string> =>
-  trial.kubectl(['exec', '--namespace', trial.namespace, where, '--', 'etcdctl', ...args]).then((said) => said.trim());
+export const etcdctl = (run: ScenarioRun, where: string, ...args: readonly string[]): Promise<string> =>
+  run.kubectl(['exec', '--namespace', run.namespace, where, '--', 'etcdctl', ...args]).then((said) => said.trim());

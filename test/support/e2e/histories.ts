@@ -30,27 +30,27 @@ export const adminUserFlag = '--user=admin:the-password';
 /** Etcd takes its time for a password, above all on a busy machine. */
 const longTimeoutFlags = ['--dial-timeout=60s', '--command-timeout=60s'];
 
-export const etcdctlAsAdmin = (trial: ScenarioRun, cluster: string, ...args: readonly string[]): Promise<string> =>
-  etcdctl(trial, `svc/${cluster}-client`, adminUserFlag, ...longTimeoutFlags, ...args);
+export const etcdctlAsAdmin = (run: ScenarioRun, cluster: string, ...args: readonly string[]): Promise<string> =>
+  etcdctl(run, `svc/${cluster}-client`, adminUserFlag, ...longTimeoutFlags, ...args);
 
 /** Waits for this status and reason of the condition, and for a range that reaches this time. */
-export async function waitForBackedUp(trial: ScenarioRun, wanted: string, reaching = 0): Promise<BackupStatus> {
-  const found = await untilCluster(trial, 'etcd', `to have BackedUp ${wanted}`, (cluster) => {
+export async function waitForBackedUp(run: ScenarioRun, wanted: string, reaching = 0): Promise<BackupStatus> {
+  const found = await untilCluster(run, 'etcd', `to have BackedUp ${wanted}`, (cluster) => {
     const { status, reason, message } = conditionOf(cluster, 'BackedUp') ?? { status: '', reason: '', message: '' };
     const { backup = {} } = cluster.status ?? {};
     const reaches = new Date(backup.until ?? 0).getTime() >= reaching;
     const words = `${status} ${reason}: ${message} ${JSON.stringify(backup)}`;
     return `${status} ${reason}` === wanted && reaches ? { is: { backup, words } } : { seen: words };
   });
-  trial.logProgress(found.words);
+  run.logProgress(found.words);
   return found.backup;
 }
 
 /** Waits until the store has all writes so far, and a base for them. The recorder says so every 5 s, and the status only once a minute. */
-export function waitUntilRecorded(trial: ScenarioRun, pod = 'etcd-recorder'): Promise<HistoryState> {
+export function waitUntilRecorded(run: ScenarioRun, pod = 'etcd-recorder'): Promise<HistoryState> {
   const now = Date.now();
   return until(`${pod} to store all writes`, async () => {
-    const line = await trial.kubectl(['logs', '--namespace', trial.namespace, pod, '--tail=1']);
+    const line = await run.kubectl(['logs', '--namespace', run.namespace, pod, '--tail=1']);
     const { history }: HistoryStateLine = JSON.parse(line);
     const isStored = Date.parse(history.completeTime ?? '') > now && history.newestBase !== undefined;
     return isStored ? { is: history } : { seen: line };
@@ -58,8 +58,8 @@ export function waitUntilRecorded(trial: ScenarioRun, pod = 'etcd-recorder'): Pr
 }
 
 /** A lease with a key, a role and a user that no spec has. Resolves to the ID of the lease. */
-export async function changeByHand(trial: ScenarioRun): Promise<string> {
-  const run = (command: string) => etcdctlAsAdmin(trial, 'etcd', ...command.split(' '));
+export async function changeByHand(scenarioRun: ScenarioRun): Promise<string> {
+  const run = (command: string) => etcdctlAsAdmin(scenarioRun, 'etcd', ...command.split(' '));
   const [, lease = ''] = (await run('lease grant 3600')).split(' ');
   await run(`put /shop/lock owner --lease=${lease}`);
   for (const command of ['role add shop', 'role grant-permission shop read /shop/ --prefix']) await run(command);
@@ -68,24 +68,24 @@ export async function changeByHand(trial: ScenarioRun): Promise<string> {
 }
 
 /** What is not in the hash of the keys, and the keys of `changeByHand` with their revisions. */
-export async function readLeasesAndAuth(trial: ScenarioRun, cluster: string): Promise<string> {
+export async function readLeasesAndAuth(run: ScenarioRun, cluster: string): Promise<string> {
   const questions = ['lease list', 'user list', 'user get by-hand', 'role list', 'role get shop'];
-  const answers = await Promise.all(questions.map((each) => etcdctlAsAdmin(trial, cluster, ...each.split(' '))));
-  const { kvs } = JSON.parse(await etcdctlAsAdmin(trial, cluster, 'get', '/shop/', '--prefix', '-wjson'));
+  const answers = await Promise.all(questions.map((each) => etcdctlAsAdmin(run, cluster, ...each.split(' '))));
+  const { kvs } = JSON.parse(await etcdctlAsAdmin(run, cluster, 'get', '/shop/', '--prefix', '-wjson'));
   return [...answers, JSON.stringify(kvs)].join('\n');
 }
 
 /** Of all keys up to this revision. Default: the last one. */
-export async function hashOf(trial: ScenarioRun, cluster: string, revision = '0'): Promise<string> {
+export async function hashOf(run: ScenarioRun, cluster: string, revision = '0'): Promise<string> {
   const [{ HashKV }] = JSON.parse(
-    await etcdctlAsAdmin(trial, cluster, 'endpoint', 'hashkv', `--rev=${revision}`, '-wjson'),
+    await etcdctlAsAdmin(run, cluster, 'endpoint', 'hashkv', `--rev=${revision}`, '-wjson'),
   );
   return `${HashKV.hash} since ${HashKV.compact_revision}`;
 }
 
 /** Resolves to the revision. */
-export async function putAsAdmin(trial: ScenarioRun, key: string, value: string): Promise<string> {
-  return String(JSON.parse(await etcdctlAsAdmin(trial, 'etcd', 'put', key, value, '-wjson')).header.revision);
+export async function putAsAdmin(run: ScenarioRun, key: string, value: string): Promise<string> {
+  return String(JSON.parse(await etcdctlAsAdmin(run, 'etcd', 'put', key, value, '-wjson')).header.revision);
 }
 
 /** A point in time of the continuous backup of `etcd`, on the volume for snapshots. */
@@ -97,36 +97,32 @@ export const pointInTime = ({ namespace }: ScenarioRun, time: number): Restore =
 });
 
 /** Returns a point in time and the writes before it. A later write to the key `mistake` shows a restore that goes too far. */
-export async function timeBeforeMistake(trial: ScenarioRun, writer: Writer) {
+export async function timeBeforeMistake(run: ScenarioRun, writer: Writer) {
   const written = await writer.acknowledged();
   // A write has the time at which the recorder received it.
-  await waitUntilRecorded(trial);
+  await waitUntilRecorded(run);
   const time = Date.now();
   await writer.waitForWrites(20);
-  await putAsAdmin(trial, 'mistake', 'made');
-  await waitUntilRecorded(trial);
+  await putAsAdmin(run, 'mistake', 'made');
+  await waitUntilRecorded(run);
   return { time, written };
 }
 
 /** The cluster has these writes, and lacks the mistake of `timeBeforeMistake`. */
-export async function expectBeforeMistake(
-  trial: ScenarioRun,
-  cluster: string,
-  written: readonly Write[],
-): Promise<void> {
-  await expectAllWrites(trial, cluster, written, adminUserFlag);
-  const found = await etcdctlAsAdmin(trial, cluster, 'get', 'mistake', '--print-value-only');
+export async function expectBeforeMistake(run: ScenarioRun, cluster: string, written: readonly Write[]): Promise<void> {
+  await expectAllWrites(run, cluster, written, adminUserFlag);
+  const found = await etcdctlAsAdmin(run, cluster, 'get', 'mistake', '--print-value-only');
   assertInvariant(found === '', `${cluster} has a write from after the point in time`);
 }
 
-export async function restoreInPlace(trial: ScenarioRun, restore: Restore): Promise<void> {
-  await waitForRestore(trial, await requestRestore(trial, restore));
+export async function restoreInPlace(run: ScenarioRun, restore: Restore): Promise<void> {
+  await waitForRestore(run, await requestRestore(run, restore));
 }
 
 /** Resolves to the name of the operation. */
-export async function requestRestore(trial: ScenarioRun, restore: Restore): Promise<string> {
-  const { api, namespace } = trial;
-  const { clusterID = '' } = (await getCluster(trial, 'etcd')).status ?? {};
+export async function requestRestore(run: ScenarioRun, restore: Restore): Promise<string> {
+  const { api, namespace } = run;
+  const { clusterID = '' } = (await getCluster(run, 'etcd')).status ?? {};
   const name = `restore-${clusterID}`;
   const object: object = {
     metadata: { name, namespace },
@@ -136,14 +132,14 @@ export async function requestRestore(trial: ScenarioRun, restore: Restore): Prom
   return name;
 }
 
-export async function waitForRestore(trial: ScenarioRun, name: string): Promise<void> {
-  const { api, namespace } = trial;
+export async function waitForRestore(run: ScenarioRun, name: string): Promise<void> {
+  const { api, namespace } = run;
   const { result, message = '' } = await until('the restore in place to end', async () => {
     const { status } = await api.get(etcdOperations, { namespace, name });
     return status?.result === undefined ? { seen: status?.message ?? 'no status yet' } : { is: status };
   });
   assertInvariant(result === 'Succeeded', message);
-  trial.logProgress(message);
+  run.logProgress(message);
 }
 
 /** Finds the processes of a container in advance, and returns a function that signals them without delay. */
@@ -158,14 +154,14 @@ export function containerSignaller({ local, namespace }: ScenarioRun, name: stri
 const maxDataLossMs = 2_000;
 
 /** The restored cluster has all writes but those of one interval and one second before the last one. */
-export async function expectLossWithinRPO(trial: ScenarioRun, writes: readonly TimedWrite[]): Promise<void> {
-  const { reached } = (await getCluster(trial, 'etcd')).status?.bootstrap ?? {};
+export async function expectLossWithinRPO(run: ScenarioRun, writes: readonly TimedWrite[]): Promise<void> {
+  const { reached } = (await getCluster(run, 'etcd')).status?.bootstrap ?? {};
   const isKept = ({ revision }: TimedWrite): boolean => revision <= Number(reached?.revision);
   const lost = writes.filter((write) => !isKept(write));
   const times = lost.map(({ time }) => time).sort((a, b) => a - b);
   const lostMs = Math.round((times.at(-1) ?? 0) - (times[0] ?? 0));
-  const words = `the ${lost.length} writes of the last ${lostMs} ms are missing: reached ${JSON.stringify(reached)}`;
-  assertInvariant(lostMs <= maxDataLossMs, words);
-  trial.logProgress(words);
-  await expectAllWrites(trial, 'etcd', writes.filter(isKept), adminUserFlag);
+  const text = `the ${lost.length} writes of the last ${lostMs} ms are missing: reached ${JSON.stringify(reached)}`;
+  assertInvariant(lostMs <= maxDataLossMs, text);
+  run.logProgress(text);
+  await expectAllWrites(run, 'etcd', writes.filter(isKept), adminUserFlag);
 }

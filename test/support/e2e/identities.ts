@@ -1,4 +1,4 @@
-// Watches, for as long as a trial runs, that no identity is used twice: a member name stands for one claim and for one member ID, and a
+// Watches, for as long as a scenario runs, that no identity is used twice: a member name stands for one claim and for one member ID, and a
 // member ID for one name, for ever.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Kind, KubeObject } from '../../../src/kube/objects.ts';
@@ -9,12 +9,12 @@ import type { ScenarioRun } from './scenario.ts';
 
 const rewatchDelayMs = 1000;
 
-/** Starts watching; what was seen is checked at the end of the trial. */
-export function watchIdentities(trial: ScenarioRun): void {
+/** Starts watching; what was seen is checked at the end of the run. */
+export function watchIdentities(run: ScenarioRun): void {
   const identities = new IdentityTracker();
   const ended = new AbortController();
-  const watching = watch(trial, identities, ended.signal);
-  trial.atEnd(async () => {
+  const watching = watch(run, identities, ended.signal);
+  run.atEnd(async () => {
     ended.abort();
     await watching;
     if (identities.reused.length > 0) throw new InvariantViolation(identities.reused.join('; '));
@@ -34,12 +34,12 @@ export class IdentityTracker {
   }
 }
 
-async function watch(trial: ScenarioRun, identities: IdentityTracker, signal: AbortSignal): Promise<void> {
+async function watch(run: ScenarioRun, identities: IdentityTracker, signal: AbortSignal): Promise<void> {
   await Promise.all([
-    follow(trial, claimKind, signal, ({ metadata }) =>
+    follow(run, claimKind, signal, ({ metadata }) =>
       identities.record(`claim ${metadata.name}`, `UID ${metadata.uid}`),
     ),
-    follow(trial, etcdClusters, signal, ({ metadata, status }) => {
+    follow(run, etcdClusters, signal, ({ metadata, status }) => {
       for (const { name, id } of status?.members ?? []) {
         if (id === undefined) continue;
         identities.record(`member ${name}`, `ID ${id}`);
@@ -49,7 +49,8 @@ async function watch(trial: ScenarioRun, identities: IdentityTracker, signal: Ab
   ]);
 }
 
-async function follow<T extends KubeObject>(
+/** Calls `see` for each object of the namespace and each change, until the signal. */
+export async function follow<T extends KubeObject>(
   { api, namespace }: ScenarioRun,
   kind: Kind<T>,
   signal: AbortSignal,

@@ -15,16 +15,16 @@ export interface Survivor {
   readonly clusterID: string;
 }
 
-export async function loseFollowers(trial: ScenarioRun, name: string, wish: ClusterSpecInput): Promise<Survivor> {
+export async function loseFollowers(run: ScenarioRun, name: string, spec: ClusterSpecInput): Promise<Survivor> {
   // Between two losses, the operator would prepare a new member for the first.
-  await applyCluster(trial, name, { ...wish, paused: true });
-  const { status } = await waitForPlan(trial, name, 'Paused');
+  await applyCluster(run, name, { ...spec, paused: true });
+  const { status } = await waitForPlan(run, name, 'Paused');
   const { leader: survivor = '', clusterID = '' } = status ?? {};
-  const victims = (await memberPods(trial, name)).filter(({ metadata }) => metadata.name !== survivor);
+  const victims = (await memberPods(run, name)).filter(({ metadata }) => metadata.name !== survivor);
   assertInvariant(victims.length === 2, `${survivor} does not lead two others`);
-  await Promise.all(victims.map((pod) => loseClaim(trial, pod)));
-  await applyCluster(trial, name, { ...wish, paused: false });
-  await untilCluster(trial, name, 'to say whose data is left', ({ status: now }) =>
+  await Promise.all(victims.map((pod) => loseClaim(run, pod)));
+  await applyCluster(run, name, { ...spec, paused: false });
+  await untilCluster(run, name, 'to say whose data is left', ({ status: now }) =>
     reportsSoleSurvivor(now?.quorumLoss, survivor)
       ? { is: true }
       : { seen: JSON.stringify(now?.quorumLoss ?? now?.plan) },
@@ -36,8 +36,8 @@ const reportsSoleSurvivor = (loss: QuorumLossStatus | undefined, survivor: strin
   loss?.lost.length === 2 && loss.survivors.some(({ name, lastIndex }) => name === survivor && lastIndex !== undefined);
 
 /** Creates a RecoverQuorum operation. The returned `done` waits for its end. */
-export async function requestQuorumRecovery(trial: ScenarioRun, clusterName: string, clusterID: string) {
-  const { api, namespace } = trial;
+export async function requestQuorumRecovery(run: ScenarioRun, clusterName: string, clusterID: string) {
+  const { api, namespace } = run;
   const name = `recover-${clusterID}`;
   const spec = { clusterName, type: 'RecoverQuorum', clusterID };
   const object: object = { metadata: { name, namespace }, spec };

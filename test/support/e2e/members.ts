@@ -11,15 +11,15 @@ export type MemberPod = Stored<Pod>;
 export const clusterSelector = (cluster: string) => `etcdoperator.dev/cluster=${cluster}`;
 
 /** The Pods of the members, without image check Pods. */
-export function memberPods(trial: ScenarioRun, cluster: string): Promise<MemberPod[]> {
-  return trial.api.list(podKind, {
-    namespace: trial.namespace,
+export function memberPods(run: ScenarioRun, cluster: string): Promise<MemberPod[]> {
+  return run.api.list(podKind, {
+    namespace: run.namespace,
     labels: `${clusterSelector(cluster)},etcdoperator.dev/member`,
   });
 }
 
-export function memberClaims(trial: ScenarioRun, cluster: string): Promise<Stored<Claim>[]> {
-  return trial.api.list(claimKind, { namespace: trial.namespace, labels: clusterSelector(cluster) });
+export function memberClaims(run: ScenarioRun, cluster: string): Promise<Stored<Claim>[]> {
+  return run.api.list(claimKind, { namespace: run.namespace, labels: clusterSelector(cluster) });
 }
 
 export function memberTickets({ api, namespace }: ScenarioRun, cluster: string): Promise<Stored<ConfigMap>[]> {
@@ -28,15 +28,15 @@ export function memberTickets({ api, namespace }: ScenarioRun, cluster: string):
 }
 
 /** Where each member is dialled by itself. One that was removed may still run, with old data, in a Pod that is to go. */
-export async function memberURLs(trial: ScenarioRun, cluster: string): Promise<string[]> {
-  const found = (await memberPods(trial, cluster)).filter(({ metadata }) => metadata.deletionTimestamp === undefined);
+export async function memberURLs(run: ScenarioRun, cluster: string): Promise<string[]> {
+  const found = (await memberPods(run, cluster)).filter(({ metadata }) => metadata.deletionTimestamp === undefined);
   return found.flatMap(({ status }) => (status?.podIP === undefined ? [] : [`http://${status.podIP}:2379`]));
 }
 
 /** The same over https: certificates have names, and no addresses of Pods. */
-export async function secureMemberURLs(trial: ScenarioRun, cluster: string): Promise<string[]> {
-  const found = (await memberPods(trial, cluster)).filter(({ metadata }) => metadata.deletionTimestamp === undefined);
-  return found.map(({ metadata: { name } }) => `https://${name}.${cluster}-peers.${trial.namespace}.svc:2379`);
+export async function secureMemberURLs(run: ScenarioRun, cluster: string): Promise<string[]> {
+  const found = (await memberPods(run, cluster)).filter(({ metadata }) => metadata.deletionTimestamp === undefined);
+  return found.map(({ metadata: { name } }) => `https://${name}.${cluster}-peers.${run.namespace}.svc:2379`);
 }
 
 export function isReady(pod: MemberPod): boolean {
@@ -45,52 +45,46 @@ export function isReady(pod: MemberPod): boolean {
 }
 
 /** Deletes Pods as a user would, all at once. */
-export async function deletePods(trial: ScenarioRun, found: readonly MemberPod[], options: object = {}): Promise<void> {
+export async function deletePods(run: ScenarioRun, found: readonly MemberPod[], options: object = {}): Promise<void> {
   await Promise.all(
-    found.map(({ metadata }) =>
-      trial.api.delete(podKind, { namespace: trial.namespace, name: metadata.name }, options),
-    ),
+    found.map(({ metadata }) => run.api.delete(podKind, { namespace: run.namespace, name: metadata.name }, options)),
   );
-  trial.logProgress(`deleted the Pods ${namesOf(found).join(', ')}`);
+  run.logProgress(`deleted the Pods ${namesOf(found).join(', ')}`);
 }
 
 /** None of these very Pods is left. */
-export async function expectPodsRecreated(
-  trial: ScenarioRun,
-  cluster: string,
-  old: readonly MemberPod[],
-): Promise<void> {
-  const kept = await remainingPods(trial, cluster, old);
+export async function expectPodsRecreated(run: ScenarioRun, cluster: string, old: readonly MemberPod[]): Promise<void> {
+  const kept = await remainingPods(run, cluster, old);
   assertInvariant(kept.length === 0, `of the Pods some were not made anew: ${namesOf(kept).join(', ')}`);
 }
 
 /** Those of them that are there still. */
 export async function remainingPods(
-  trial: ScenarioRun,
+  run: ScenarioRun,
   cluster: string,
   old: readonly MemberPod[],
 ): Promise<MemberPod[]> {
   const uids = uidsOf(old);
-  return (await memberPods(trial, cluster)).filter(({ metadata }) => uids.includes(metadata.uid));
+  return (await memberPods(run, cluster)).filter(({ metadata }) => uids.includes(metadata.uid));
 }
 
 /** Waits until these very Pods are gone; others of the same names may be there. */
-export async function waitUntilPodsGone(trial: ScenarioRun, cluster: string, old: readonly MemberPod[]): Promise<void> {
+export async function waitUntilPodsGone(run: ScenarioRun, cluster: string, old: readonly MemberPod[]): Promise<void> {
   await until('the old Pods to be gone', async () => {
-    const left = await remainingPods(trial, cluster, old);
+    const left = await remainingPods(run, cluster, old);
     return left.length === 0 ? { is: true } : { seen: `${left.length} left` };
   });
 }
 
 /** Sends SIGSTOP to etcd: its Pod runs and its ports are open, but it does not answer. Resolves to a function that resumes it. */
-export async function freezeMember(trial: ScenarioRun, { metadata: { name } }: MemberPod): Promise<() => void> {
-  const { local, namespace } = trial;
+export async function freezeMember(run: ScenarioRun, { metadata: { name } }: MemberPod): Promise<() => void> {
+  const { local, namespace } = run;
   assertInvariant(local !== undefined, 'the nodes are not ours');
   const send = await local.preparePodSignal({ namespace, name, container: 'etcd' });
   const goOn = () => send('SIGCONT');
-  trial.atEnd(() => Promise.resolve(goOn()));
+  run.atEnd(() => Promise.resolve(goOn()));
   send('SIGSTOP');
-  trial.logProgress(`stopped the process of ${name}`);
+  run.logProgress(`stopped the process of ${name}`);
   return goOn;
 }
 
@@ -98,9 +92,9 @@ export async function freezeMember(trial: ScenarioRun, { metadata: { name } }: M
  * Watches the Pods from now on. Resolves, when it is asked, to how many of the members ran no etcd at once at most. Not Ready is another matter:
  * a kubelet reports Ready a second or two after etcd serves, and the operator does not wait for that.
  */
-export function watchMaxUnavailable(trial: ScenarioRun, cluster: string, size: number): () => Promise<number> {
+export function watchMaxUnavailable(run: ScenarioRun, cluster: string, size: number): () => Promise<number> {
   const ended = new AbortController();
-  const watching = countMaxUnavailable(trial, cluster, { size, signal: ended.signal });
+  const watching = countMaxUnavailable(run, cluster, { size, signal: ended.signal });
   watching.catch(() => undefined);
   return () => {
     ended.abort();
@@ -113,15 +107,15 @@ const runsEtcd = ({ metadata, status }: MemberPod): boolean =>
   status?.containerStatuses?.some(({ name, state }) => name === 'etcd' && state?.running !== undefined) === true;
 
 async function countMaxUnavailable(
-  trial: ScenarioRun,
+  run: ScenarioRun,
   cluster: string,
   { size, signal }: { size: number; signal: AbortSignal },
 ) {
   const running = new Set<string>();
   let isWhole = false;
   let most = 0;
-  const at = { namespace: trial.namespace, labels: clusterSelector(cluster) };
-  for await (const { type, object } of trial.api.watch(podKind, at, signal)) {
+  const at = { namespace: run.namespace, labels: clusterSelector(cluster) };
+  for await (const { type, object } of run.api.watch(podKind, at, signal)) {
     if (type !== 'DELETED' && runsEtcd(object)) running.add(object.metadata.name);
     else running.delete(object.metadata.name);
     isWhole ||= running.size === size;

@@ -16,10 +16,10 @@ export async function nodeNames({ api }: ScenarioRun): Promise<string[]> {
   return (await api.list(nodeKind, {})).map(({ metadata }) => metadata.name).sort();
 }
 
-/** A node that may be cut off or lost: the replica that works on the trial goes on elsewhere. */
-export async function expendableNode(trial: ScenarioRun): Promise<string> {
-  const busy = [infrastructureNode, await ownerNode(trial)];
-  const free = (await nodeNames(trial)).find((name) => !busy.includes(name));
+/** A node that may be cut off or lost: the replica that works on the run goes on elsewhere. */
+export async function expendableNode(run: ScenarioRun): Promise<string> {
+  const busy = [infrastructureNode, await ownerNode(run)];
+  const free = (await nodeNames(run)).find((name) => !busy.includes(name));
   assertInvariant(free !== undefined, `there is no node but ${busy.join(' and ')}`);
   return free;
 }
@@ -32,44 +32,44 @@ export async function setCordoned({ api }: ScenarioRun, unschedulable: boolean, 
   }
 }
 
-/** `kubectl drain`, which waits for the budget. `kubectl uncordon` follows when the trial ends. */
-export async function drain(trial: ScenarioRun, node: string, which: readonly string[] = drainSelector): Promise<void> {
+/** `kubectl drain`, which waits for the budget. `kubectl uncordon` follows when the run ends. */
+export async function drain(run: ScenarioRun, node: string, which: readonly string[] = drainSelector): Promise<void> {
   const startedAt = performance.now();
   const args = ['drain', node, ...which, '--delete-emptydir-data', `--timeout=${drainSeconds}s`];
-  trial.atEnd(() => setCordoned(trial, false, node));
-  await localOf(trial).kubectl(args, { seconds: drainSeconds + 10 });
-  trial.logProgress(`drained ${node} in ${((performance.now() - startedAt) / 1000).toFixed(1)} s`);
+  run.atEnd(() => setCordoned(run, false, node));
+  await localOf(run).kubectl(args, { seconds: drainSeconds + 10 });
+  run.logProgress(`drained ${node} in ${((performance.now() - startedAt) / 1000).toFixed(1)} s`);
 }
 
 /** Cuts a running node off the network. Resolves to a function that reconnects it. */
-export async function partitionNode(trial: ScenarioRun, node: string): Promise<() => Promise<void>> {
-  const local = localOf(trial);
+export async function partitionNode(run: ScenarioRun, node: string): Promise<() => Promise<void>> {
+  const local = localOf(run);
   const join = () => local.joinNode(node);
   // Registered first, so that it is done last: before the next scenario the node has to be as it was.
-  trial.atEnd(() => untilReady(trial, node));
-  trial.atEnd(join);
+  run.atEnd(() => untilReady(run, node));
+  run.atEnd(join);
   await local.cutNode(node);
-  trial.logProgress(`cut off ${node}`);
+  run.logProgress(`cut off ${node}`);
   return async () => {
     await join();
-    trial.logProgress(`put back ${node}`);
+    run.logProgress(`put back ${node}`);
   };
 }
 
 /** The machine is gone for good: nothing of it answers any more, and its object is deleted. */
-export async function loseNode(trial: ScenarioRun, node: string): Promise<void> {
-  const local = localOf(trial);
+export async function loseNode(run: ScenarioRun, node: string): Promise<void> {
+  const local = localOf(run);
   const kubelet = `kubelet-${node}`;
-  trial.atEnd(() => untilReady(trial, node));
-  trial.atEnd(async () => {
+  run.atEnd(() => untilReady(run, node));
+  run.atEnd(async () => {
     await local.joinNode(node);
     // A kubelet registers its node when it starts; it is started again after its death.
     await local.signal(kubelet, 'SIGKILL');
   });
   await local.signal(kubelet, 'SIGSTOP');
   await local.cutNode(node);
-  await trial.api.delete(nodeKind, { name: node });
-  trial.logProgress(`lost ${node}`);
+  await run.api.delete(nodeKind, { name: node });
+  run.logProgress(`lost ${node}`);
 }
 
 async function untilReady({ api }: ScenarioRun, name: string): Promise<void> {
@@ -82,7 +82,7 @@ async function untilReady({ api }: ScenarioRun, name: string): Promise<void> {
   });
 }
 
-function localOf({ local }: ScenarioRun): Cluster {
+export function localOf({ local }: ScenarioRun): Cluster {
   assertInvariant(local !== undefined, 'the nodes are not ours');
   return local;
 }

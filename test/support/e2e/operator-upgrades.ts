@@ -10,33 +10,33 @@ import type { ScenarioRun } from './scenario.ts';
 import { until } from './wait.ts';
 
 /** Installs that release until the end of the scenario. Resolves to its image. */
-export async function installEarlierRelease(trial: ScenarioRun, release: PinnedRelease): Promise<string> {
-  const { local } = trial;
+export async function installEarlierRelease(run: ScenarioRun, release: PinnedRelease): Promise<string> {
+  const { local } = run;
   assertInvariant(local !== undefined, 'the nodes are not ours');
-  const earlier = await prepareEarlierRelease((line) => trial.logProgress(line), release);
+  const earlier = await prepareEarlierRelease((line) => run.logProgress(line), release);
   await Promise.all(earlier.archives.map((archive) => local.loadImage(archive)));
-  trial.atEnd(() => installOperatorVersion(trial));
-  await replaceOperator(trial, earlier);
+  run.atEnd(() => installOperatorVersion(run));
+  await replaceOperator(run, earlier);
   return earlier.image;
 }
 
 /** A replica that is being deleted can still lead, and would do the work that is expected of the other version. */
 export async function replaceOperator(
-  trial: ScenarioRun,
+  run: ScenarioRun,
   another?: Parameters<typeof installOperatorVersion>[1],
 ): Promise<void> {
-  const old = await operatorPodNames(trial);
-  await installOperatorVersion(trial, another);
+  const old = await operatorPodNames(run);
+  await installOperatorVersion(run, another);
   await until('the replaced operator to end', async () => {
-    const left = (await operatorPodNames(trial)).filter((name) => old.includes(name));
+    const left = (await operatorPodNames(run)).filter((name) => old.includes(name));
     return left.length === 0 ? { is: true } : { seen: left.join(', ') };
   });
 }
 
 /** Waits until the new operator has observed these clusters. Until then, their status is that of the old one. */
-export async function waitUntilObserved(trial: ScenarioRun, clusters: readonly string[]): Promise<void> {
+export async function waitUntilObserved(run: ScenarioRun, clusters: readonly string[]): Promise<void> {
   for (const name of clusters) {
-    await until(`the new operator to look at ${name}`, async () => ({ is: await lastDump(trial, name) }));
+    await until(`the new operator to look at ${name}`, async () => ({ is: await lastDump(run, name) }));
   }
 }
 
@@ -47,8 +47,8 @@ export const changedNames = (before: Fingerprints, after: Fingerprints): string 
   [...before.keys()].filter((name) => after.get(name) !== before.get(name)).join(', ');
 
 /** A value for each member that changes when its Pod is recreated or a container restarts. */
-export async function restartFingerprints(trial: ScenarioRun, clusters: readonly string[]): Promise<Fingerprints> {
-  const members = await Promise.all(clusters.map((name) => memberPods(trial, name)));
+export async function restartFingerprints(run: ScenarioRun, clusters: readonly string[]): Promise<Fingerprints> {
+  const members = await Promise.all(clusters.map((name) => memberPods(run, name)));
   return new Map(
     members.flat().map(({ metadata: { name, uid, deletionTimestamp }, status }) => {
       const restarts = status?.containerStatuses?.map(({ restartCount }) => restartCount);

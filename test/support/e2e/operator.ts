@@ -18,28 +18,28 @@ const operatorPods = { namespace: operatorNamespace, labels: 'app.kubernetes.io/
 
 /** Installs another operator on the local cluster. Without one: that of this checkout, which the other scenarios test. */
 export async function installOperatorVersion(
-  trial: ScenarioRun,
+  run: ScenarioRun,
   another?: Partial<Pick<Installation, 'image' | 'manifests' | 'agentImage'>>,
 ): Promise<void> {
-  const { local } = trial;
+  const { local } = run;
   assertInvariant(local !== undefined, 'the nodes are not ours');
   await installOperator({
     image: await imageReference('operator'),
     ...another,
     kubectl: (args, options) => local.kubectl(args, options),
-    report: (line) => trial.logProgress(line),
+    report: (line) => run.logProgress(line),
   });
 }
 
 /**
  * Kills every replica at once: by SIGKILL where the nodes are ours, so that nothing is handed over, else by deleting its Pod without grace.
- * New Pods are made by the Deployment. Answers who worked on the trial.
+ * New Pods are made by the Deployment. Answers who worked on the run.
  */
-export async function killOperator(trial: ScenarioRun): Promise<string> {
-  const holder = await namespaceOwner(trial);
-  const names = await operatorPodNames(trial);
-  await Promise.all(names.map((name) => killReplica(trial, name)));
-  trial.logProgress(`killed the operator (${names.length} replicas)`);
+export async function killOperator(run: ScenarioRun): Promise<string> {
+  const holder = await namespaceOwner(run);
+  const names = await operatorPodNames(run);
+  await Promise.all(names.map((name) => killReplica(run, name)));
+  run.logProgress(`killed the operator (${names.length} replicas)`);
   return holder;
 }
 
@@ -56,10 +56,10 @@ async function killReplica({ api, local }: ScenarioRun, name: string): Promise<v
   await api.delete(podKind, pod, { gracePeriodSeconds: 0 });
 }
 
-/** Waits until another process than this one leads the work on the trial: at once after a handover, else within 15 s. */
-export async function waitForOtherOwner(trial: ScenarioRun, before: string): Promise<void> {
+/** Waits until another process than this one leads the work on the run: at once after a handover, else within 15 s. */
+export async function waitForOtherOwner(run: ScenarioRun, before: string): Promise<void> {
   await until(`another operator than ${before} to work here`, async () => {
-    const now = await namespaceOwner(trial);
+    const now = await namespaceOwner(run);
     return now === before || now === '' ? { seen: `"${now}" works` } : { is: true };
   });
 }
@@ -69,18 +69,18 @@ export const operatorLease = ({ api }: Pick<ScenarioRun, 'api'>): Promise<Lease>
 /** An identity is the name of a Pod, and eight characters of the process. */
 export const podOf = (identity: string): string => identity.replace(/-[0-9a-f]{8}$/, '');
 
-/** The identity of the process that works in the namespace of the trial. */
-export const namespaceOwner = async (trial: ScenarioRun): Promise<string> =>
-  replicaOwning(await operatorLease(trial), trial.namespace);
+/** The identity of the process that works in the namespace of the run. */
+export const namespaceOwner = async (run: ScenarioRun): Promise<string> =>
+  replicaOwning(await operatorLease(run), run.namespace);
 
-export const ownerPod = async (trial: ScenarioRun): Promise<string> => podOf(await namespaceOwner(trial));
+export const ownerPod = async (run: ScenarioRun): Promise<string> => podOf(await namespaceOwner(run));
 
 /** The Pod of the replica that holds the Lease. */
-export const leadingPod = async (trial: ScenarioRun): Promise<string> =>
-  podOf((await operatorLease(trial)).spec?.holderIdentity ?? '');
+export const leadingPod = async (run: ScenarioRun): Promise<string> =>
+  podOf((await operatorLease(run)).spec?.holderIdentity ?? '');
 
-export async function ownerNode(trial: ScenarioRun): Promise<string> {
-  const { spec } = await trial.api.get(podKind, { namespace: operatorNamespace, name: await ownerPod(trial) });
+export async function ownerNode(run: ScenarioRun): Promise<string> {
+  const { spec } = await run.api.get(podKind, { namespace: operatorNamespace, name: await ownerPod(run) });
   return spec?.nodeName ?? '';
 }
 
@@ -88,28 +88,28 @@ export async function ownerNode(trial: ScenarioRun): Promise<string> {
  * Returns `freeze` and `thaw` for the replica that owns the namespace, to mimic swapping or a paused VM. The process is found in advance, so that it
  * stops without delay.
  */
-export async function prepareOwnerFreeze(trial: ScenarioRun): Promise<{ name: string; freeze(): void; thaw(): void }> {
-  const { local } = trial;
+export async function prepareOwnerFreeze(run: ScenarioRun): Promise<{ name: string; freeze(): void; thaw(): void }> {
+  const { local } = run;
   assertInvariant(local !== undefined, 'the nodes are not ours');
-  const name = await namespaceOwner(trial);
+  const name = await namespaceOwner(run);
   const send = await local.preparePodSignal({ namespace: operatorNamespace, name: podOf(name) });
   return {
     name,
     freeze: () => {
       send('SIGSTOP');
-      trial.atEnd(() => Promise.resolve(send('SIGCONT')));
-      trial.logProgress(`froze ${name}`);
+      run.atEnd(() => Promise.resolve(send('SIGCONT')));
+      run.logProgress(`froze ${name}`);
     },
     thaw: () => {
       send('SIGCONT');
-      trial.logProgress(`${name} goes on`);
+      run.logProgress(`${name} goes on`);
     },
   };
 }
 
 /** A dump of what the operator last saw of a cluster, for `npm run explain`. Throws where the replica that works there has none. */
-export async function lastDump(trial: ScenarioRun, cluster: string): Promise<string> {
-  return fetchDebugPage(trial, await ownerPod(trial), `/observed?cluster=${trial.namespace}/${cluster}`);
+export async function lastDump(run: ScenarioRun, cluster: string): Promise<string> {
+  return fetchDebugPage(run, await ownerPod(run), `/observed?cluster=${run.namespace}/${cluster}`);
 }
 
 /** Its debug pages are served to its own Pod only, hence the way through the kubelet. Throws the text of a page that is not OK. */

@@ -1,4 +1,4 @@
-// Admission policies for the Pods of a trial.
+// Admission policies for the Pods of a run.
 import type { Kind, KubeObject } from '../../../src/kube/objects.ts';
 import { ApiError } from './api.ts';
 import type { ScenarioRun } from './scenario.ts';
@@ -35,12 +35,12 @@ interface Policy {
   readonly shows: string;
 }
 
-/** For new Pods in the namespace of the trial. */
-export async function applyPolicy(trial: ScenarioRun, { kinds: [policies, bindings], policy, binding, shows }: Policy) {
-  const { api, namespace: name } = trial;
+/** For new Pods in the namespace of the run. */
+export async function applyPolicy(run: ScenarioRun, { kinds: [policies, bindings], policy, binding, shows }: Policy) {
+  const { api, namespace: name } = run;
   const rule = { apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE'], resources: ['pods'] };
   const spec = { failurePolicy: 'Fail', matchConstraints: { resourceRules: [rule] }, ...policy };
-  trial.atEnd(async () => {
+  run.atEnd(async () => {
     await api.delete(bindings, { name });
     await api.delete(policies, { name });
   });
@@ -48,7 +48,7 @@ export async function applyPolicy(trial: ScenarioRun, { kinds: [policies, bindin
   const matchResources = { namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': name } } };
   await api.create(bindings, { metadata: { name }, spec: { policyName: name, matchResources, ...binding } });
   await until(`the policy ${name} to be active`, async () => {
-    const answer = await tryOrdinaryPod(trial);
+    const answer = await tryOrdinaryPod(run);
     return answer.includes(shows) ? { is: true } : { seen: answer.slice(0, 300) };
   });
 }

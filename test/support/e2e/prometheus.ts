@@ -29,17 +29,17 @@ export interface Prometheus {
 const node = nodeNamed('node1');
 const port = 9090;
 
-export async function startPrometheus(trial: ScenarioRun): Promise<Prometheus> {
-  const { local, api } = trial;
+export async function startPrometheus(run: ScenarioRun): Promise<Prometheus> {
+  const { local, api } = run;
   assertInvariant(local !== undefined, 'the nodes are not ours');
   const program = join(await debianPrograms('prometheus'), 'prometheus');
   const folder = await mkdtemp(join(tmpdir(), 'prometheus-'));
-  await writeFile(join(folder, 'prometheus.yaml'), JSON.stringify(await configuration(trial)));
+  await writeFile(join(folder, 'prometheus.yaml'), JSON.stringify(await configuration(run)));
   await writeFile(join(folder, 'rules.yaml'), rulesWithoutDelay());
   const options = [`--config.file=${folder}/prometheus.yaml`, `--storage.tsdb.path=${folder}/data`];
   const command = [program, ...options, `--web.listen-address=:${String(port)}`, '--log.level=warn'];
   const running = local.run(['nsenter', `--net=${node.netns}`, ...command], { stdio: 'ignore' });
-  trial.atEnd(async () => {
+  run.atEnd(async () => {
     running.kill('SIGTERM');
     await running.exited;
     await rm(folder, { recursive: true });
@@ -63,11 +63,11 @@ export async function startPrometheus(trial: ScenarioRun): Promise<Prometheus> {
   };
 }
 
-async function configuration(trial: ScenarioRun): Promise<object> {
+async function configuration(run: ScenarioRun): Promise<object> {
   return {
     global: { scrape_interval: '1s', evaluation_interval: '1s' },
     rule_files: ['rules.yaml'],
-    scrape_configs: await Promise.all(scrapeConfigs().map((each) => withTargets(trial, each))),
+    scrape_configs: await Promise.all(scrapeConfigs().map((each) => withTargets(run, each))),
   };
 }
 

@@ -25,7 +25,7 @@ export async function createSecret(
 }
 
 /** A server with one bucket, which is a folder. Resolves to the destination for it. */
-export async function startS3({ api, namespace, local }: ScenarioRun): Promise<Destination> {
+export async function startS3({ api, namespace, local }: ScenarioRun, node?: string): Promise<Destination> {
   const { archive, reference } = await ensureImage('versitygw', () => undefined);
   await local?.loadImage(archive);
   const securityContext = { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } };
@@ -37,6 +37,7 @@ export async function startS3({ api, namespace, local }: ScenarioRun): Promise<D
     command: ['/bin/mkdir', '-p', '/data/backups'],
   };
   const spec = {
+    ...(node === undefined ? {} : { nodeName: node }),
     securityContext: {
       runAsNonRoot: true,
       runAsUser: 65532,
@@ -62,8 +63,8 @@ export async function startS3({ api, namespace, local }: ScenarioRun): Promise<D
 }
 
 /** The names of the objects in one folder of the bucket, as the disk of the server has them. */
-export async function listStoredObjects(trial: ScenarioRun, folder: string): Promise<readonly string[]> {
+export async function listStoredObjects(run: ScenarioRun, folder: string): Promise<readonly string[]> {
   const list = ['/bin/ls', `/data/backups/${folder}`];
-  const names = await trial.kubectl(['exec', 's3', '--container=files', '--namespace', trial.namespace, '--', ...list]);
+  const names = await run.kubectl(['exec', 's3', '--container=files', '--namespace', run.namespace, '--', ...list]);
   return names.trim().split('\n');
 }

@@ -31,7 +31,7 @@ export interface Scenario {
   readonly onlyLocal?: true;
   /** Builds what only this scenario needs, before anything waits with a deadline. */
   readonly prepare?: (report: (line: string) => void) => Promise<unknown>;
-  run(trial: ScenarioRun): Promise<void>;
+  run(run: ScenarioRun): Promise<void>;
 }
 
 /** Where scenarios run. */

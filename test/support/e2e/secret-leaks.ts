@@ -16,18 +16,18 @@ const requiredFiles = [
   /^etcd-operator-.*\.log$/,
 ];
 
-export async function expectNoSecretLeaks(trial: ScenarioRun): Promise<void> {
-  const found = await trial.api.list(secretKind, { namespace: trial.namespace });
-  const folder = await saveDiagnostics(trial, `secrets-of-${trial.namespace}`, 'no error');
+export async function expectNoSecretLeaks(run: ScenarioRun): Promise<void> {
+  const found = await run.api.list(secretKind, { namespace: run.namespace });
+  const folder = await saveDiagnostics(run, `secrets-of-${run.namespace}`, 'no error');
   const files = await readdir(folder);
   const texts = await Promise.all(files.map((file) => readFile(join(folder, file), 'utf8')));
   for (const [index, text] of texts.entries()) {
     const leaked = findLeakedSecrets(text, found);
     assertInvariant(leaked.length === 0, `${join(folder, files[index] ?? '')} has the secrets ${leaked.join()}`);
   }
-  const whole = files.filter((_, index) => texts[index]?.includes(trial.namespace));
+  const whole = files.filter((_, index) => texts[index]?.includes(run.namespace));
   const missing = requiredFiles.filter((name) => !whole.some((file) => name.test(file)));
   assertInvariant(missing.length === 0, `nothing about the cluster is in ${missing.join(', ')}`);
   await rm(folder, { recursive: true });
-  trial.logProgress(`no password and no key of ${String(found.length)} Secrets is in ${String(files.length)} files`);
+  run.logProgress(`no password and no key of ${String(found.length)} Secrets is in ${String(files.length)} files`);
 }

@@ -14,16 +14,16 @@ export interface ResizeSequence {
 
 /** Creates a cluster and scales it through the sizes. At each, it must settle with all members. */
 export async function runResizeSequence(
-  trial: ScenarioRun,
+  run: ScenarioRun,
   name: string,
   { sizes, wish }: ResizeSequence,
 ): Promise<void> {
   const [first, ...others] = sizes;
-  const { writer } = await createClusterWithWriter(trial, name, { ...wish, size: first });
+  const { writer } = await createClusterWithWriter(run, name, { ...wish, size: first });
   for (const size of others) {
-    await applyCluster(trial, name, { ...wish, size });
-    await waitUntilSettled(trial, name);
-    await checkMembers(trial, name, { size });
+    await applyCluster(run, name, { ...wish, size });
+    await waitUntilSettled(run, name);
+    await checkMembers(run, name, { size });
     await writer.waitForWrites(50);
   }
   expectNoOutage(await writer.verify(others.at(-1) ?? first));
@@ -38,16 +38,16 @@ export interface ResizeStorm {
 }
 
 /** Changes the size of a cluster at a steady pace, whatever it is at, to one of 1, 3 and 5 by chance. */
-export async function runResizeStorm(trial: ScenarioRun, name: string, wanted: ResizeStorm): Promise<void> {
+export async function runResizeStorm(run: ScenarioRun, name: string, wanted: ResizeStorm): Promise<void> {
   const { changes, everyMs, last } = wanted;
-  const { writer } = await createClusterWithWriter(trial, name, { size: 3 });
+  const { writer } = await createClusterWithWriter(run, name, { size: 3 });
   const sizes = [1, 3, 5];
   for (let change = 1; change <= changes; change += 1) {
-    await applyCluster(trial, name, { size: sizes[Math.floor(Math.random() * sizes.length)] ?? last });
+    await applyCluster(run, name, { size: sizes[Math.floor(Math.random() * sizes.length)] ?? last });
     await sleep(everyMs);
   }
-  await applyCluster(trial, name, { size: last });
-  await waitUntilSettled(trial, name);
-  await checkMembers(trial, name, { size: last });
+  await applyCluster(run, name, { size: last });
+  await waitUntilSettled(run, name);
+  await checkMembers(run, name, { size: last });
   await expectServedThroughout(writer, last);
 }

@@ -18,22 +18,22 @@ export async function createBackupClaim({ api, namespace }: ScenarioRun): Promis
 
 export const volumeDestination = { type: 'VolumeClaim', volumeClaim: { claimName: 'backups' } } as const;
 
-/** `wish`: other fields of its spec. */
-export async function createSnapshot({ api, namespace }: ScenarioRun, name: string, wish: object = {}): Promise<void> {
+/** `spec`: other fields of its spec. */
+export async function createSnapshot({ api, namespace }: ScenarioRun, name: string, spec: object = {}): Promise<void> {
   const object: object = {
     metadata: { name, namespace },
-    spec: { clusterName: 'etcd', destination: volumeDestination, deletionPolicy: 'Delete', ...wish },
+    spec: { clusterName: 'etcd', destination: volumeDestination, deletionPolicy: 'Delete', ...spec },
   };
   await api.apply(etcdSnapshots, object);
 }
 
-export async function waitForSnapshot(trial: ScenarioRun, name: string): Promise<Stored<EtcdSnapshot>> {
+export async function waitForSnapshot(run: ScenarioRun, name: string): Promise<Stored<EtcdSnapshot>> {
   const startedAt = performance.now();
   const done = await until(`the snapshot ${name} to be complete`, async () => {
-    const found = await trial.api.get(etcdSnapshots, { namespace: trial.namespace, name });
+    const found = await run.api.get(etcdSnapshots, { namespace: run.namespace, name });
     return found.status?.result === 'Succeeded' ? { is: found } : { seen: found.status?.message ?? 'no status yet' };
   });
-  trial.logProgress(
+  run.logProgress(
     `${name}: ${done.status?.message ?? ''} It took ${((performance.now() - startedAt) / 1000).toFixed(1)} s`,
   );
   return done;
@@ -42,38 +42,38 @@ export async function waitForSnapshot(trial: ScenarioRun, name: string): Promise
 /** Takes a snapshot while the writer writes. Resolves to all writes that were acknowledged before. */
 export async function snapshotUnderLoad(
   writer: Writer,
-  trial: ScenarioRun,
+  run: ScenarioRun,
   name = 'first',
-  wish = {},
+  spec = {},
 ): Promise<readonly Write[]> {
   await writer.waitForWrites(200);
   const written = await writer.acknowledged();
-  await createSnapshot(trial, name, wish);
-  await waitForSnapshot(trial, name);
+  await createSnapshot(run, name, spec);
+  await waitForSnapshot(run, name);
   return written;
 }
 
 export async function requestSnapshotRestore(
-  trial: ScenarioRun,
+  run: ScenarioRun,
   name: string,
   clusterID: string,
   snapshotName: string,
 ): Promise<void> {
   const object: object = {
-    metadata: { name, namespace: trial.namespace },
+    metadata: { name, namespace: run.namespace },
     spec: { clusterName: 'etcd', type: 'Restore', clusterID, restore: { source: 'Snapshot', snapshotName } },
   };
-  await trial.api.create(etcdOperations, object);
+  await run.api.create(etcdOperations, object);
 }
 
 /** The result of an operation that brings back the snapshot `first`. */
-export async function restoreFirstSnapshot(trial: ScenarioRun, name: string, clusterID: string): Promise<string> {
-  const { api, namespace } = trial;
-  await requestSnapshotRestore(trial, name, clusterID, 'first');
+export async function restoreFirstSnapshot(run: ScenarioRun, name: string, clusterID: string): Promise<string> {
+  const { api, namespace } = run;
+  await requestSnapshotRestore(run, name, clusterID, 'first');
   return until(`the operation ${name} to end`, async () => {
     const { status } = await api.get(etcdOperations, { namespace, name });
     if (status?.result === undefined) return { seen: status?.message ?? 'no status yet' };
-    trial.logProgress(`${name}: ${status.message ?? ''}`);
+    run.logProgress(`${name}: ${status.message ?? ''}`);
     return { is: status.result };
   });
 }
@@ -91,20 +91,18 @@ export function expectMemberHasWrites(
 
 /** Each member answers this user, and has these writes or later ones to the same keys. */
 export async function expectAllWrites(
-  trial: ScenarioRun,
+  run: ScenarioRun,
   cluster: string,
   written: readonly Write[],
   ...login: readonly string[]
 ) {
   const question = [...login, 'get', '--prefix', '/writer/', '--keys-only', '--write-out=json'];
-  for (const { metadata } of await memberPods(trial, cluster)) {
+  for (const { metadata } of await memberPods(run, cluster)) {
     const { name } = metadata;
-    const answer = await until(`${name} to answer`, async () => ({ is: await etcdctl(trial, name, ...question) }));
+    const answer = await until(`${name} to answer`, async () => ({ is: await etcdctl(run, name, ...question) }));
     const { kvs = [] }: { kvs?: { key: string; mod_revision: number }[] } = JSON.parse(answer);
     const revisions = kvs.map((kv) => [Buffer.from(kv.key, 'base64').toString(), kv.mod_revision] as const);
     expectMemberHasWrites(name, new Map(revisions), written);
   }
-  trial.logProgress(
-    `all ${String(written.length)} writes that were acknowledged before the snapshot are on each member`,
-  );
+  run.logProgress(`all ${String(written.length)} writes that were acknowledged before the snapshot are on each member`);
 }

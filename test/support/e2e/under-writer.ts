@@ -12,15 +12,15 @@ export interface ClusterWithWriter {
 
 /** Creates a cluster, waits until it is settled and whole, and starts to write to it. */
 export async function createClusterWithWriter(
-  trial: ScenarioRun,
+  run: ScenarioRun,
   cluster: string,
-  wish: ClusterSpecInput & { readonly size: number },
+  spec: ClusterSpecInput & { readonly size: number },
   options: WriterOptions = {},
 ): Promise<ClusterWithWriter> {
-  await applyCluster(trial, cluster, wish);
-  await waitUntilSettled(trial, cluster);
-  const names = await checkMembers(trial, cluster, wish);
-  return { names, writer: await startWriter(trial, cluster, options) };
+  await applyCluster(run, cluster, spec);
+  await waitUntilSettled(run, cluster);
+  const names = await checkMembers(run, cluster, spec);
+  return { names, writer: await startWriter(run, cluster, options) };
 }
 
 /** Writes are still acknowledged, each acknowledged write is on this many members, and quorum was never lost. */

@@ -9,17 +9,13 @@ import type { ScenarioRun } from './scenario.ts';
 export const { '3.4': v34, '3.5': v35, '3.6': v36, '3.7': v37 } = versions.etcd;
 
 /** Edits the version once and waits for the whole change. With more than one member, no Pod may be recreated. */
-export async function changeVersion(
-  trial: ScenarioRun,
-  name: string,
-  { size, version }: SizeAndVersion,
-): Promise<void> {
-  const before = uidsOf(await memberPods(trial, name));
+export async function changeVersion(run: ScenarioRun, name: string, { size, version }: SizeAndVersion): Promise<void> {
+  const before = uidsOf(await memberPods(run, name));
   const startedAt = performance.now();
-  await applyCluster(trial, name, { size, version });
-  await waitForVersion(trial, name, { size, version });
-  trial.logProgress(`${name}: it took ${((performance.now() - startedAt) / 1000).toFixed(1)} s to ${version}`);
-  const after = uidsOf(await memberPods(trial, name));
+  await applyCluster(run, name, { size, version });
+  await waitForVersion(run, name, { size, version });
+  run.logProgress(`${name}: it took ${((performance.now() - startedAt) / 1000).toFixed(1)} s to ${version}`);
+  const after = uidsOf(await memberPods(run, name));
   assertInvariant(
     size === 1 || after.join() === before.join(),
     `a Pod of ${name} was made anew on the way to ${version}`,
@@ -33,12 +29,12 @@ export interface SizeAndVersion {
 
 /** Resolves to the names of the members. */
 export async function waitForVersion(
-  trial: ScenarioRun,
+  run: ScenarioRun,
   name: string,
   { size, version }: SizeAndVersion,
 ): Promise<readonly string[]> {
-  const { status } = await waitUntilSettled(trial, name);
-  const names = await checkMembers(trial, name, { size, version });
+  const { status } = await waitUntilSettled(run, name);
+  const names = await checkMembers(run, name, { size, version });
   const { rollout, downgrade, targetVersion } = status ?? {};
   assertInvariant(rollout === undefined && downgrade === undefined, `${name} tells of a change still`);
   assertInvariant(
@@ -48,14 +44,14 @@ export async function waitForVersion(
   return names;
 }
 
-export async function createSettledCluster(trial: ScenarioRun, name: string, wish: ClusterSpecInput): Promise<void> {
-  await applyCluster(trial, name, wish);
-  await waitUntilSettled(trial, name);
+export async function createSettledCluster(run: ScenarioRun, name: string, spec: ClusterSpecInput): Promise<void> {
+  await applyCluster(run, name, spec);
+  await waitUntilSettled(run, name);
 }
 
 /** Waits until one member runs the new spec and the others do not. */
-export async function waitForPartialRollout(trial: ScenarioRun, name: string): Promise<void> {
-  await untilCluster(trial, name, 'to have one member changed', ({ status }) =>
+export async function waitForPartialRollout(run: ScenarioRun, name: string): Promise<void> {
+  await untilCluster(run, name, 'to have one member changed', ({ status }) =>
     status?.rollout?.updated === 1 ? { is: true } : { seen: `${status?.plan?.message}` },
   );
 }

@@ -7,27 +7,27 @@ import type { MemberPod } from './members.ts';
 import type { ScenarioRun } from './scenario.ts';
 
 /** Claim and Pod are deleted, and the volume goes with the claim. */
-export async function loseClaim(trial: ScenarioRun, { metadata: { name } }: MemberPod): Promise<void> {
-  const { api, namespace } = trial;
+export async function loseClaim(run: ScenarioRun, { metadata: { name } }: MemberPod): Promise<void> {
+  const { api, namespace } = run;
   await api.delete(claimKind, { namespace, name });
   await api.delete(podKind, { namespace, name }, { gracePeriodSeconds: 1 });
-  trial.logProgress(`deleted the claim and the Pod of ${name}`);
+  run.logProgress(`deleted the claim and the Pod of ${name}`);
 }
 
 /** Destroys the volume and deletes the Pod, but keeps the PVC. On a cluster that is not local this would orphan a disk, so the PVC is deleted instead. */
-export async function loseVolume(trial: ScenarioRun, pod: MemberPod): Promise<void> {
-  const { api, namespace, local } = trial;
-  if (local === undefined) return loseClaim(trial, pod);
+export async function loseVolume(run: ScenarioRun, pod: MemberPod): Promise<void> {
+  const { api, namespace, local } = run;
+  if (local === undefined) return loseClaim(run, pod);
   const { name } = pod.metadata;
   const claim = await api.get(claimKind, { namespace, name });
   const volume = { name: claim.spec?.volumeName ?? '' };
-  const folder = await volumeFolderOf(trial, pod);
+  const folder = await volumeFolderOf(run, pod);
   await api.delete(volumes, volume);
   // Kubernetes keeps a volume that is claimed; a disk that has burnt asks nobody.
   await api.patch(volumes, volume, { metadata: { finalizers: null } });
   await api.delete(podKind, { namespace, name }, { gracePeriodSeconds: 1 });
   await rm(folder, { recursive: true, force: true });
-  trial.logProgress(`deleted the volume and the Pod of ${name}`);
+  run.logProgress(`deleted the volume and the Pod of ${name}`);
 }
 
 /** The folder behind a member's claim, as seen from here. */

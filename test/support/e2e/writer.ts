@@ -76,15 +76,15 @@ export function expectNoOutage({ longestGap: { ms, from } }: WriterProgress): vo
 }
 
 /**
- * Starts to write to the client Service. However the trial ends, what was acknowledged is looked for at every member that answers.
+ * Starts to write to the client Service. However the run ends, what was acknowledged is looked for at every member that answers.
  */
-export async function startWriter(trial: ScenarioRun, cluster: string, options: WriterOptions = {}): Promise<Writer> {
-  const endpoint = options.endpoint ?? (await getCluster(trial, cluster)).status?.endpoint ?? '';
+export async function startWriter(run: ScenarioRun, cluster: string, options: WriterOptions = {}): Promise<Writer> {
+  const endpoint = options.endpoint ?? (await getCluster(run, cluster)).status?.endpoint ?? '';
   const name = options.name ?? `${cluster}-writer`;
   const secret = endpoint.startsWith('https:') ? (options.secret ?? `${cluster}-client-tls`) : undefined;
-  await trial.api.create(podKind, writerPod(trial, name, endpoint, { ...options, secret }));
-  const proxy = `/api/v1/namespaces/${trial.namespace}/pods/${name}:${port}/proxy`;
-  const progress = async (): Promise<WriterProgress> => JSON.parse(await trial.api.raw('GET', `${proxy}/progress`));
+  await run.api.create(podKind, writerPod(run, name, endpoint, { ...options, secret }));
+  const proxy = writerProxy(run, name);
+  const progress = async (): Promise<WriterProgress> => JSON.parse(await run.api.raw('GET', `${proxy}/progress`));
   const writes = async (count: number): Promise<void> => {
     let from: number | undefined;
     await until(`${count} more acknowledged writes`, async () => {
@@ -93,27 +93,27 @@ export async function startWriter(trial: ScenarioRun, cluster: string, options: 
       return acknowledged >= from + count ? { is: true } : { seen: `${acknowledged - from} more` };
     });
   };
-  const acknowledged = async () => parseWriteRecord(await trial.api.raw('GET', `${proxy}/record`));
+  const acknowledged = async () => parseWriteRecord(await run.api.raw('GET', `${proxy}/record`));
   const verify = async (): Promise<WriterReport> => {
-    await trial.api.raw('POST', `${proxy}/stop`);
-    const urls = options.members?.() ?? (secret === undefined ? memberURLs : secureMemberURLs)(trial, cluster);
+    await run.api.raw('POST', `${proxy}/stop`);
+    const urls = options.members?.() ?? (secret === undefined ? memberURLs : secureMemberURLs)(run, cluster);
     const endpoints = (await urls).join(',');
     return JSON.parse(
-      await trial.api.raw('POST', `${proxy}/verify?endpoints=${endpoints}`, { deadlineMs: verifyDeadlineMs }),
+      await run.api.raw('POST', `${proxy}/verify?endpoints=${endpoints}`, { deadlineMs: verifyDeadlineMs }),
     );
   };
   let verified = false;
-  trial.atEnd(async () => {
+  run.atEnd(async () => {
     if (!verified) expectNoLostWrites(await verify());
   });
   await writes(20);
-  trial.logProgress(`${name}: writing`);
+  run.logProgress(`${name}: writing`);
   return {
     progress,
     acknowledged,
     waitForWrites: writes,
     stopUnverified: async () => {
-      await trial.api.raw('POST', `${proxy}/stop`);
+      await run.api.raw('POST', `${proxy}/stop`);
       verified = true;
       return acknowledged();
     },
@@ -124,7 +124,7 @@ export async function startWriter(trial: ScenarioRun, cluster: string, options: 
       const answered = verdict.members.filter(({ error }) => error === undefined).length;
       if (answered < members)
         throw new DeadlineMissed(`${answered} of ${members} members: ${JSON.stringify(verdict.members)}`);
-      trial.logProgress(`${name}: ${formatReport(verdict, answered)}`);
+      run.logProgress(`${name}: ${formatReport(verdict, answered)}`);
       return verdict;
     },
   };
@@ -154,15 +154,20 @@ function formatReport({ acknowledged, maybe, longestGap }: WriterReport, members
 interface PodOptions extends Omit<WriterOptions, 'secret'> {
   /** Has the certificate of the writer. */
   readonly secret: string | undefined;
+  readonly command?: readonly string[];
 }
 
-function writerPod(trial: ScenarioRun, name: string, endpoint: string, options: PodOptions): Pod {
-  const { rate = 20, node, secret, user = '', connect = 'after-timeout' } = options;
+/** The path at which the API server passes requests on to a writer. */
+export const writerProxy = ({ namespace }: ScenarioRun, name: string): string =>
+  `/api/v1/namespaces/${namespace}/pods/${name}:${port}/proxy`;
+
+export function writerPod(run: ScenarioRun, name: string, endpoint: string, options: PodOptions): Pod {
+  const { command = ['run'], rate = 20, node, secret, user = '', connect = 'after-timeout' } = options;
   const record = ['--record', '/record/record.jsonl', `--user=${user}`, `--connect=${connect}`];
   const tls = secret === undefined ? [] : ['--tls', '/tls'];
-  const args = ['run', '--endpoints', endpoint, ...record, '--rate', String(rate), '--listen', `:${port}`, ...tls];
+  const args = [...command, '--endpoints', endpoint, ...record, '--rate', String(rate), '--listen', `:${port}`, ...tls];
   return {
-    metadata: { name, namespace: trial.namespace, labels: { 'etcdoperator.dev/e2e': 'writer' } },
+    metadata: { name, namespace: run.namespace, labels: { 'etcdoperator.dev/e2e': 'writer' } },
     spec: {
       restartPolicy: 'Never',
       enableServiceLinks: false,
@@ -178,7 +183,7 @@ function writerPod(trial: ScenarioRun, name: string, endpoint: string, options: 
       containers: [
         {
           name: 'writer',
-          image: trial.writerImage,
+          image: run.writerImage,
           args,
           env: [{ name: 'GOMAXPROCS', value: '1' }],
           securityContext: {

@@ -26,7 +26,7 @@ export const keysTask = (recording: Recording, prefix: string, revision: bigint)
   endpoints: recording.task.endpoints,
   shunned: [],
   quota: 2 ** 31,
-  folder: join(recording.ground.folder, 'scratch'),
+  folder: join(recording.env.folder, 'scratch'),
 });
 
 export async function compared(recording: Recording, task: RestoreKeysTask, tools = {}): Promise<KeyRestoreOutcome> {

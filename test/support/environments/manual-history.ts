@@ -25,16 +25,16 @@ import { task } from '../builders/snapshot-task.ts';
 
 const quiet = { progress: () => undefined, stopping: new AbortController().signal, silenceMs: 20_000 };
 
-export async function waitUntilHealthy(ground: RealTestEnv, place: MemberSite): Promise<void> {
+export async function waitUntilHealthy(env: RealTestEnv, place: MemberSite): Promise<void> {
   const answers = () =>
     fetch(`http://${place.host}:2379/health`).then(
       ({ ok }) => ok,
       () => false,
     );
   while (!(await answers())) {
-    const words = ground.exitMessage(place);
+    const words = env.exitMessage(place);
     if (words !== undefined) throw new Error(words);
-    await ground.tick();
+    await env.tick();
   }
 }
 
@@ -44,27 +44,27 @@ export class ManualHistory {
   /** The clock of the history. */
   second = 0;
   revision = 1n;
-  readonly #ground: RealTestEnv;
+  readonly #env: RealTestEnv;
   readonly #recipients: readonly string[];
   #chain: SegmentChain | undefined;
   #entries: HistoryEntry[] = [];
   #stored = 1n;
 
-  constructor(ground: RealTestEnv, name: string, recipients: readonly string[] = []) {
-    this.#ground = ground;
+  constructor(env: RealTestEnv, name: string, recipients: readonly string[] = []) {
+    this.#env = env;
     this.#recipients = recipients;
-    this.place = ground.place(name);
+    this.place = env.place(name);
   }
 
   async start(): Promise<void> {
-    this.#ground.start(this.place, { state: 'new', members: [this.place], token: this.place.name });
-    await waitUntilHealthy(this.#ground, this.place);
+    this.#env.start(this.place, { state: 'new', members: [this.place], token: this.place.name });
+    await waitUntilHealthy(this.#env, this.place);
     await this.adopt(this.place);
   }
 
   /** Begins the history of a member that runs already. */
   async adopt(place: MemberSite): Promise<void> {
-    const { header } = await this.#ground.etcd.status(place);
+    const { header } = await this.#env.etcd.status(place);
     const clusterID = toHex(header.clusterID);
     this.place = place;
     this.revision = header.revision;
@@ -96,13 +96,13 @@ export class ManualHistory {
   }
 
   async compact(limit: bigint): Promise<void> {
-    await this.#ground.compact(this.place, limit);
+    await this.#env.compact(this.place, limit);
     this.appendEntry({ kind: 'Compaction', limit });
   }
 
   /** Adds the member's hash to the history. `error` is added to the true hash. */
   async hash(error = 0): Promise<void> {
-    const { hash, revision, compactRevision } = await this.#ground.etcd.hashKV(this.place, this.revision);
+    const { hash, revision, compactRevision } = await this.#env.etcd.hashKV(this.place, this.revision);
     const compacted = compactRevision < 0n ? 0n : compactRevision;
     this.appendEntry({ kind: 'Hash', hash: { hash: (hash + error) >>> 0, revision, compactRevision: compacted } });
   }
@@ -119,7 +119,7 @@ export class ManualHistory {
   /** Resolves to the name of its manifest. */
   async snapshot(): Promise<string> {
     const { name, host, serverName } = this.place;
-    const { etcd } = this.#ground;
+    const { etcd } = this.#env;
     const { clusterID, memberID } = (await etcd.status(this.place)).header;
     const startTime = rfc3339(atSecond(this.second));
     const answer = await takeSnapshot(
@@ -154,24 +154,25 @@ export interface RestoreOptions extends Partial<Omit<FetchTask, 'replay'>> {
   readonly revisionJump?: number;
   readonly identities?: string;
   readonly replacedIndex?: number;
+  readonly revisionFromClock?: true;
   /** The clock of the node. */
   readonly now?: () => number;
 }
 
 /** Resolves when the restored member serves. */
 export async function restoreAsPod(
-  ground: RealTestEnv,
+  env: RealTestEnv,
   minor: Minor,
   store: Store,
-  { replay, revisionJump = 0, identities = '', replacedIndex = 0, now, ...asked }: RestoreOptions,
+  { replay, revisionJump = 0, identities = '', replacedIndex = 0, revisionFromClock, now, ...asked }: RestoreOptions,
 ): Promise<{ readonly place: MemberSite; readonly answer: AgentAnswer }> {
-  const place = ground.place(`restored-${crypto.randomUUID().slice(0, 8)}`);
+  const place = env.place(`restored-${crypto.randomUUID().slice(0, 8)}`);
   const { name, host, peerURL } = place;
-  const inGround = (prefix: string) => join(ground.folder, `${prefix}${name}`);
+  const inGround = (prefix: string) => join(env.folder, `${prefix}${name}`);
   const folder = inGround('restore-');
   const copy = inGround('copy-');
   const dataDir = inGround('');
-  const { version } = ground;
+  const { version } = env;
   const where = { destination: task.destination, ...((asked.manifest ?? asked.file) ? {} : { cluster: task.cluster }) };
   const fetch = { folder, dataDir, version, quota: 2 ** 31, acceptsAuth: true, ...where, ...asked };
   const tools = { ...quiet, store, identities, host, patienceMs: 60_000 };
@@ -182,8 +183,19 @@ export async function restoreAsPod(
     await replayHistory({ ...fetch, kind: 'Replay', copy }, tools);
   }
   await runRestore(minor, { version, name, peerURL, folder, token: name, revisionJump });
-  const answer = await finishRestore({ kind: 'Finish', folder, dataDir, copy, auth: 'Keep', replacedIndex }, now);
-  ground.start(place, toVoidedTicket(place, { token: name }));
-  await waitUntilHealthy(ground, place);
+  const answer = await finishRestore(
+    {
+      kind: 'Finish',
+      folder,
+      dataDir,
+      copy,
+      auth: 'Keep',
+      replacedIndex,
+      ...(revisionFromClock && { revisionFromClock }),
+    },
+    now,
+  );
+  env.start(place, toVoidedTicket(place, { token: name }));
+  await waitUntilHealthy(env, place);
   return { place, answer };
 }

@@ -48,7 +48,7 @@ export const filesOf = ({ authorities, certificate, key }: ClientIdentity) => ({
 });
 
 export class Migration implements AsyncDisposable {
-  readonly ground: RealTestEnv;
+  readonly env: RealTestEnv;
   readonly issue: Awaited<ReturnType<typeof createIssuer>>;
   /** Of the feeder. */
   readonly host: string;
@@ -71,11 +71,11 @@ export class Migration implements AsyncDisposable {
   #last: FeederState | undefined;
   #kill: (signal: 'SIGKILL' | 'SIGTERM') => Promise<unknown> = () => Promise.resolve();
 
-  private constructor(shape: MigrationOptions, ground: RealTestEnv, issue: Migration['issue']) {
+  private constructor(shape: MigrationOptions, env: RealTestEnv, issue: Migration['issue']) {
     this.#shape = shape;
-    this.ground = ground;
+    this.env = env;
     this.issue = issue;
-    this.host = ground.place('feeder').host;
+    this.host = env.place('feeder').host;
   }
 
   /** The source runs, and no feeder yet. */
@@ -95,11 +95,11 @@ export class Migration implements AsyncDisposable {
   }
 
   get source(): MemberSite {
-    return this.sources[0] ?? this.ground.place('nobody');
+    return this.sources[0] ?? this.env.place('nobody');
   }
 
   get member(): MemberSite {
-    return this.members[0] ?? this.ground.place('nobody');
+    return this.members[0] ?? this.env.place('nobody');
   }
 
   startSource(place: MemberSite, token = 'source'): void {
@@ -107,17 +107,17 @@ export class Migration implements AsyncDisposable {
     // With the usual cost, each login of a test takes long on a busy machine.
     const extraArgs = { 'bcrypt-cost': '4', ...sourceOptions?.extraArgs };
     const options = { checkAtBoot: false, ...sourceOptions, extraArgs };
-    this.ground.start(place, { state: 'new', members: this.sources, token }, options, versions.etcd[from]);
+    this.env.start(place, { state: 'new', members: this.sources, token }, options, versions.etcd[from]);
   }
 
   startMember(place: MemberSite): void {
     const options = { checkAtBoot: false, ...this.#shape.copyOptions };
-    this.ground.start(place, toVoidedTicket(place, { token: this.copy.base }), options);
+    this.env.start(place, toVoidedTicket(place, { token: this.copy.base }), options);
   }
 
   /** As the kubelet does with a Secret. */
   async mount(folder: string, files: Readonly<Record<string, string>>): Promise<void> {
-    const path = join(this.ground.folder, folder);
+    const path = join(this.env.folder, folder);
     await mkdir(`${path}.new`, { recursive: true });
     for (const [name, text] of Object.entries(files)) await writeFile(join(`${path}.new`, name), text);
     await rm(path, { recursive: true, force: true });
@@ -137,7 +137,7 @@ export class Migration implements AsyncDisposable {
 
   /** Leaves other feeders running. */
   spawnFeeder(task: FeedTask) {
-    const { folder } = this.ground;
+    const { folder } = this.env;
     const command = [process.execPath, '--no-deprecation', ...this.program, join(folder, 'answer'), folder];
     const env = { ...this.environment, [taskVariable]: JSON.stringify(task) };
     const child = spawn('setpriv', ['--pdeathsig', 'KILL', ...command], {
@@ -166,7 +166,7 @@ export class Migration implements AsyncDisposable {
 
   /** Retries until it neither throws nor returns false. */
   until<T>(works: () => Promise<T | false> | T | false): Promise<T> {
-    return eventually(this.ground, works).catch((error: unknown) => {
+    return eventually(this.env, works).catch((error: unknown) => {
       throw new Error(`${String(error)}. The feeder says ${JSON.stringify(this.#last)}`);
     });
   }
@@ -183,7 +183,7 @@ export class Migration implements AsyncDisposable {
   /** As the restore Pods do. The members run then. */
   async restore({ id, origin }: StandbyBase): Promise<void> {
     const { sizes: [, size] = [1, 1], copyTLS } = this.#shape;
-    await Promise.all(this.members.map((at) => this.ground.stop(at)));
+    await Promise.all(this.members.map((at) => this.env.stop(at)));
     this.members = await this.#places(`copy-${id}`, size, copyTLS);
     const [peer, client] = [copyTLS?.peer === 'On', copyTLS?.client !== undefined].map((has) =>
       has ? 'https' : 'http',
@@ -200,7 +200,7 @@ export class Migration implements AsyncDisposable {
   }
 
   async restoreMember(at: MemberSite, base = this.copy.base): Promise<void> {
-    const { folder: root, version } = this.ground;
+    const { folder: root, version } = this.env;
     const volume = { folder: join(root, `${at.name}-restore`), dataDir: join(root, at.name) };
     const task = {
       kind: 'FetchBase',
@@ -311,26 +311,26 @@ export class Migration implements AsyncDisposable {
       return header.member_id === leader ? [at] : [];
     };
     const leader = await this.until(async () => (await Promise.all(this.sources.map(leads))).flat()[0] ?? false);
-    await this.ground.stop(leader);
+    await this.env.stop(leader);
     this.startSource(leader);
   }
 
   async killMembers(...places: readonly MemberSite[]): Promise<void> {
-    await Promise.all(places.map((at) => this.ground.stop(at)));
+    await Promise.all(places.map((at) => this.env.stop(at)));
     for (const at of places) this.startMember(at);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.endFeeder();
-    await this.ground.close();
+    await this.env.close();
   }
 
   #places(prefix: string, size: number, modes: Partial<TLSOptions> | undefined): Promise<readonly MemberSite[]> {
     const placeOf = async (name: string): Promise<MemberSite> => {
-      const place = this.ground.place(name);
+      const place = this.env.place(name);
       if (modes === undefined) return place;
       const identity = await this.issue(name, [place.host, peerName]);
-      const tls = await writeTLSFiles(join(this.ground.folder, `${name}-tls`), identity, modes);
+      const tls = await writeTLSFiles(join(this.env.folder, `${name}-tls`), identity, modes);
       return {
         ...place,
         peerURL: place.peerURL.replace('http:', tls.peer === 'On' ? 'https:' : 'http:'),

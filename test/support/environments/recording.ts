@@ -36,7 +36,7 @@ import { task as snapshotTask, toolsWith } from '../builders/snapshot-task.ts';
 const fastIntervals = { lookMs: 50, firstHashMs: Infinity, hashMs: Infinity, lineMs: 50, listMs: 100, againMs: 50 };
 
 export class Recording implements AsyncDisposable {
-  readonly ground: RealTestEnv;
+  readonly env: RealTestEnv;
   readonly minor: Minor;
   members: readonly [MemberSite, ...MemberSite[]];
   store: Store;
@@ -47,25 +47,25 @@ export class Recording implements AsyncDisposable {
   clusterID = '';
   #stop: (() => Promise<void>) | undefined;
 
-  private constructor(minor: Minor, ground: RealTestEnv, store: Store) {
+  private constructor(minor: Minor, env: RealTestEnv, store: Store) {
     this.minor = minor;
-    this.ground = ground;
+    this.env = env;
     this.store = store;
-    this.members = [ground.place('a')];
+    this.members = [env.place('a')];
   }
 
   /** Nothing runs yet. The store is a volume. */
   static async open(minor: Minor, given?: RealTestEnv): Promise<Recording> {
-    const ground = given ?? (await realEtcd(minor));
-    const volume = join(ground.folder, 'volume');
+    const env = given ?? (await realEtcd(minor));
+    const volume = join(env.folder, 'volume');
     await mkdir(volume);
-    return new Recording(minor, ground, await openStore({ type: 'VolumeClaim' }, { volume, credentials: '', ca: '' }));
+    return new Recording(minor, env, await openStore({ type: 'VolumeClaim' }, { volume, credentials: '', ca: '' }));
   }
 
   /** The cluster runs, and its history has a base. */
   static async startWithBase(minor: Minor, size = 1, tools: Partial<RecordTools> = {}): Promise<Recording> {
     const recording = await Recording.open(minor);
-    recording.members = [recording.first, ...['b', 'c'].slice(0, size - 1).map((name) => recording.ground.place(name))];
+    recording.members = [recording.first, ...['b', 'c'].slice(0, size - 1).map((name) => recording.env.place(name))];
     await recording.startMembers();
     recording.record({}, tools);
     await recording.takeBase();
@@ -88,13 +88,13 @@ export class Recording implements AsyncDisposable {
   }
 
   startMember(place: MemberSite): void {
-    this.ground.start(place, { state: 'new', members: this.members, token: 'source' });
+    this.env.start(place, { state: 'new', members: this.members, token: 'source' });
   }
 
   async startMembers(): Promise<void> {
     for (const place of this.members) this.startMember(place);
-    for (const place of this.members) await this.until(() => this.ground.etcd.members(place));
-    this.clusterID = toHex((await this.ground.etcd.status(this.first)).header.clusterID);
+    for (const place of this.members) await this.until(() => this.env.etcd.members(place));
+    this.clusterID = toHex((await this.env.etcd.status(this.first)).header.clusterID);
   }
 
   record(task: Partial<RecordTask> = {}, tools: Partial<RecordTools> = {}): void {
@@ -124,7 +124,7 @@ export class Recording implements AsyncDisposable {
 
   /** Retries until it neither throws nor returns false. */
   async until(works: () => unknown): Promise<void> {
-    for (const end = Date.now() + 45_000; ; await this.ground.tick()) {
+    for (const end = Date.now() + 45_000; ; await this.env.tick()) {
       try {
         if ((await works()) !== false) return;
         throw new Error(`${String(works)} stays false. The recorder says ${JSON.stringify(this.state)}`);
@@ -196,15 +196,15 @@ export class Recording implements AsyncDisposable {
   /** Real etcd replays the history. Returns what that etcd has then. */
   async replay(moment?: RecoveryTarget, identities?: string) {
     const { base, entries } = await this.entries(moment, identities);
-    const { host } = this.ground.place('copy');
-    const folder = join(this.ground.folder, `restore-${host}`);
-    const data = join(this.ground.folder, `copy-${host}`);
+    const { host } = this.env.place('copy');
+    const folder = join(this.env.folder, `restore-${host}`);
+    const data = join(this.env.folder, `copy-${host}`);
     for (const own of [folder, data]) await mkdir(own);
     const { snapshot } = restorePaths(folder);
     await writeFile(snapshot, await buffer(this.store.read(dataObjectName(base.manifestName, base.manifest))));
     const requests = new RaftRequestBuilder(await readLeasesAndAuth(snapshot));
     await writeTemporaryIdentity(data, isolatedServerName);
-    await runTool(this.minor, replayPrepareCommand({ version: this.ground.version, folder, copy: data }), host);
+    await runTool(this.minor, replayPrepareCommand({ version: this.env.version, folder, copy: data }), host);
     await using _ = await startStandaloneEtcd(this.minor, replayCommand({ copy: data }), host);
     const tools = { host, stopping: new AbortController().signal, patienceMs: 60_000, silenceMs: 20_000 };
     using copy = await ReplayEtcd.open(data, 0, tools);
@@ -221,7 +221,7 @@ export class Recording implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.stop();
-    await this.ground.close();
+    await this.env.close();
   }
 }
 

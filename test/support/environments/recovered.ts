@@ -9,12 +9,12 @@ import type { MemberSite, RealTestEnv } from './etcd.ts';
 import { runRestore, startForceNewCluster } from './restores.ts';
 
 /** Resolves to the new member, which has not started. Its cluster token is `new`. */
-export async function recoverAsPod(ground: RealTestEnv, minor: Minor, from: string, attempts = 1): Promise<MemberSite> {
-  const place = ground.place(`new-${basename(from)}`);
+export async function recoverAsPod(env: RealTestEnv, minor: Minor, from: string, attempts = 1): Promise<MemberSite> {
+  const place = env.place(`new-${basename(from)}`);
   const { name, peerURL, host } = place;
-  const folder = join(ground.folder, `restore-${name}`);
-  const copy = join(ground.folder, `copy-${name}`);
-  const volume = { folder, dataDir: join(ground.folder, name) };
+  const folder = join(env.folder, `restore-${name}`);
+  const copy = join(env.folder, `copy-${name}`);
+  const volume = { folder, dataDir: join(env.folder, name) };
   const tools = { stopping: new AbortController().signal, patienceMs: 60_000, silenceMs: 20_000, host };
   for (let attempt = 0; attempt < attempts; attempt += 1) {
     const { lastEntry } = Object(await cloneMemberData({ kind: 'Copy', ...volume, copy, from }));
@@ -22,9 +22,9 @@ export async function recoverAsPod(ground: RealTestEnv, minor: Minor, from: stri
     await using _ = await startForceNewCluster(minor, { name, copy, host });
     await saveCloneSnapshot({ kind: 'Save', ...volume, copy }, { ...tools, progress: () => undefined });
   }
-  await runRestore(minor, { version: ground.version, name, peerURL, folder, token: 'new', revisionJump: 1_000 });
+  await runRestore(minor, { version: env.version, name, peerURL, folder, token: 'new', revisionJump: 1_000 });
   const done = await finishRestore({ kind: 'Finish', ...volume, copy, auth: 'Keep' });
   expect(done).toMatchObject({ ok: true, isRestored: true });
-  expect(await readdir(ground.folder)).not.toContain(basename(copy));
+  expect(await readdir(env.folder)).not.toContain(basename(copy));
   return place;
 }

@@ -18,16 +18,16 @@ const identityName = 'peers.example';
 type LeafChanges = Partial<Lifetime> & { readonly identity?: string };
 
 export class SecuredMembers {
-  readonly ground: TestEnv;
+  readonly env: TestEnv;
   readonly places: readonly MemberSite[];
   /** Connects as `identity`. */
   readonly etcd: Etcd;
   readonly #folder: string;
   readonly #identity: ClientIdentity;
 
-  private constructor(ground: TestEnv, folder: string, identity: ClientIdentity) {
-    this.ground = ground;
-    this.places = ['a', 'b', 'c'].map((name) => ground.place(name));
+  private constructor(env: TestEnv, folder: string, identity: ClientIdentity) {
+    this.env = env;
+    this.places = ['a', 'b', 'c'].map((name) => env.place(name));
     this.etcd = createEtcd({ findIdentity: () => Promise.resolve(identity) });
     this.#folder = folder;
     this.#identity = identity;
@@ -51,7 +51,7 @@ export class SecuredMembers {
 
   async close(): Promise<void> {
     this.etcd.close();
-    await this.ground.close();
+    await this.env.close();
     await rm(this.#folder, { recursive: true });
   }
 
@@ -119,8 +119,8 @@ export class SecuredMembers {
   /** Resolves to the place as it is now. */
   async restart(place: MemberSite, tls: MemberTLS): Promise<MemberSite> {
     const next = this.withTLS(place, tls);
-    await this.ground.quit(place);
-    this.ground.start(next, { state: 'existing', members: [next], token: 't' });
+    await this.env.quit(place);
+    this.env.start(next, { state: 'existing', members: [next], token: 't' });
     return next;
   }
 
@@ -136,15 +136,15 @@ export class SecuredMembers {
           () => false,
         );
       while (!(await reads())) {
-        const words = this.ground.exitMessage(place);
+        const words = this.env.exitMessage(place);
         if (words !== undefined) throw new Error(words);
-        await this.ground.tick();
+        await this.env.tick();
       }
     }
   }
 
   /** Until one of these members writes this to its log. */
-  async waitForLog(words: string, ...places: readonly MemberSite[]): Promise<void> {
-    while (!places.some((place) => this.ground.logTail(place).includes(words))) await this.ground.tick();
+  async waitForLog(text: string, ...places: readonly MemberSite[]): Promise<void> {
+    while (!places.some((place) => this.env.logTail(place).includes(text))) await this.env.tick();
   }
 }

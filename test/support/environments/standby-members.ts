@@ -26,8 +26,8 @@ export const putEntry = (key: string, value = key, lease = 0n): Uint8Array =>
   encodeEntry({ txn: { success: [{ requestPut: { key: Buffer.from(key), value: Buffer.from(value), lease } }] } });
 
 /** Repeats until it neither throws nor gives `false`. */
-export async function eventually<T>(ground: RealTestEnv, works: () => Promise<T | false> | T | false): Promise<T> {
-  for (const end = Date.now() + 60_000; ; await ground.tick()) {
+export async function eventually<T>(env: RealTestEnv, works: () => Promise<T | false> | T | false): Promise<T> {
+  for (const end = Date.now() + 60_000; ; await env.tick()) {
     try {
       const result = await works();
       if (result !== false) return result;
@@ -81,24 +81,24 @@ export type StandbyMembers = Awaited<ReturnType<typeof startStandbyMembers>>;
 
 /** Restores and starts the members. Disposing of the result kills them. */
 export async function startStandbyMembers(
-  ground: RealTestEnv,
+  env: RealTestEnv,
   minor: Minor,
   { name, size, snapshot, issue }: StandbyOptions,
 ) {
   const scheme = issue === undefined ? 'http:' : 'https:';
-  const { host } = ground.place('feeder');
+  const { host } = env.place('feeder');
   const ownURLs = Array.from({ length: size }, (_, n) => `${scheme}//${host}:${2390 + n}`);
-  const members = await Promise.all(ownURLs.map((_, n) => placeOf(ground, `${name}-${n}`, issue)));
+  const members = await Promise.all(ownURLs.map((_, n) => placeOf(env, `${name}-${n}`, issue)));
   const own = await issue?.('feeder', [host, peerName]);
   const voters = [...members.map((at) => `${at.name}=${at.peerURL}`), ...ownURLs.map((url, n) => `vote-${n}=${url}`)];
   const connections = new Map<string, EtcdConnection>();
   const copy = {
     members,
     ownURLs,
-    member: (n: number): MemberSite => members[n] ?? ground.place('nobody'),
-    restore: (at: MemberSite, token = name, from = snapshot) => restore(ground, minor, { ...at, token, from, voters }),
+    member: (n: number): MemberSite => members[n] ?? env.place('nobody'),
+    restore: (at: MemberSite, token = name, from = snapshot) => restore(env, minor, { ...at, token, from, voters }),
     // Members that start together would wait for each other's hashes.
-    start: (at: MemberSite) => ground.start(at, toVoidedTicket(at, { token: name }), { checkAtBoot: false }),
+    start: (at: MemberSite) => env.start(at, toVoidedTicket(at, { token: name }), { checkAtBoot: false }),
     call(at: MemberSite, ms = 5_000): MemberCall {
       const connection = connections.get(at.host) ?? new EtcdConnection(at, undefined);
       connections.set(at.host, connection);
@@ -116,7 +116,7 @@ export async function startStandbyMembers(
       }),
     async [Symbol.asyncDispose]() {
       for (const { client } of connections.values()) client.close();
-      await Promise.all(members.map((at) => ground.stop(at)));
+      await Promise.all(members.map((at) => env.stop(at)));
     },
   };
   await Promise.all(members.map((at) => copy.restore(at)));
@@ -124,11 +124,11 @@ export async function startStandbyMembers(
   return copy;
 }
 
-async function placeOf(ground: RealTestEnv, name: string, issue: StandbyOptions['issue']): Promise<MemberSite> {
-  const place = ground.place(name);
+async function placeOf(env: RealTestEnv, name: string, issue: StandbyOptions['issue']): Promise<MemberSite> {
+  const place = env.place(name);
   if (issue === undefined) return place;
   const identity = await issue(name, [place.host, peerName]);
-  const tls = await writeTLSFiles(join(ground.folder, `${name}-tls`), identity, { peer: 'On' });
+  const tls = await writeTLSFiles(join(env.folder, `${name}-tls`), identity, { peer: 'On' });
   return { ...place, peerURL: place.peerURL.replace('http:', 'https:'), secured: tls };
 }
 
@@ -138,13 +138,13 @@ type MemberToRestore = MemberSite & {
   readonly voters: readonly string[];
 };
 
-async function restore(ground: RealTestEnv, minor: Minor, { from, voters, ...member }: MemberToRestore): Promise<void> {
-  const folder = join(ground.folder, `${member.name}-restore`);
+async function restore(env: RealTestEnv, minor: Minor, { from, voters, ...member }: MemberToRestore): Promise<void> {
+  const folder = join(env.folder, `${member.name}-restore`);
   await mkdir(folder);
   await writeFile(restorePaths(folder).snapshot, from);
-  const command = snapshotRestoreCommand({ ...member, version: ground.version, folder, revisionJump: 0 });
+  const command = snapshotRestoreCommand({ ...member, version: env.version, folder, revisionJump: 0 });
   await runTool(minor, { ...command, args: [...command.args, `--initial-cluster=${voters.join()}`] });
-  await ground.wipe(member);
-  await rename(restorePaths(folder).data, join(ground.folder, member.name));
+  await env.wipe(member);
+  await rename(restorePaths(folder).data, join(env.folder, member.name));
   await rm(folder, { recursive: true });
 }

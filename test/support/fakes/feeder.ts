@@ -51,12 +51,12 @@ export class FakeFeeders implements FeederClient {
   orders: string[] = [];
   /** By the UID of the Pod. */
   #processes = new Map<string, FeederProcess>();
-  readonly #ground: FeederEnv;
+  readonly #env: FeederEnv;
 
   /** With `earlier`: starts in the state of the feeders there. */
-  constructor(ground: FeederEnv, earlier?: FeederEnv) {
-    this.#ground = ground;
-    this.switch = new FakeSwitch(ground, earlier?.feeders.switch);
+  constructor(env: FeederEnv, earlier?: FeederEnv) {
+    this.#env = env;
+    this.switch = new FakeSwitch(env, earlier?.feeders.switch);
     if (earlier === undefined) return;
     const from = earlier.feeders;
     Object.assign(this, { source: from.source, trouble: from.trouble, orders: [...from.orders] });
@@ -72,7 +72,7 @@ export class FakeFeeders implements FeederClient {
   async state(at: FeederEndpoint): Promise<FeederState> {
     const { uid: run = '', labels: its = {} } = (await this.#podAt(at)).metadata ?? {};
     const process = this.#processes.get(run) ?? {};
-    const time = rfc3339(this.#ground.now);
+    const time = rfc3339(this.#env.now);
     const halt = process.halt ?? this.#haltForChangedSource(process.copy?.origin);
     const copy = process.copy && (await this.#standbyState(run, process.copy, (halt ?? this.trouble) === undefined));
     const source = { ...this.source, time };
@@ -110,15 +110,15 @@ export class FakeFeeders implements FeederClient {
   /** The members lose the votes of the feeder, and elect a leader. */
   async promote({ members, lostURLs = [] }: Pick<StandbyTarget, 'members' | 'lostURLs'>): Promise<void> {
     for (const { name } of members) {
-      const disk = await this.#ground.kubelet.diskOf(name);
+      const disk = await this.#env.kubelet.diskOf(name);
       const all = disk.log.flatMap((entry) => (entry.type === 'bootstrap' ? entry.members : []));
       const votes = all.filter(
         ({ name: its }) => !members.some((m) => m.name === its) && !lostURLs.some((url) => url.includes(`//${its}.`)),
       );
-      this.#ground.kubelet.kill(name);
+      this.#env.kubelet.kill(name);
       disk.log = [...disk.log, ...votes.map(({ id }) => ({ type: 'remove', id }) as const)];
     }
-    await this.#ground.kubelet.sync();
+    await this.#env.kubelet.sync();
   }
 
   #snapshot(): StandbyBase {
@@ -135,7 +135,7 @@ export class FakeFeeders implements FeederClient {
   }
 
   async #standbyState(run: string, { base, members }: StandbyTarget, isReading: boolean): Promise<ReplicationState> {
-    const { kubelet, etcd, now } = this.#ground;
+    const { kubelet, etcd, now } = this.#env;
     const running = members.filter(({ name }) => etcd.isRunning(kubelet.addressOf(name)));
     const identities = await Promise.all(
       running.map(({ name }) =>
@@ -166,7 +166,7 @@ export class FakeFeeders implements FeederClient {
   }
 
   async #podAt({ host, key }: FeederEndpoint): Promise<Pod> {
-    const { items } = await this.#ground.others.list(podKind, {});
+    const { items } = await this.#env.others.list(podKind, {});
     const pod = items.find((each) => isFeederPod(each) && each.status?.podIP === host);
     if (pod === undefined || key === '') throw new EtcdError('Unavailable', `the feeder at ${host}: ECONNREFUSED`);
     return pod;

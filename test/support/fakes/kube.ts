@@ -152,8 +152,8 @@ export class FakeKube implements Kube {
     return this.#view.list(kind, scope);
   }
 
-  create<T extends KubeObject>(kind: Kind<T>, object: T): Promise<T> {
-    return this.#view.create(kind, object);
+  create<T extends KubeObject>(kind: Kind<T>, object: T, how?: Pick<Patch, 'dryRun'>): Promise<T> {
+    return this.#view.create(kind, object, how);
   }
 
   apply<T extends KubeObject>(kind: Kind<T>, object: T, subresource?: Subresource): Promise<T> {
@@ -201,8 +201,8 @@ export class FakeKube implements Kube {
     const { verb, kind, name } = call;
     const resource = resourceOf(call);
     if (!this.#forbidden.has(`${verb} ${resource}`)) return;
-    const words = `User "etcd-operator" cannot ${verb} resource "${resource}"`;
-    throw new KubeError('Forbidden', `${[verb, kind, name].join(' ').trimEnd()}: forbidden: ${words}`);
+    const text = `User "etcd-operator" cannot ${verb} resource "${resource}"`;
+    throw new KubeError('Forbidden', `${[verb, kind, name].join(' ').trimEnd()}: forbidden: ${text}`);
   }
 
   #failureFor(call: Call): InjectedFailure | undefined {
@@ -249,8 +249,8 @@ function viewOf(server: FakeServer, manager: string, pass: CallInterceptor): Kub
       );
       return { ...list, items: items.map(brief) };
     },
-    create: async (kind, object) =>
-      deepFreeze(through(call('create', kind, whole(object)), () => server.create(kind, object))),
+    create: async (kind, object, how) =>
+      deepFreeze(through(call('create', kind, whole(object)), () => server.create(kind, object, how))),
     apply: async (kind, object, subresource) =>
       deepFreeze(
         through(call('apply', kind, whole(object), subresource), () =>

@@ -29,19 +29,19 @@ export function acceptsRootPassword(log: readonly LogEntry[], { user, password }
 export class FakeLogins {
   /** The user of each login that has reached etcd. */
   readonly tried: string[] = [];
-  readonly #ground: TestEnv;
+  readonly #env: TestEnv;
   readonly #session: AuthSession;
   readonly #visits = new Map<string, MemberSession>();
   readonly #tokens: { readonly user: string; readonly changes: number; readonly pods: readonly string[] }[] = [];
 
-  constructor(ground: TestEnv) {
-    this.#ground = ground;
-    this.#session = new AuthSession(() => ground.now);
+  constructor(env: TestEnv) {
+    this.#env = env;
+    this.#session = new AuthSession(() => env.now);
   }
 
   /** Each call that needs a user goes through the login first. */
   readonly etcd = (): Etcd =>
-    new Proxy(this.#ground.etcd, {
+    new Proxy(this.#env.etcd, {
       get: (etcd, name: keyof Etcd) => {
         const call = (...args: unknown[]) => Reflect.apply(etcd[name], etcd, args);
         if (['randomPassword', 'forget', 'close', 'metrics', 'whySilent', 'isPortOpen', 'progress'].includes(name))
@@ -56,7 +56,7 @@ export class FakeLogins {
     });
 
   async #authenticate(at: Endpoint, call: keyof Etcd): Promise<AuthToken | undefined> {
-    const { etcd, others } = this.#ground;
+    const { etcd, others } = this.#env;
     const all = (await others.list(podKind, {})).items.map(podFacts);
     const pod = all.find(({ ip }) => ip === at.host);
     const log = etcd.logOf(at.host);
@@ -80,7 +80,7 @@ export class FakeLogins {
   #door({ clusterID, tls = '' }: Endpoint, log: readonly LogEntry[], running: readonly string[]): Authenticator {
     return {
       clusterID,
-      logins: () => readOperatorCredentials(this.#ground.kube, tls),
+      logins: () => readOperatorCredentials(this.#env.kube, tls),
       logIn: async (login) => {
         const { user } = login;
         this.tried.push(user);

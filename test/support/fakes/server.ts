@@ -88,8 +88,9 @@ export class FakeServer {
     return { items, resourceVersion: String(this.history.version) };
   }
 
-  create(kind: AnyKind, object: KubeObject): StoredObject {
+  create(kind: AnyKind, object: KubeObject, { dryRun }: Pick<Patch, 'dryRun'> = {}): StoredObject {
     const item = initializeObject(kind, object);
+    if (dryRun === true) return this.#admit(kind, item);
     const { metadata } = item;
     this.#lastUid += 1;
     if (metadata.generateName) metadata.name ??= `${metadata.generateName}${suffix(this.#lastUid)}`;
@@ -101,7 +102,11 @@ export class FakeServer {
     metadata.creationTimestamp = this.#timestamp(0);
     if (kind.kind === 'Service') allocateClusterIP(item, this.#items(), this.#lastUid);
     this.#made.set(metadata.uid, jsonClone(object));
-    return this.#store(kind, undefined, this.#options.admit?.(kind, item) ?? item);
+    return this.#store(kind, undefined, this.#admit(kind, item));
+  }
+
+  #admit(kind: AnyKind, item: StoredObject): StoredObject {
+    return this.#options.admit?.(kind, item) ?? item;
   }
 
   apply(kind: AnyKind, object: KubeObject, manager: string, subresource?: Subresource): StoredObject {

@@ -38,10 +38,10 @@ export class FakeSwitch {
   violations: readonly string[] = [];
   /** By the run of the feeder. */
   #states: ReadonlyMap<string, SwitchState> = new Map();
-  readonly #ground: SwitchEnv;
+  readonly #env: SwitchEnv;
 
-  constructor(ground: SwitchEnv, from?: FakeSwitch) {
-    this.#ground = ground;
+  constructor(env: SwitchEnv, from?: FakeSwitch) {
+    this.#env = env;
     if (from === undefined) return;
     Object.assign(this, from);
     this.#states = from.#states;
@@ -52,13 +52,13 @@ export class FakeSwitch {
   }
 
   async answering(): Promise<readonly SourceEndpoint[]> {
-    const { items } = await this.#ground.others.list(podKind, { labels: sourceLabels });
+    const { items } = await this.#env.others.list(podKind, { labels: sourceLabels });
     const addresses = [...items.flatMap(({ status }) => status?.podIP ?? []), ...this.outside];
     return addresses.map((address) => ({ address, url: `http://${address}:2379`, memberID: address }));
   }
 
   async obey(run: string, order: SwitchOrder): Promise<void> {
-    const ground = this.#ground;
+    const env = this.#env;
     const { kind, operation } = order;
     await this.#check(order);
     const phase = {
@@ -66,7 +66,7 @@ export class FakeSwitch {
       TakeBack: 'TakenBack',
       TakeOver: this.#canLead(order) ? 'TakenOver' : 'TakingOver',
     } as const;
-    const revision = order.kind === 'TakeOver' ? order.revision : ground.feeders.source.revision;
+    const revision = order.kind === 'TakeOver' ? order.revision : env.feeders.source.revision;
     const failure = { cause: 'DataDiffers', message: 'The hashes differ.' } as const;
     const state = {
       operation,
@@ -79,18 +79,18 @@ export class FakeSwitch {
     if (kind !== 'TakeOver') this.isFenced = kind === 'Fence';
     if (state.phase !== 'TakenOver' || this.isPromoted) return;
     this.isPromoted = true;
-    await ground.feeders.promote(order.copy);
+    await env.feeders.promote(order.copy);
   }
 
   /** A feeder needs each member of its order, unless the members have taken over. */
   #canLead({ copy }: SwitchOrder): boolean {
-    const { etcd, kubelet } = this.#ground;
+    const { etcd, kubelet } = this.#env;
     const running = copy.members.filter(({ name }) => etcd.isRunning(kubelet.addressOf(name)));
     return !this.isSlow && running.length >= (this.isPromoted ? quorumSize(copy.votes.length) : copy.members.length);
   }
 
   async #check({ kind }: SwitchOrder): Promise<void> {
-    const { others } = this.#ground;
+    const { others } = this.#env;
     const { metadata: its = {}, status } =
       (await others.list(etcdClusters, {})).items.find(({ spec }) => spec.standby !== undefined) ?? {};
     const notes = (await others.list(claimKind, {})).items.map(

@@ -27,11 +27,11 @@ export const delegatingAuth = {
 };
 
 export async function delegatingCluster(changes: SpecChanges = {}): Promise<TestEnv> {
-  const ground = new TestEnv();
+  const env = new TestEnv();
   const spec = exampleSpec({ size: 3, ...isolatingSettings(), auth: delegatingAuth, ...changes });
-  await ground.others.create(etcdClusters, { metadata: { ...at }, spec });
-  await untilSettled(ground, withCertificates(new TestOperator(ground), new CertificateControllerHarness(ground)));
-  return ground;
+  await env.others.create(etcdClusters, { metadata: { ...at }, spec });
+  await untilSettled(env, withCertificates(new TestOperator(env), new CertificateControllerHarness(env)));
+  return env;
 }
 
 /** `key`: `namespace/name`. */
@@ -64,23 +64,23 @@ export async function notesOf({ others }: Pick<TestEnv, 'others'>): Promise<Gran
   return text === undefined ? undefined : JSON.parse(text);
 }
 
-export const grantOf = async (ground: Pick<TestEnv, 'others'>, key: string): Promise<Grant | undefined> =>
-  (await notesOf(ground))?.grants.find(({ namespace, name }) => `${namespace}/${name}` === key);
+export const grantOf = async (env: Pick<TestEnv, 'others'>, key: string): Promise<Grant | undefined> =>
+  (await notesOf(env))?.grants.find(({ namespace, name }) => `${namespace}/${name}` === key);
 
 /** What the Secret of the application would have. */
-export async function credentialsOf(ground: Pick<TestEnv, 'others'>, key: string) {
-  const { uid = '', given } = (await grantOf(ground, key)) ?? {};
-  const { data } = await ground.others.get(secretKind, seedRef);
+export async function credentialsOf(env: Pick<TestEnv, 'others'>, key: string) {
+  const { uid = '', given } = (await grantOf(env, key)) ?? {};
+  const { data } = await env.others.get(secretKind, seedRef);
   const { username = '', turn = -1 } = given?.password ?? {};
   return { username, password: derivePassword(data?.[passwordSeedKey] ?? '', uid, turn) };
 }
 
-export const authEntriesIn = async (ground: TestEnv): Promise<readonly AuthEntry[]> =>
-  authOf(ground.etcd.logOf((await anyMember(ground)).host));
+export const authEntriesIn = async (env: TestEnv): Promise<readonly AuthEntry[]> =>
+  authOf(env.etcd.logOf((await anyMember(env)).host));
 
 /** By user, without root and the end of the UID: what its roles allow. */
-export async function permissionsByUser(ground: TestEnv): Promise<Record<string, readonly string[]>> {
-  const all = await authEntriesIn(ground);
+export async function permissionsByUser(env: TestEnv): Promise<Record<string, readonly string[]>> {
+  const all = await authEntriesIn(env);
   const ofRole = (role: string) =>
     role === 'root'
       ? ['root']
@@ -91,20 +91,20 @@ export async function permissionsByUser(ground: TestEnv): Promise<Record<string,
   return Object.fromEntries(users.map((user) => [user.replace(/(_.+)_.{5}/, '$1'), ofUser(user)]));
 }
 
-export const accountsIn = async (ground: TestEnv): Promise<readonly string[]> =>
-  (await authEntriesIn(ground)).flatMap((entry) =>
+export const accountsIn = async (env: TestEnv): Promise<readonly string[]> =>
+  (await authEntriesIn(env)).flatMap((entry) =>
     entry.kind === 'Role' ? (parseAccountRole(entry.role)?.user ?? []) : [],
   );
 
 /** Until two reconciles in a row have changed neither etcd nor the notes, or the operator is stopped. */
-export async function untilQuiet(ground: TestEnv, operator: TestOperator): Promise<void> {
+export async function untilQuiet(env: TestEnv, operator: TestOperator): Promise<void> {
   for (let quiet = 0, passes = 0; quiet < 2 && !operator.isStopped; passes += 1) {
     if (passes > 100) throw new Error(`still writes: ${operator.writes.slice(-5).join()}`);
     const before = operator.writes.length;
     await operator.pass();
-    await ground.moves();
+    await env.moves();
     quiet = operator.writes.slice(before).every((write) => write.includes('EtcdCluster')) ? quiet + 1 : 0;
   }
 }
 
-export const warningsOf = async (ground: TestEnv) => (await ground.cluster()).status?.plan?.also ?? [];
+export const warningsOf = async (env: TestEnv) => (await env.cluster()).status?.plan?.also ?? [];

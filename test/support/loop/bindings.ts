@@ -65,26 +65,26 @@ export const valuesOf = ({ data }: Secret): Record<string, string> =>
   Object.fromEntries(Object.keys({ ...data }).map((key) => [key, secretFieldText(data, key)]));
 
 export class UserControllerHarness extends ControllerHarness {
-  readonly ground: TestEnv;
+  readonly env: TestEnv;
   readonly certificates: CertificateControllerHarness;
   readonly sizes: WatchedSizes;
   /** Where the EtcdUser of the test is. */
   at = tenant;
 
-  constructor(ground = new TestEnv(), around?: WriteInterceptor, namespaces: readonly string[] = []) {
+  constructor(env = new TestEnv(), around?: WriteInterceptor, namespaces: readonly string[] = []) {
     const budgets = createNamespaceBudgets();
     const sources = () =>
-      createUserSources({ kube: ground.kube, now: () => ground.now, namespaces, budgets, onGone: () => undefined });
-    super(ground, (ports, key) => reconcileUser({ ...ports, sources: sources() }, key), around);
-    this.ground = ground;
+      createUserSources({ kube: env.kube, now: () => env.now, namespaces, budgets, onGone: () => undefined });
+    super(env, (ports, key) => reconcileUser({ ...ports, sources: sources() }, key), around);
+    this.env = env;
     this.sizes = budgets.sizes;
-    this.certificates = new CertificateControllerHarness(ground);
+    this.certificates = new CertificateControllerHarness(env);
   }
 
   async cluster(changes: SpecChanges = {}): Promise<void> {
     const spec = exampleSpec({ tls: tlsSpec('Require', 'Disabled'), auth: delegatingAuth, ...changes });
-    await this.ground.others.create(etcdClusters, { metadata: { ...at }, spec });
-    await this.ground.others.create(secretKind, {
+    await this.env.others.create(etcdClusters, { metadata: { ...at }, spec });
+    await this.env.others.create(secretKind, {
       metadata: { ...at, name: passwordSeedSecretName(at.name) },
       data: { [passwordSeedKey]: seed },
     });
@@ -94,7 +94,7 @@ export class UserControllerHarness extends ControllerHarness {
 
   async clusterStatus(status: { readonly [K in keyof EtcdClusterStatus]?: unknown }): Promise<void> {
     const patch = { metadata: {}, status };
-    await this.ground.others.patch(etcdClusters, at, patch, 'status');
+    await this.env.others.patch(etcdClusters, at, patch, 'status');
   }
 
   async issueCertificates(): Promise<void> {
@@ -104,11 +104,11 @@ export class UserControllerHarness extends ControllerHarness {
 
   async create(spec: Partial<EtcdUserSpec> = {}, where = tenant): Promise<void> {
     this.at = where;
-    await this.ground.others.create(etcdUsers, { metadata: { ...where }, spec: { cluster: { ...at }, ...spec } });
+    await this.env.others.create(etcdUsers, { metadata: { ...where }, spec: { cluster: { ...at }, ...spec } });
   }
 
   async edit(spec: object, metadata: object = {}): Promise<void> {
-    await this.ground.others.patch(etcdUsers, this.at, { metadata, spec });
+    await this.env.others.patch(etcdUsers, this.at, { metadata, spec });
   }
 
   /** Writes the grant, as the rule does once etcd has the user. */
@@ -116,11 +116,11 @@ export class UserControllerHarness extends ControllerHarness {
     const user = await this.user();
     const first =
       resolveUserAccess(user, undefined).login === 'Password' ? { password: await this.passwordTurn(0) } : {};
-    await putGrants(this.ground.others, [grantFor(user, { ...first, ...given })]);
+    await putGrants(this.env.others, [grantFor(user, { ...first, ...given })]);
   }
 
   async passwordTurn(turn: number) {
-    const { metadata } = await this.ground.others.get(secretKind, { ...at, name: passwordSeedSecretName(at.name) });
+    const { metadata } = await this.env.others.get(secretKind, { ...at, name: passwordSeedSecretName(at.name) });
     return { username: turn % 2 === 0 ? 'first' : 'second', turn, seed: metadata?.uid ?? '' };
   }
 
@@ -143,7 +143,7 @@ export class UserControllerHarness extends ControllerHarness {
   }
 
   user(): Promise<EtcdUser> {
-    return this.ground.others.get(etcdUsers, this.at);
+    return this.env.others.get(etcdUsers, this.at);
   }
 
   async status(): Promise<Partial<NonNullable<EtcdUser['status']>>> {
@@ -152,7 +152,7 @@ export class UserControllerHarness extends ControllerHarness {
 
   /** Undefined if the Secret does not exist. */
   async secretValues(name = tenantSecret.name): Promise<Record<string, string> | undefined> {
-    const found = await orAbsent(this.ground.others.get(secretKind, { ...this.at, name }));
+    const found = await orAbsent(this.env.others.get(secretKind, { ...this.at, name }));
     return found && valuesOf(found);
   }
 

@@ -28,7 +28,7 @@ function mountedBy(spec: Pod['spec']): readonly (string | undefined)[] {
 
 /** Members whose kubelets renew the files of a Pod when the Pod changes. */
 export class CertificateMembers {
-  readonly ground = new TestEnv();
+  readonly env = new TestEnv();
   certificates = this.operator();
   /** Digests of certificates with which etcd refuses connections. */
   readonly bad = new Set<string>();
@@ -40,7 +40,7 @@ export class CertificateMembers {
   readonly had = new Set<string>();
 
   operator(around?: WriteInterceptor): CertificateControllerHarness {
-    const certificates = new CertificateControllerHarness(this.ground, around);
+    const certificates = new CertificateControllerHarness(this.env, around);
     certificates.connects = async (name) => {
       const shows = this.#files.get(name)?.digest ?? '';
       if (this.down.has(name)) return { kind: 'Silent' };
@@ -51,12 +51,12 @@ export class CertificateMembers {
 
   static async create(names: readonly string[], { isOld, isOwn }: MembersOptions = {}): Promise<CertificateMembers> {
     const members = new CertificateMembers();
-    const { ground } = members;
-    ground.now = Date.now();
+    const { env } = members;
+    env.now = Date.now();
     await members.provideCertificate(30);
     const tls = tlsSpec('Require', 'Disabled', isOwn ? {} : { issuer: { type: 'Secret', secretName: 'theirs' } });
     const spec = exampleSpec({ size: 3, tls });
-    const { metadata } = await ground.others.create(etcdClusters, { metadata: { ...at }, spec });
+    const { metadata } = await env.others.create(etcdClusters, { metadata: { ...at }, spec });
     await members.runReconciles();
     const cluster = { ...at, uid: metadata?.uid ?? '', domain: 'cluster.local' };
     const authorities = { peer: '', client: (await members.trust()).data?.['client-ca.crt'] ?? '' };
@@ -64,9 +64,9 @@ export class CertificateMembers {
       const used = { peer: 'Off', client: 'Require', trust: '' } as const;
       const input = { cluster, spec, settings, member, version: '3.6.16', tls: used, authorities };
       const pod = desiredPod({ ...input, role: 'voter' });
-      await ground.others.create(podKind, isOld ? { ...pod, spec: memberPodSpec(input) } : pod);
+      await env.others.create(podKind, isOld ? { ...pod, spec: memberPodSpec(input) } : pod);
       const running = { metadata: {}, status: { podIP: member } };
-      await ground.others.patch(podKind, { ...at, name: member }, running, 'status');
+      await env.others.patch(podKind, { ...at, name: member }, running, 'status');
     }
     await members.runReconciles();
     return members;
@@ -76,7 +76,7 @@ export class CertificateMembers {
   async provideCertificate(days = 90): Promise<string> {
     const { pem, key } = serverCertificate({ days: [-60, days] });
     await putSecret(
-      this.ground,
+      this.env,
       'theirs',
       encodeSecretData({ 'tls.crt': pem + intermediateCA.pem, 'tls.key': key, 'ca.crt': rootCA.pem }),
     );
@@ -85,21 +85,21 @@ export class CertificateMembers {
 
   /** Only a PVC is left. */
   async hibernate(): Promise<void> {
-    const { metadata } = await this.ground.others.get(etcdClusters, at);
+    const { metadata } = await this.env.others.get(etcdClusters, at);
     const mine = { [labels.cluster]: at.name, [labels.clusterUID]: metadata?.uid ?? '' };
-    await this.ground.others.create(claimKind, { metadata: { ...at, name: 'shop-a', labels: mine } });
+    await this.env.others.create(claimKind, { metadata: { ...at, name: 'shop-a', labels: mine } });
   }
 
   async runReconciles(count = 8): Promise<void> {
     for (let n = 0; n < count; n += 1) {
       await this.certificates.pass();
-      for (const pod of (await this.ground.others.list(podKind, at)).items) await this.#sync(pod);
-      this.ground.now += 1_000;
+      for (const pod of (await this.env.others.list(podKind, at)).items) await this.#sync(pod);
+      this.env.now += 1_000;
     }
   }
 
   async advance(ms: number): Promise<void> {
-    this.ground.now += ms;
+    this.env.now += ms;
     // Each kubelet has looked at its Pods by then.
     for (const [name, files] of this.#files) this.#files.set(name, { ...files, version: undefined });
     await this.runReconciles();
@@ -116,14 +116,14 @@ export class CertificateMembers {
 
   async digestIn(name = 'shop-server-tls'): Promise<string> {
     return digestOf(
-      secretFieldText((await orAbsent(this.ground.others.get(secretKind, { ...at, name })))?.data, 'tls.crt'),
+      secretFieldText((await orAbsent(this.env.others.get(secretKind, { ...at, name })))?.data, 'tls.crt'),
     );
   }
 
-  trust = () => this.ground.others.get(configMapKind, { ...at, name: 'shop-trust' });
+  trust = () => this.env.others.get(configMapKind, { ...at, name: 'shop-trust' });
   problems = async () => (await this.trust()).metadata?.annotations?.[annotations.certificateProblems];
   servedDigests = () => [...new Set([...this.#files.values()].map(({ digest }) => digest))];
   membersThatHad = (digest: string) => [...this.had].filter((each) => each.endsWith(digest));
   trials = async () =>
-    (await this.ground.others.list(secretKind, at)).items.filter(({ metadata }) => metadata?.name?.includes('trial'));
+    (await this.env.others.list(secretKind, at)).items.filter(({ metadata }) => metadata?.name?.includes('trial'));
 }

@@ -15,17 +15,17 @@ export class CertificateControllerHarness extends ControllerHarness {
   connects: (host: string) => Promise<TLSProbeResult> = () => Promise.resolve({ kind: 'Silent' });
   readonly sources: CertificateSources;
 
-  constructor(ground: { readonly kube: Kube; readonly now: number }, around?: WriteInterceptor) {
+  constructor(env: { readonly kube: Kube; readonly now: number }, around?: WriteInterceptor) {
     const issuerAt = () => Promise.resolve(this.shown);
     const sources = {
-      kube: ground.kube,
+      kube: env.kube,
       domain: 'cluster.local',
-      now: () => ground.now,
+      now: () => env.now,
       issuerAt,
       connectAnew: ({ host }: Endpoint) => this.connects(host),
       last: new Map(),
     };
-    super(ground, (ports, key) => reconcileCertificates({ ...ports, sources }, key), around);
+    super(env, (ports, key) => reconcileCertificates({ ...ports, sources }, key), around);
     this.sources = sources;
   }
 

@@ -24,14 +24,14 @@ export class ControllerHarness {
   readonly #reconcile: Reconcile;
 
   /** `around` sees each write before it happens. */
-  constructor(ground: { readonly kube: Kube }, reconcile: Reconcile, around: WriteInterceptor = (_, go) => go()) {
+  constructor(env: { readonly kube: Kube }, reconcile: Reconcile, around: WriteInterceptor = (_, go) => go()) {
     this.#reconcile = reconcile;
     const noted: WriteInterceptor = (write, go) => {
       this.writes.push(write);
       return around(write, go);
     };
     this.#ports = {
-      kube: interceptedKube(() => ground.kube, noted),
+      kube: interceptedKube(() => env.kube, noted),
       mayWrite: () => undefined,
       later: (_, ms) => (this.nextMs = ms),
       onNews: (_, event) => this.events.push(event),

@@ -4,40 +4,40 @@ import { claimKind } from '../../../src/kube/objects.ts';
 import { listAll } from './lifecycle.ts';
 import type { TestEnv, TestOperator } from './loop.ts';
 
-export const membersOf = async (ground: TestEnv) => (await ground.cluster()).status?.members ?? [];
+export const membersOf = async (env: TestEnv) => (await env.cluster()).status?.members ?? [];
 
-export const diskOf = (ground: TestEnv, member: string) => ground.kubelet.diskOf(member);
+export const diskOf = (env: TestEnv, member: string) => env.kubelet.diskOf(member);
 
 /** Changes values on the disk of a member that runs. Members with different words have different data. */
-export async function corruptDisk(ground: TestEnv, member: string, words = 'a value'): Promise<void> {
-  (await diskOf(ground, member)).damage = words;
+export async function corruptDisk(env: TestEnv, member: string, text = 'a value'): Promise<void> {
+  (await diskOf(env, member)).damage = text;
 }
 
 /** Two compactions, and the observations that read them: the hashes of the first one are compared. */
-export async function compactTwice(ground: TestEnv, operator: Pick<TestOperator, 'pass'>): Promise<void> {
+export async function compactTwice(env: TestEnv, operator: Pick<TestOperator, 'pass'>): Promise<void> {
   for (let times = 0; times < 2; times += 1) {
-    const [host = ''] = ground.etcd.truth().serving;
+    const [host = ''] = env.etcd.truth().serving;
     const at = { host, serverName: '' };
-    await ground.etcd.compact(at, await ground.etcd.write(at, `before compaction ${String(times)}`));
-    ground.now += 60_000;
+    await env.etcd.compact(at, await env.etcd.write(at, `before compaction ${String(times)}`));
+    env.now += 60_000;
     await operator.pass();
   }
 }
 
 /** The members of this size have the same data, no write is lost, and the PVCs of the replaced ones stay. */
-export async function expectHealed(ground: TestEnv, size: number, replaced: readonly string[]): Promise<void> {
-  ground.etcd.tick(3);
-  const names = (await membersOf(ground)).map(({ name }) => name);
-  const damaged = await Promise.all(names.map(async (name) => (await diskOf(ground, name)).damage));
-  const { status } = await ground.cluster();
+export async function expectHealed(env: TestEnv, size: number, replaced: readonly string[]): Promise<void> {
+  env.etcd.tick(3);
+  const names = (await membersOf(env)).map(({ name }) => name);
+  const damaged = await Promise.all(names.map(async (name) => (await diskOf(env, name)).damage));
+  const { status } = await env.cluster();
   expect({
     damaged,
     replaced: names.filter((name) => replaced.includes(name)),
     kept: status?.integrity?.keptPVCs,
-    claims: (await listAll(ground, claimKind)).length,
+    claims: (await listAll(env, claimKind)).length,
     alarms: status?.alarms,
-    violations: ground.etcd.violations,
-    missing: ground.etcd.missingWrites(),
+    violations: env.etcd.violations,
+    missing: env.etcd.missingWrites(),
   }).toEqual({
     damaged: Array.from({ length: size }, () => ''),
     replaced: [],

@@ -117,13 +117,13 @@ export class HistoryTestEnv extends SnapshotTestEnv {
 export class HistoryControllerHarness extends ControllerHarness {
   readonly figures: Map<string, HistoryMetricValues | undefined>;
 
-  constructor(ground: HistoryTestEnv, around?: WriteInterceptor) {
+  constructor(env: HistoryTestEnv, around?: WriteInterceptor) {
     const figures = new Map<string, HistoryMetricValues | undefined>();
     const own = {
-      sources: { kube: ground.kube, agents: agentSource, now: () => ground.now, last: new Map() },
+      sources: { kube: env.kube, agents: agentSource, now: () => env.now, last: new Map() },
       onFigures: (key: string, now: HistoryMetricValues | undefined) => void figures.set(key, now),
     };
-    super(ground, (ports, key) => reconcileHistory({ ...ports, ...own }, key), around);
+    super(env, (ports, key) => reconcileHistory({ ...ports, ...own }, key), around);
     this.figures = figures;
   }
 
@@ -134,20 +134,20 @@ export class HistoryControllerHarness extends ControllerHarness {
 
 /** A cluster that has just got the field. */
 export async function historyJustEnabled() {
-  const ground = new HistoryTestEnv();
-  await ground.createSurroundings();
-  await ground.createCluster({ destination, history });
-  return { ground, histories: new HistoryControllerHarness(ground) };
+  const env = new HistoryTestEnv();
+  await env.createSurroundings();
+  await env.createCluster({ destination, history });
+  return { env, histories: new HistoryControllerHarness(env) };
 }
 
 /** A recorder runs, and all is well. */
 export async function historyRecording() {
-  const { ground, histories } = await historyJustEnabled();
+  const { env, histories } = await historyJustEnabled();
   await histories.pass();
-  await ground.recorderReports();
+  await env.recorderReports();
   await histories.pass();
-  await ground.patchClusterStatus({ backup: (await ground.note())?.backup ?? {} });
+  await env.patchClusterStatus({ backup: (await env.note())?.backup ?? {} });
   histories.writes.length = 0;
   histories.events.length = 0;
-  return { ground, histories };
+  return { env, histories };
 }

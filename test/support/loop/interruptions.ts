@@ -4,7 +4,7 @@ import { TestEnv, sequentialRandom, TestOperator } from './loop.ts';
 import { sampleOf } from '../sampling.ts';
 
 export interface InterruptedState {
-  readonly ground: TestEnv;
+  readonly env: TestEnv;
   /** The same two writes before it, or before the first. */
   readonly looked: TestEnv;
   /** The write, in words. */
@@ -12,14 +12,14 @@ export interface InterruptedState {
 }
 
 /** An operator that adds a state to `left` at each write. The fakes write synchronously, so a copy has this write and none that began after it. */
-export function captureInterruptions(ground: TestEnv, when: 'before' | 'after') {
+export function captureInterruptions(env: TestEnv, when: 'before' | 'after') {
   const left: InterruptedState[] = [];
   const before: TestEnv[] = [];
-  const operator: TestOperator = new TestOperator(ground, (write, go) => {
-    before.push(new TestEnv(ground));
+  const operator: TestOperator = new TestOperator(env, (write, go) => {
+    before.push(new TestEnv(env));
     const written = when === 'after' ? go() : undefined;
-    const looked = before.at(-3) ?? before[0] ?? ground;
-    left.push({ ground: new TestEnv(ground), looked, at: `${String(operator.writes.length)}, ${write}` });
+    const looked = before.at(-3) ?? before[0] ?? env;
+    left.push({ env: new TestEnv(env), looked, at: `${String(operator.writes.length)}, ${write}` });
     return written ?? go();
   });
   return { operator, left };
@@ -41,15 +41,15 @@ export async function staleOperator(looked: TestEnv, now: TestEnv): Promise<Test
 }
 
 /** An operator that has run one deterministic reconcile, and will continue later. */
-export async function operatorAfterReconcile(ground: TestEnv): Promise<TestOperator> {
-  const operator = new TestOperator(ground, undefined, { random: sequentialRandom() });
+export async function operatorAfterReconcile(env: TestEnv): Promise<TestOperator> {
+  const operator = new TestOperator(env, undefined, { random: sequentialRandom() });
   await operator.pass();
   return operator;
 }
 
 interface ResumePlan {
-  readonly go: (ground: TestEnv, operator: TestOperator) => Promise<unknown>;
-  readonly check: (ground: TestEnv, when: string) => Promise<unknown>;
+  readonly go: (env: TestEnv, operator: TestOperator) => Promise<unknown>;
+  readonly check: (env: TestEnv, when: string) => Promise<unknown>;
 }
 
 /** Stops the operator after every `stride` writes. Each time another one must finish, which last observed before the first write. */
@@ -58,10 +58,10 @@ export async function expectAnotherFinishes(start: TestEnv, stride: number, { go
   await operatorAfterReconcile(whole);
   const { operator, left } = captureInterruptions(whole, 'after');
   await go(whole, operator);
-  for (const { ground, at } of sampleOf(left.filter((_, n) => n % stride === 0))) {
+  for (const { env, at } of sampleOf(left.filter((_, n) => n % stride === 0))) {
     const second = await operatorAfterReconcile(new TestEnv(start));
-    second.moveTo(ground);
-    await go(ground, second);
-    await check(ground, `after write ${at}`);
+    second.moveTo(env);
+    await go(env, second);
+    await check(env, `after write ${at}`);
   }
 }

@@ -20,53 +20,49 @@ import { at, type TestEnv, type TestOperator } from './loop.ts';
 type Reconciler = Pick<TestOperator, 'pass' | 'isStopped'>;
 
 /** Until it is settled on what is asked for now, or the operator is stopped. */
-export function untilSettled(ground: TestEnv, operator: Reconciler): Promise<void> {
-  return reconcileUntil(ground, operator, async () => {
-    const { status, metadata } = await ground.cluster();
+export function untilSettled(env: TestEnv, operator: Reconciler): Promise<void> {
+  return reconcileUntil(env, operator, async () => {
+    const { status, metadata } = await env.cluster();
     return status?.plan?.kind === 'Settled' && status.observedGeneration === metadata?.generation;
   });
 }
 
 /** Reconciles until the condition holds, or the operator is stopped. */
-export async function reconcileUntil(
-  ground: TestEnv,
-  operator: Reconciler,
-  isSo: () => Promise<boolean>,
-): Promise<void> {
+export async function reconcileUntil(env: TestEnv, operator: Reconciler, isSo: () => Promise<boolean>): Promise<void> {
   const plans: string[] = [];
   while (plans.length < 120) {
     await operator.pass();
     if (operator.isStopped) return;
-    await ground.moves();
+    await env.moves();
     if (await isSo()) return;
-    plans.push((await ground.cluster()).status?.plan?.message ?? 'no plan');
+    plans.push((await env.cluster()).status?.plan?.message ?? 'no plan');
   }
   throw new Error(`not so after:\n${plans.slice(-4).join('\n')}`);
 }
 
 /** `size` voters, one Pod, voided ticket and, but for those in memory, claim for each, and no other; and every acknowledged write on every member. */
-export async function expectCompleteCluster(ground: TestEnv, size: number, when = ''): Promise<void> {
-  ground.etcd.tick(3);
-  const cluster = await ground.cluster();
+export async function expectCompleteCluster(env: TestEnv, size: number, when = ''): Promise<void> {
+  env.etcd.tick(3);
+  const cluster = await env.cluster();
   const voters = (cluster.status?.members ?? []).map((m) => m.name);
   // With TLS there is one more ConfigMap, with the CAs; with users others.
   const others = [tlsNames(at.name).trust, authNotesName(at.name), grantsConfigMapName(at.name)];
-  const tickets = (await all(ground, configMapKind)).filter(({ metadata }) => !others.includes(metadata?.name ?? ''));
+  const tickets = (await all(env, configMapKind)).filter(({ metadata }) => !others.includes(metadata?.name ?? ''));
   const name = { ...at, uid: cluster.metadata?.uid ?? '', domain: 'cluster.local' };
-  const made = await all(ground, podKind);
+  const made = await all(env, podKind);
   const valid = tickets.filter((t) => !isVoided({ cluster: name, member: memberOf(t) }, t));
   expect({
     when,
-    voters: await listedMembers(ground),
+    voters: await listedMembers(env),
     pods: made.map(memberOf),
-    claims: (await all(ground, claimKind)).map(memberOf),
+    claims: (await all(env, claimKind)).map(memberOf),
     tickets: tickets.map(memberOf),
     valid,
     roles: made.map((pod) => pod.metadata?.labels?.[labels.role]),
-    minAvailable: (await all(ground, disruptionBudgetKind)).map((budget) => budget.spec?.minAvailable),
+    minAvailable: (await all(env, disruptionBudgetKind)).map((budget) => budget.spec?.minAvailable),
     size: cluster.status?.size,
-    violations: ground.etcd.violations,
-    missing: ground.etcd.missingWrites(),
+    violations: env.etcd.violations,
+    missing: env.etcd.missingWrites(),
   }).toEqual({
     when,
     voters: voters.map((voter) => ({ name: voter, isLearner: false })),
@@ -83,8 +79,8 @@ export async function expectCompleteCluster(ground: TestEnv, size: number, when 
   expect(voters).toHaveLength(size);
 }
 
-async function all<T extends KubeObject>(ground: TestEnv, kind: Kind<T>): Promise<readonly T[]> {
-  return (await ground.others.list(kind, { namespace: at.namespace })).items;
+async function all<T extends KubeObject>(env: TestEnv, kind: Kind<T>): Promise<readonly T[]> {
+  return (await env.others.list(kind, { namespace: at.namespace })).items;
 }
 
 const isOnVolume = ({ spec }: Pod): boolean =>
@@ -93,9 +89,9 @@ const isOnVolume = ({ spec }: Pod): boolean =>
 const memberOf = (object: KubeObject): string => object.metadata?.labels?.[labels.member] ?? 'nobody';
 
 /** The membership list, from the first member. */
-async function listedMembers(ground: TestEnv) {
-  const [any] = await all(ground, podKind);
+async function listedMembers(env: TestEnv) {
+  const [any] = await all(env, podKind);
   const host = any?.status?.podIP ?? '';
-  const members = await ground.etcd.members({ host, serverName: host, tls: 'client' });
+  const members = await env.etcd.members({ host, serverName: host, tls: 'client' });
   return members.map(({ name, isLearner }) => ({ name, isLearner })).sort((a, b) => (a.name < b.name ? -1 : 1));
 }

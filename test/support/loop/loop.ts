@@ -150,6 +150,8 @@ export interface OperatorOptions {
   readonly random?: (bytes: number) => Uint8Array;
   /** Default: that of the test environment, where each client with TLS is root. */
   readonly etcd?: () => Etcd;
+  /** Default: those of the test environment. */
+  readonly feeders?: FeederClient;
 }
 
 /** A deterministic stand-in for random bytes: member names come out in alphabetical order. */
@@ -177,21 +179,21 @@ export class TestOperator {
   /** In how many milliseconds the last reconcile wanted the next. */
   nextMs: number | undefined;
   readonly #ports: Ports;
-  #ground: TestEnv;
+  #env: TestEnv;
 
   constructor(
-    ground: TestEnv,
+    env: TestEnv,
     around: WriteInterceptor = (_, go) => go(),
     { hears = false, ...traits }: OperatorOptions = {},
   ) {
     this.memory = new ClusterMemory(() => hears);
-    this.#ground = ground;
+    this.#env = env;
     this.#ports = this.#portsWith(around, traits);
   }
 
   /** Continues in another test environment, with its memory and any reconcile in progress. */
-  moveTo(ground: TestEnv): void {
-    this.#ground = ground;
+  moveTo(env: TestEnv): void {
+    this.#env = env;
   }
 
   #portsWith(
@@ -201,7 +203,8 @@ export class TestOperator {
       namespaces = [],
       sizes = new WatchedSizes(),
       random,
-      etcd: client = () => this.#ground.etcd,
+      etcd: client = () => this.#env.etcd,
+      feeders: otherFeeders,
       defaultVersion = settings.defaultVersion,
     }: OperatorOptions,
   ): Ports {
@@ -209,12 +212,12 @@ export class TestOperator {
       this.writes.push(write);
       return around(write, go);
     };
-    const seen = () => (forgetsSteps ? withoutSteps(this.#ground.kube) : this.#ground.kube);
+    const seen = () => (forgetsSteps ? withoutSteps(this.#env.kube) : this.#env.kube);
     const kube = interceptedKube(seen, noted);
     const etcd = interceptedEtcd(client, noted);
     const feeders: FeederClient = {
-      state: (to) => this.#ground.feeders.state(to),
-      order: (to, order) => noted(`order ${order.kind}`, () => this.#ground.feeders.order(to, order)),
+      state: (to) => (otherFeeders ?? this.#env.feeders).state(to),
+      order: (to, order) => noted(`order ${order.kind}`, () => (otherFeeders ?? this.#env.feeders).order(to, order)),
     };
     return {
       sources: {
@@ -225,7 +228,7 @@ export class TestOperator {
         agents: agentSource,
         namespaces,
         sizes,
-        now: () => this.#ground.now,
+        now: () => this.#env.now,
         ...(random === undefined ? {} : { random }),
       },
       actors: { kube, etcd, feeders, mayWrite: () => undefined, onStep: () => undefined },
@@ -243,8 +246,8 @@ export class TestOperator {
 
   /** Runs one reconcile. Errors go to `errors`; the real queue would log them and back off. */
   async pass(): Promise<void> {
-    if (await this.#ground.hasChanged()) this.memory.noteChange(key, undefined);
-    for (const user of (await this.#ground.others.list(etcdUsers, {})).items) this.memory.users.note(user, 'MODIFIED');
+    if (await this.#env.hasChanged()) this.memory.noteChange(key, undefined);
+    for (const user of (await this.#env.others.list(etcdUsers, {})).items) this.memory.users.note(user, 'MODIFIED');
     try {
       await reconcileCluster(this.#ports, key);
     } catch (error) {
@@ -260,7 +263,8 @@ export function interceptedKube(kube: () => Kube, around: WriteInterceptor): Kub
     list: (kind, scope) => kube().list(kind, scope),
     log: (name, container, lastLines) => kube().log(name, container, lastLines),
     watch: (kind, options) => kube().watch(kind, options),
-    create: (kind, object) => around(`create ${kind.kind}`, () => kube().create(kind, object)),
+    create: (kind, object, how) =>
+      around(`create ${kind.kind}${how?.dryRun === true ? ' (dry run)' : ''}`, () => kube().create(kind, object, how)),
     apply: (kind, object, subresource) =>
       around(`apply ${kind.kind}${subresource === undefined ? '' : `/${subresource}`}`, () =>
         kube().apply(kind, object, subresource),

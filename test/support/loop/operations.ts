@@ -25,39 +25,39 @@ export function expectProgress(plan: OperationPlan, says: string): void {
 
 /** A user creates the operation a second later, so that all Pods are older. */
 export async function createOperation(
-  ground: TestEnv,
+  env: TestEnv,
   name: string,
   changes: Partial<EtcdOperationSpec> = {},
 ): Promise<void> {
-  ground.now += 1_000;
-  await ground.others.create(etcdOperations, { metadata: { ...at, name }, spec: restartSpec(changes) });
+  env.now += 1_000;
+  await env.others.create(etcdOperations, { metadata: { ...at, name }, spec: restartSpec(changes) });
 }
 
 /** Undefined if the operation does not exist. */
-export async function operationOf(ground: TestEnv, name: string): Promise<EtcdOperation | undefined> {
+export async function operationOf(env: TestEnv, name: string): Promise<EtcdOperation | undefined> {
   try {
-    return await ground.others.get(etcdOperations, { ...at, name });
+    return await env.others.get(etcdOperations, { ...at, name });
   } catch (error) {
     if (error instanceof KubeError && error.code === 'NotFound') return undefined;
     throw error;
   }
 }
 
-export const isDone = async (ground: TestEnv, name: string): Promise<boolean> =>
-  (await operationOf(ground, name))?.status?.result === 'Succeeded';
+export const isDone = async (env: TestEnv, name: string): Promise<boolean> =>
+  (await operationOf(env, name))?.status?.result === 'Succeeded';
 
 /** The controller of operations. `pass` reconciles each operation once. */
 export class OperationControllerHarness extends ControllerHarness {
-  readonly #ground: TestEnv;
+  readonly #env: TestEnv;
 
-  constructor(ground: TestEnv, around?: WriteInterceptor) {
-    const sources = { kube: ground.kube, agents: agentSource, now: () => ground.now };
-    super(ground, (ports, key) => runReconcile(operationController, { ...ports, sources }, key), around);
-    this.#ground = ground;
+  constructor(env: TestEnv, around?: WriteInterceptor) {
+    const sources = { kube: env.kube, agents: agentSource, now: () => env.now };
+    super(env, (ports, key) => runReconcile(operationController, { ...ports, sources }, key), around);
+    this.#env = env;
   }
 
   async pass(): Promise<void> {
-    const { items } = await this.#ground.others.list(etcdOperations, { namespace: at.namespace });
+    const { items } = await this.#env.others.list(etcdOperations, { namespace: at.namespace });
     for (const { metadata } of items) await this.reconcileKey(`${at.namespace}/${metadata?.name ?? ''}`);
   }
 }

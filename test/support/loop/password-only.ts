@@ -19,10 +19,10 @@ export const loginSecret = { ...at, name: 'shop-operator-login' };
 export const clientTLS = (requireCertificate: boolean) => tlsSpec('Require', 'Require', { requireCertificate });
 
 export class PasswordOnlyCluster {
-  readonly ground = new TestEnv();
-  readonly #certificates = new CertificateControllerHarness(this.ground);
-  logins = new FakeLogins(this.ground);
-  operator = new TestOperator(this.ground, undefined, { etcd: this.logins.etcd });
+  readonly env = new TestEnv();
+  readonly #certificates = new CertificateControllerHarness(this.env);
+  logins = new FakeLogins(this.env);
+  operator = new TestOperator(this.env, undefined, { etcd: this.logins.etcd });
   /** After each reconcile. */
   check: () => Promise<unknown> = () => Promise.resolve();
 
@@ -38,32 +38,32 @@ export class PasswordOnlyCluster {
 
   /** The new one has no token, and remembers no password. */
   restartOperator(around?: WriteInterceptor): void {
-    this.logins = new FakeLogins(this.ground);
-    this.operator = new TestOperator(this.ground, around, { etcd: this.logins.etcd });
+    this.logins = new FakeLogins(this.env);
+    this.operator = new TestOperator(this.env, around, { etcd: this.logins.etcd });
   }
 
   async create(changes: SpecChanges = {}): Promise<void> {
-    await putPassword(this.ground, 'secret');
+    await putPassword(this.env, 'secret');
     const spec = exampleSpec({ size: 3, tls: clientTLS(false), auth: authSpec(), ...changes });
-    await this.ground.others.create(etcdClusters, { metadata: { ...at }, spec });
+    await this.env.others.create(etcdClusters, { metadata: { ...at }, spec });
   }
 
   async createSettled(changes: SpecChanges = {}): Promise<void> {
     await this.create(changes);
-    await untilSettled(this.ground, this);
+    await untilSettled(this.env, this);
   }
 
   /** Also after something that changes no spec. */
   async settle(): Promise<void> {
     await this.pass();
-    await untilSettled(this.ground, this);
+    await untilSettled(this.env, this);
   }
 
   readonly pods = async (): Promise<readonly PodFacts[]> =>
-    (await this.ground.others.list(podKind, at)).items.map(podFacts);
+    (await this.env.others.list(podKind, at)).items.map(podFacts);
   readonly podUIDs = async () => (await this.pods()).map(({ uid }) => uid);
-  readonly plan = async () => (await this.ground.cluster()).status?.plan;
-  readonly secret = () => orAbsent(this.ground.others.get(secretKind, loginSecret));
+  readonly plan = async () => (await this.env.cluster()).status?.plan;
+  readonly secret = () => orAbsent(this.env.others.get(secretKind, loginSecret));
   readonly password = async (): Promise<string> => atob((await this.secret())?.data?.['password'] ?? '');
 
   /** Clients without a certificate can use each Pod that a Service sends them to. */
@@ -72,10 +72,10 @@ export class PasswordOnlyCluster {
 
   /** Authentication is on, no member asks for a certificate, and etcd accepts the password in the Secret. */
   async expectLoggedIn(size = 3): Promise<void> {
-    const log = this.ground.etcd.logOf((await anyMember(this.ground)).host);
+    const log = this.env.etcd.logOf((await anyMember(this.env)).host);
     expect(isAuthOn(log)).toBe(true);
     expect(acceptsRootPassword(log, { user: operatorUser, password: await this.password() })).toBe(true);
     expect((await this.pods()).map((pod) => pod.withoutCertificates)).toEqual(Array(size).fill(true));
-    await expectCompleteCluster(this.ground, size);
+    await expectCompleteCluster(this.env, size);
   }
 }

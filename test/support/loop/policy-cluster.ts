@@ -25,17 +25,17 @@ export const labelOperator = ({ others }: TestEnv) => others.patch(podKind, oper
 
 /** The operator has not seen the cluster yet. */
 export async function newCluster(changes: SpecChanges = policyEnabled): Promise<TestEnv> {
-  const ground = new TestEnv();
-  await addOperatorPod(ground);
-  await labelOperator(ground);
-  await ground.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 3, ...changes }) });
-  return ground;
+  const env = new TestEnv();
+  await addOperatorPod(env);
+  await labelOperator(env);
+  await env.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 3, ...changes }) });
+  return env;
 }
 
 export async function runningCluster(changes: SpecChanges = policyEnabled): Promise<TestEnv> {
-  const ground = await newCluster(changes);
-  await untilSettled(ground, withCertificates(new TestOperator(ground), new CertificateControllerHarness(ground)));
-  return ground;
+  const env = await newCluster(changes);
+  await untilSettled(env, withCertificates(new TestOperator(env), new CertificateControllerHarness(env)));
+  return env;
 }
 
 export const podIn = (namespace: string, podLabels: Record<string, string> = {}): KubeObject => ({
@@ -45,20 +45,14 @@ export const podIn = (namespace: string, podLabels: Record<string, string> = {})
 const probedPorts = [80, 2379, 2380, 2381, 2390, 2391, 2399];
 
 /** Which of some ports admit this source. Default of `to`: a member. */
-export async function openPorts(
-  ground: TestEnv,
-  from: Connection['from'],
-  to?: KubeObject,
-): Promise<readonly number[]> {
-  const policies = await listAll(ground, networkPolicyKind);
-  const destination = to ?? (await memberOf(ground));
+export async function openPorts(env: TestEnv, from: Connection['from'], to?: KubeObject): Promise<readonly number[]> {
+  const policies = await listAll(env, networkPolicyKind);
+  const destination = to ?? (await memberOf(env));
   return probedPorts.filter((port) => admits(policies, { from, to: destination, port }));
 }
 
-export async function memberOf(ground: TestEnv): Promise<KubeObject> {
-  const found = (await listAll(ground, podKind)).find(
-    ({ metadata }) => metadata?.labels?.[labels.member] !== undefined,
-  );
+export async function memberOf(env: TestEnv): Promise<KubeObject> {
+  const found = (await listAll(env, podKind)).find(({ metadata }) => metadata?.labels?.[labels.member] !== undefined);
   if (found === undefined) throw new Error('the cluster has no member');
   return found;
 }

@@ -9,26 +9,26 @@ export const sourceRef = { ...at, name: 'old' };
 
 /** A standby that follows. Its source has the Pods old-0 and old-1 behind Service old. */
 export async function readyStandbyTestEnv(
-  of: (ground: TestEnv) => Promise<ObjectMeta> = () => Promise.resolve({}),
+  of: (env: TestEnv) => Promise<ObjectMeta> = () => Promise.resolve({}),
 ): Promise<TestEnv> {
-  const { ground } = await followingStandby({ standby: { ...standbySpec, services: ['old'] } });
-  const metadata = { ...sourceRef, labels: sourceLabels, ...(await of(ground)) };
+  const { env } = await followingStandby({ standby: { ...standbySpec, services: ['old'] } });
+  const metadata = { ...sourceRef, labels: sourceLabels, ...(await of(env)) };
   const ports = [{ port: 2379, targetPort: 'client' }];
-  await ground.others.create(serviceKind, { metadata, spec: { selector: sourceLabels, ports } });
+  await env.others.create(serviceKind, { metadata, spec: { selector: sourceLabels, ports } });
   for (const index of ['0', '1']) {
     const name = `old-${index}`;
     const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: name } }];
     const spec = { nodeName: 'elsewhere', containers: [{ name: 'etcd', image: 'etcd' }], volumes };
-    ground.kubelet.break(name);
-    await ground.others.create(podKind, { metadata: { ...metadata, name }, spec });
+    env.kubelet.break(name);
+    await env.others.create(podKind, { metadata: { ...metadata, name }, spec });
     const running = { metadata: {}, status: { phase: 'Running', podIP: `10.9.0.${index}` } };
-    await ground.others.patch(podKind, { ...at, name }, running, 'status');
+    await env.others.patch(podKind, { ...at, name }, running, 'status');
   }
-  await new TestOperator(ground).pass();
-  return ground;
+  await new TestOperator(env).pass();
+  return env;
 }
 
-export async function requestSwitch(ground: TestEnv, name = 'go'): Promise<void> {
-  await createOperation(ground, name, { type: 'Switch', clusterID: (await statusIn(ground)).clusterID ?? '' });
-  await new OperationControllerHarness(ground).pass();
+export async function requestSwitch(env: TestEnv, name = 'go'): Promise<void> {
+  await createOperation(env, name, { type: 'Switch', clusterID: (await statusIn(env)).clusterID ?? '' });
+  await new OperationControllerHarness(env).pass();
 }

@@ -184,7 +184,7 @@ export class Replica {
     return {
       ...this.kube.asOther(),
       get: (kind, at) => send(false, () => this.kube.get(kind, at)),
-      create: (kind, object) => send(true, () => this.kube.create(kind, object)),
+      create: (kind, object, how) => send(true, () => this.kube.create(kind, object, how)),
       patch: (kind, at, patch) =>
         send(patch.metadata?.resourceVersion !== undefined, () => this.kube.patch(kind, at, patch)),
     };

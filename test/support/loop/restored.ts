@@ -34,11 +34,11 @@ export async function addOperatorPod({ others }: TestEnv): Promise<void> {
 
 /** From now on, each Pod that fetches a snapshot fails. Resolves when the status says why. */
 export async function failFetching(
-  ground: TestEnv,
+  env: TestEnv,
   operator: TestOperator,
   reason: string,
   message = 'No.',
 ): Promise<void> {
-  ground.kubelet.brokenRestore = agentExitStatus('fetch', { ok: false, reason, message }, 'Failed');
-  await reconcileUntil(ground, operator, async () => (await ground.cluster()).status?.plan?.reason === reason);
+  env.kubelet.brokenRestore = agentExitStatus('fetch', { ok: false, reason, message }, 'Failed');
+  await reconcileUntil(env, operator, async () => (await env.cluster()).status?.plan?.reason === reason);
 }

@@ -105,9 +105,9 @@ export class ScheduleTestEnv {
 
 /** The controller of schedules. */
 export class ScheduleControllerHarness extends ControllerHarness {
-  constructor(ground: ScheduleTestEnv, around?: WriteInterceptor) {
-    const sources = { kube: ground.kube, now: () => ground.now };
-    super(ground, (ports, key) => runReconcile(scheduleController, { ...ports, sources }, key), around);
+  constructor(env: ScheduleTestEnv, around?: WriteInterceptor) {
+    const sources = { kube: env.kube, now: () => env.now };
+    super(env, (ports, key) => runReconcile(scheduleController, { ...ports, sources }, key), around);
   }
 
   pass(): Promise<void> {

@@ -2,12 +2,12 @@
 import type { WriteInterceptor, TestEnv } from './loop.ts';
 
 /** The kubelet never reports the second member that the operator evicts as Ready, though etcd serves there. */
-export function slowKubelet(ground: TestEnv, around: WriteInterceptor = (_, go) => go()): WriteInterceptor {
+export function slowKubelet(env: TestEnv, around: WriteInterceptor = (_, go) => go()): WriteInterceptor {
   let evictions = 0;
   return async (write, go) => {
     if (write === 'evict Pod') evictions += 1;
-    const { step } = (await ground.cluster()).status ?? {};
-    if (write === 'evict Pod' && evictions === 2) ground.kubelet.failProbes(step?.target ?? '');
+    const { step } = (await env.cluster()).status ?? {};
+    if (write === 'evict Pod' && evictions === 2) env.kubelet.failProbes(step?.target ?? '');
     return around(write, go);
   };
 }

@@ -157,18 +157,18 @@ export class SnapshotControllerHarness {
   readonly errors: unknown[] = [];
   /** After how many milliseconds the last reconcile wants the next one. Undefined: only after a change. */
   nextMs: number | undefined;
-  readonly #ground: SnapshotTestEnv;
+  readonly #env: SnapshotTestEnv;
   readonly #ports: ReconcilePorts<SnapshotSources>;
 
-  constructor(ground: SnapshotTestEnv, around: WriteInterceptor = (_, go) => go()) {
-    this.#ground = ground;
+  constructor(env: SnapshotTestEnv, around: WriteInterceptor = (_, go) => go()) {
+    this.#env = env;
     this.#ports = {
       sources: {
-        kube: ground.kube,
-        now: () => ground.now,
+        kube: env.kube,
+        now: () => env.now,
         agents: agentSource,
       },
-      kube: interceptedKube(() => ground.kube, around),
+      kube: interceptedKube(() => env.kube, around),
       mayWrite: () => undefined,
       later: (_, ms) => (this.nextMs = ms),
       onNews: (_, event) => this.events.push(event),
@@ -176,7 +176,7 @@ export class SnapshotControllerHarness {
   }
 
   async pass(): Promise<void> {
-    const { items } = await this.#ground.others.list(etcdSnapshots, { namespace: at.namespace });
+    const { items } = await this.#env.others.list(etcdSnapshots, { namespace: at.namespace });
     for (const { metadata } of items) {
       this.nextMs = undefined;
       await runReconcile(snapshotController, this.#ports, `${at.namespace}/${metadata?.name ?? ''}`).catch(

@@ -20,56 +20,56 @@ export const standbySpec = {
 type Spec = Parameters<typeof exampleSpec>[0];
 
 export async function createStandby(spec: Spec = {}): Promise<TestEnv> {
-  const ground = new TestEnv();
-  ground.kubelet.nodes = 4;
-  await addOperatorPod(ground);
-  await ground.others.create(etcdClusters, {
+  const env = new TestEnv();
+  env.kubelet.nodes = 4;
+  await addOperatorPod(env);
+  await env.others.create(etcdClusters, {
     metadata: { ...at },
     spec: exampleSpec({ standby: standbySpec, ...spec }),
   });
-  return ground;
+  return env;
 }
 
 export async function followingStandby(spec: Spec = {}) {
-  const ground = await createStandby(spec);
-  const operator = new TestOperator(ground);
-  await untilSettled(ground, operator);
-  return { ground, operator };
+  const env = await createStandby(spec);
+  const operator = new TestOperator(env);
+  await untilSettled(env, operator);
+  return { env, operator };
 }
 
-export const statusIn = async (ground: TestEnv): Promise<EtcdClusterStatus> =>
-  (await ground.cluster()).status ?? { observedGeneration: -1 };
+export const statusIn = async (env: TestEnv): Promise<EtcdClusterStatus> =>
+  (await env.cluster()).status ?? { observedGeneration: -1 };
 
-export const untilReason = (ground: TestEnv, operator: TestOperator, reason: string): Promise<void> =>
-  reconcileUntil(ground, operator, async () => (await statusIn(ground)).plan?.reason === reason);
+export const untilReason = (env: TestEnv, operator: TestOperator, reason: string): Promise<void> =>
+  reconcileUntil(env, operator, async () => (await statusIn(env)).plan?.reason === reason);
 
-export const allIn = async <T extends KubeObject>(ground: TestEnv, kind: Kind<T>): Promise<readonly T[]> =>
-  (await ground.others.list(kind, { namespace: at.namespace })).items;
+export const allIn = async <T extends KubeObject>(env: TestEnv, kind: Kind<T>): Promise<readonly T[]> =>
+  (await env.others.list(kind, { namespace: at.namespace })).items;
 
-export const namesIn = async (ground: TestEnv, kind: Kind<KubeObject> = claimKind): Promise<readonly string[]> =>
-  (await allIn(ground, kind)).map(({ metadata }) => metadata?.name ?? '').sort();
+export const namesIn = async (env: TestEnv, kind: Kind<KubeObject> = claimKind): Promise<readonly string[]> =>
+  (await allIn(env, kind)).map(({ metadata }) => metadata?.name ?? '').sort();
 
-export const memberPods = async (ground: TestEnv) => (await allIn(ground, podKind)).filter((pod) => !isFeederPod(pod));
+export const memberPods = async (env: TestEnv) => (await allIn(env, podKind)).filter((pod) => !isFeederPod(pod));
 
-export async function deleteNamed(ground: TestEnv, kind: Kind<KubeObject>, name: string): Promise<void> {
-  const { metadata } = await ground.others.get(kind, { ...at, name });
-  await ground.others.delete(kind, { ...at, name }, metadata?.uid ?? '');
+export async function deleteNamed(env: TestEnv, kind: Kind<KubeObject>, name: string): Promise<void> {
+  const { metadata } = await env.others.get(kind, { ...at, name });
+  await env.others.delete(kind, { ...at, name }, metadata?.uid ?? '');
 }
 
-export async function runReconciles(ground: TestEnv, operator: TestOperator, count: number): Promise<void> {
+export async function runReconciles(env: TestEnv, operator: TestOperator, count: number): Promise<void> {
   for (let pass = 0; pass < count; pass += 1) {
     await operator.pass();
-    await ground.moves();
+    await env.moves();
   }
 }
 
 /** The last observation of each reason that the plan has on the way to a standby that follows. */
 export async function bootstrapObservations(spec: Spec = {}): Promise<(reason: string, step?: string) => Observed> {
-  const ground = await createStandby(spec);
-  const operator = new TestOperator(ground, undefined, { random: sequentialRandom() });
+  const env = await createStandby(spec);
+  const operator = new TestOperator(env, undefined, { random: sequentialRandom() });
   const seen = new Map<string, Observed | undefined>();
-  await reconcileUntil(ground, operator, async () => {
-    const { plan, step } = await statusIn(ground);
+  await reconcileUntil(env, operator, async () => {
+    const { plan, step } = await statusIn(env);
     seen.set(`${plan?.reason ?? ''} ${step?.kind ?? ''}`, operator.memory.observed(`${at.namespace}/${at.name}`));
     return plan?.kind === 'Settled';
   });
@@ -99,10 +99,10 @@ export const withFeederPod = (o: Observed, changes: Loose<FeederPod>): Observed 
 export const later = (o: Observed, ms: number): Observed => ({ ...o, now: o.now + ms });
 
 /** What a switch leaves on PVCs and members. The status is as before, as a backup tool would bring it back. */
-export async function promoteStandby(ground: TestEnv): Promise<void> {
-  const names = await namesIn(ground);
+export async function promoteStandby(env: TestEnv): Promise<void> {
+  const names = await namesIn(env);
   const patch = { metadata: { annotations: { [annotations.standby]: 'TakenOver' } } };
-  for (const name of names) await ground.others.patch(claimKind, { ...at, name }, patch);
-  await ground.feeders.promote({ members: names.map((name) => ({ name, peerURL: '', clientURL: '' })) });
-  ground.etcd.tick(5);
+  for (const name of names) await env.others.patch(claimKind, { ...at, name }, patch);
+  await env.feeders.promote({ members: names.map((name) => ({ name, peerURL: '', clientURL: '' })) });
+  env.etcd.tick(5);
 }

@@ -29,33 +29,33 @@ export const entriesOfApp: readonly AuthEntry[] = [
 
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
 
-export async function putPassword(ground: TestEnv, password: string, name = 'login'): Promise<void> {
-  await putSecret(ground, name, { password: base64(password) });
+export async function putPassword(env: TestEnv, password: string, name = 'login'): Promise<void> {
+  await putSecret(env, name, { password: base64(password) });
 }
 
 /** Creates or changes it. `data`: in base64. */
-export async function putSecret(ground: TestEnv, name: string, data: Record<string, string>): Promise<void> {
-  const exists = (await ground.others.list(secretKind, at)).items.some(({ metadata }) => metadata?.name === name);
-  if (exists) await ground.others.patch(secretKind, { ...at, name }, { metadata: {}, data });
-  else await ground.others.create(secretKind, { metadata: { ...at, name }, data });
+export async function putSecret(env: TestEnv, name: string, data: Record<string, string>): Promise<void> {
+  const exists = (await env.others.list(secretKind, at)).items.some(({ metadata }) => metadata?.name === name);
+  if (exists) await env.others.patch(secretKind, { ...at, name }, { metadata: {}, data });
+  else await env.others.create(secretKind, { metadata: { ...at, name }, data });
 }
 
 /** Of a Secret, as the notes have it. */
-export async function versionOf(ground: TestEnv, name: string): Promise<string> {
-  const { metadata } = await ground.others.get(secretKind, { ...at, name });
+export async function versionOf(env: TestEnv, name: string): Promise<string> {
+  const { metadata } = await env.others.get(secretKind, { ...at, name });
   return `${metadata?.uid ?? ''}/${metadata?.resourceVersion ?? ''}`;
 }
 
 /** A member that runs, with the certificate of an administrator. */
-export async function anyMember(ground: TestEnv) {
-  const running = (await ground.others.list(podKind, at)).items.find(({ status }) => status?.phase === 'Running');
+export async function anyMember(env: TestEnv) {
+  const running = (await env.others.list(podKind, at)).items.find(({ status }) => status?.phase === 'Running');
   const host = running?.status?.podIP ?? '';
   return { host, serverName: host, tls: 'admin' };
 }
 
 /** Everything that etcd has, sorted, without the user root. */
-export async function usersIn(ground: TestEnv): Promise<readonly string[]> {
-  const all = authOf(ground.etcd.logOf((await anyMember(ground)).host));
+export async function usersIn(env: TestEnv): Promise<readonly string[]> {
+  const all = authOf(env.etcd.logOf((await anyMember(env)).host));
   return all
     .filter((entry) => !('user' in entry ? entry.user === 'root' : 'role' in entry && entry.role === 'root'))
     .map(formatAuthEntry)
@@ -64,15 +64,15 @@ export async function usersIn(ground: TestEnv): Promise<readonly string[]> {
 
 export const formatAuthEntry = (entry: AuthEntry): string => Object.values(entry).join(' ');
 
-export const isAuthEnabled = async (ground: TestEnv): Promise<boolean> => (await usersIn(ground)).includes('Enabled');
+export const isAuthEnabled = async (env: TestEnv): Promise<boolean> => (await usersIn(env)).includes('Enabled');
 
 /** Undefined for a random one. */
-export async function passwordOf(ground: TestEnv, user: string): Promise<string | undefined> {
-  const password = passwordsOf(ground.etcd.logOf((await anyMember(ground)).host))[user];
+export async function passwordOf(env: TestEnv, user: string): Promise<string | undefined> {
+  const password = passwordsOf(env.etcd.logOf((await anyMember(env)).host))[user];
   return password === undefined ? undefined : Buffer.from(password, 'base64').toString();
 }
 
 /** As with etcdctl. */
-export async function addAuthByHand(ground: TestEnv, ...entries: readonly AuthEntry[]): Promise<void> {
-  for (const entry of entries) await ground.etcd.changeAuthentication(await anyMember(ground), entry, true);
+export async function addAuthByHand(env: TestEnv, ...entries: readonly AuthEntry[]): Promise<void> {
+  for (const entry of entries) await env.etcd.changeAuthentication(await anyMember(env), entry, true);
 }

@@ -50,43 +50,43 @@ export const versionChanges: readonly VersionChange[] = [
 ];
 
 /** The version in the spec now. */
-export const specVersion = async (ground: TestEnv): Promise<string> => (await ground.cluster()).spec.version ?? '';
+export const specVersion = async (env: TestEnv): Promise<string> => (await env.cluster()).spec.version ?? '';
 
 export async function beginVersionChange({ size, from, to, snapshotCount }: VersionChange): Promise<TestEnv> {
-  const ground = new TestEnv();
+  const env = new TestEnv();
   const etcd = { ...exampleSpec().etcd, ...(snapshotCount === undefined ? {} : { snapshotCount }) };
-  await createSettled(ground, { size, version: from, etcd });
-  ground.etcd.tick(3);
-  await editSpec(ground, { version: to });
-  return ground;
+  await createSettled(env, { size, version: from, etcd });
+  env.etcd.tick(3);
+  await editSpec(env, { version: to });
+  return env;
 }
 
 export async function runVersionChange(
-  ground: TestEnv,
+  env: TestEnv,
   operator: TestOperator,
   { to, turn }: VersionChange,
 ): Promise<void> {
-  await reconcileUntil(ground, operator, async () => {
-    const { status } = await ground.cluster();
-    if (status?.plan?.reason === turn?.at && (await specVersion(ground)) === to)
-      await editSpec(ground, { version: turn?.to });
-    return (await isSettled(ground)) && status?.version === (await specVersion(ground));
+  await reconcileUntil(env, operator, async () => {
+    const { status } = await env.cluster();
+    if (status?.plan?.reason === turn?.at && (await specVersion(env)) === to)
+      await editSpec(env, { version: turn?.to });
+    return (await isSettled(env)) && status?.version === (await specVersion(env));
   });
 }
 
-export async function expectVersionChanged(ground: TestEnv, walk: VersionChange, when: string): Promise<void> {
-  await expectCompleteCluster(ground, walk.size, when);
-  const { status } = await ground.cluster();
-  const version = await specVersion(ground);
+export async function expectVersionChanged(env: TestEnv, walk: VersionChange, when: string): Promise<void> {
+  await expectCompleteCluster(env, walk.size, when);
+  const { status } = await env.cluster();
+  const version = await specVersion(env);
   expect({ when, members: status?.members?.map((m) => m.version), target: status?.targetVersion }).toEqual({
     when,
     members: Array.from({ length: walk.size }, () => version),
     target: version,
   });
   expect({ when, rollout: status?.rollout, downgrade: status?.downgrade }).toEqual({ when });
-  const images = (await listAll(ground, podKind)).map(({ spec }) => spec?.containers[0]?.image);
+  const images = (await listAll(env, podKind)).map(({ spec }) => spec?.containers[0]?.image);
   expect(new Set(images)).toEqual(new Set([`gcr.io/etcd-development/etcd:v${version}`]));
-  const noted = (await listAll(ground, claimKind)).map(
+  const noted = (await listAll(env, claimKind)).map(
     ({ metadata }) => metadata?.annotations?.['etcdoperator.dev/version'],
   );
   expect(new Set(noted)).toEqual(new Set([version]));

@@ -20,14 +20,14 @@ const volumeOf = ({ spec = {}, status = {} }: Claim): VolumeSizes => {
   return { className: spec.storageClassName, requested, capacity, bytes };
 };
 
-export async function volumesOf(ground: TestEnv): Promise<readonly (VolumeSizes & { readonly member: string })[]> {
-  const found = await listAll(ground, claimKind);
+export async function volumesOf(env: TestEnv): Promise<readonly (VolumeSizes & { readonly member: string })[]> {
+  const found = await listAll(env, claimKind);
   return found.map((claim) => ({ member: claim.metadata?.name ?? '', ...volumeOf(claim) }));
 }
 
 /** In bytes, by member. */
-export async function quotasOf(ground: TestEnv): Promise<ReadonlyMap<string, number>> {
-  return new Map((await listAll(ground, podKind)).map((pod) => [pod.metadata?.name ?? '', quotaOf(pod)]));
+export async function quotasOf(env: TestEnv): Promise<ReadonlyMap<string, number>> {
+  return new Map((await listAll(env, podKind)).map((pod) => [pod.metadata?.name ?? '', quotaOf(pod)]));
 }
 
 function quotaOf({ spec }: Pod): number {

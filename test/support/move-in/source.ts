@@ -18,8 +18,8 @@ export interface Source {
 const endpoints: Kind<KubeObject> = { apiVersion: 'v1', kind: 'Endpoints', plural: 'endpoints', namespaced: true };
 
 /** etcd 3.4 as a process beside the nodes. Pods reach it through the Service etcd, which has no selector. */
-export async function startExternalEtcd(trial: ScenarioRun): Promise<Source & { stop(): Promise<unknown> }> {
-  const { api, local, namespace } = trial;
+export async function startExternalEtcd(run: ScenarioRun): Promise<Source & { stop(): Promise<unknown> }> {
+  const { api, local, namespace } = run;
   assertInvariant(local !== undefined, 'the network is not ours');
   const port = 23790;
   const url = `http://${bridge.address}:${port}`;
@@ -31,7 +31,7 @@ export async function startExternalEtcd(trial: ScenarioRun): Promise<Source & { 
     etcd.kill('SIGKILL');
     return etcd.exited;
   };
-  trial.atEnd(async () => void (await stop()));
+  run.atEnd(async () => void (await stop()));
   const metadata = { name: 'etcd', namespace };
   await api.create(serviceKind, { metadata, spec: { ports: [{ name: 'client', port: 2379, targetPort: 2379 }] } });
   const addresses: object = {

@@ -31,18 +31,18 @@ const labels = {
 export const members = ['etcd-0', 'etcd-1', 'etcd-2'];
 export const hostOf = ({ namespace }: ScenarioRun, pod: string) =>
   `${pod}.etcd-headless.${namespace}.svc.cluster.local`;
-export const peersOf = (trial: ScenarioRun) => members.map((pod) => `${pod}=http://${hostOf(trial, pod)}:2380`).join();
+export const peersOf = (run: ScenarioRun) => members.map((pod) => `${pod}=http://${hostOf(run, pod)}:2380`).join();
 const securityContext = { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } };
 const podName = { name: 'POD', valueFrom: { fieldRef: { fieldPath: 'metadata.name' } } };
 
 /** The official image has no shell, so the Pod brings one. Each Secret is mounted at its path. */
 async function install(
-  trial: ScenarioRun,
+  run: ScenarioRun,
   container: Partial<Container>,
   secrets: Readonly<Record<string, string>>,
 ): Promise<void> {
-  const { api, namespace } = trial;
-  await trial.local?.loadImage((await ensureImage('busybox', () => undefined)).archive);
+  const { api, namespace } = run;
+  await run.local?.loadImage((await ensureImage('busybox', () => undefined)).archive);
   const ports = [
     { name: 'client', port: 2379, targetPort: 'client' },
     { name: 'peer', port: 2380, targetPort: 'peer' },
@@ -87,8 +87,8 @@ async function install(
     volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: claim }],
   };
   await api.create(statefulSets, { metadata, spec });
-  await waitUntilAllReady(trial);
-  trial.atEnd(() => api.delete(statefulSets, { namespace, name: 'etcd' }, { propagationPolicy: 'Orphan' }));
+  await waitUntilAllReady(run);
+  run.atEnd(() => api.delete(statefulSets, { namespace, name: 'etcd' }, { propagationPolicy: 'Orphan' }));
 }
 
 const waitUntilAllReady = ({ api, namespace }: ScenarioRun): Promise<unknown> =>
@@ -98,15 +98,15 @@ const waitUntilAllReady = ({ api, namespace }: ScenarioRun): Promise<unknown> =>
     return ready.length === members.length ? { is: true } : { seen: `${ready.length} are ready` };
   });
 
-const addressesOf = (trial: ScenarioRun, scheme: string): Omit<Source, 'client'> => ({
-  endpoint: `${scheme}://etcd.${trial.namespace}.svc:2379`,
-  urls: members.map((pod) => `${scheme}://${hostOf(trial, pod)}:2379`),
+const addressesOf = (run: ScenarioRun, scheme: string): Omit<Source, 'client'> => ({
+  endpoint: `${scheme}://etcd.${run.namespace}.svc:2379`,
+  urls: members.map((pod) => `${scheme}://${hostOf(run, pod)}:2379`),
 });
 
 /** Returns a function that kills the leader of an http source. The process is found in advance, so that it dies without delay. */
-export async function prepareSourceLeaderKill(trial: ScenarioRun): Promise<() => void> {
-  const { api, local, namespace } = trial;
-  await waitUntilAllReady(trial);
+export async function prepareSourceLeaderKill(run: ScenarioRun): Promise<() => void> {
+  const { api, local, namespace } = run;
+  await waitUntilAllReady(run);
   const name = await until('a leader of the old members', async () => {
     const pages = members.map((pod) =>
       api.raw('GET', `/api/v1/namespaces/${namespace}/pods/${pod}:2379/proxy/metrics`),
@@ -141,11 +141,11 @@ const rootPassword = 'password-of-root';
 const shop = 'shop:password-of-shop';
 
 /** Names, users, tokens and probes are those of Bitnami's chart. */
-export async function installLikeBitnami(trial: ScenarioRun): Promise<Source> {
-  await createSecret(trial, 'etcd', { 'etcd-root-password': rootPassword });
+export async function installLikeBitnami(run: ScenarioRun): Promise<Source> {
+  await createSecret(run, 'etcd', { 'etcd-root-password': rootPassword });
   const key = ecKeyPair('P-256').privateKey.export({ type: 'sec1', format: 'pem' }).toString();
-  await createSecret(trial, 'etcd-jwt-token', { 'jwt-token.pem': key });
-  const service = `http://etcd.${trial.namespace}.svc.cluster.local:2379`;
+  await createSecret(run, 'etcd-jwt-token', { 'jwt-token.pem': key });
+  const service = `http://etcd.${run.namespace}.svc.cluster.local:2379`;
   const variables = {
     OTHERS: service,
     ETCD_NAME: '$(POD)',
@@ -154,9 +154,9 @@ export async function installLikeBitnami(trial: ScenarioRun): Promise<Source> {
     ETCD_BCRYPT_COST: '4',
     ETCD_LISTEN_CLIENT_URLS: 'http://0.0.0.0:2379',
     ETCD_LISTEN_PEER_URLS: 'http://0.0.0.0:2380',
-    ETCD_ADVERTISE_CLIENT_URLS: `http://${hostOf(trial, '$(POD)')}:2379,${service}`,
-    ETCD_INITIAL_ADVERTISE_PEER_URLS: `http://${hostOf(trial, '$(POD)')}:2380`,
-    ETCD_INITIAL_CLUSTER: peersOf(trial),
+    ETCD_ADVERTISE_CLIENT_URLS: `http://${hostOf(run, '$(POD)')}:2379,${service}`,
+    ETCD_INITIAL_ADVERTISE_PEER_URLS: `http://${hostOf(run, '$(POD)')}:2380`,
+    ETCD_INITIAL_CLUSTER: peersOf(run),
     ETCD_INITIAL_CLUSTER_TOKEN: 'etcd-cluster-k8s',
   };
   const password = {
@@ -174,8 +174,8 @@ export async function installLikeBitnami(trial: ScenarioRun): Promise<Source> {
       failureThreshold: 5,
     },
   };
-  await install(trial, container, { 'etcd-jwt-token': '/opt/bitnami/etcd/certs/token' });
-  const etcdctl = ['exec', `--namespace=${trial.namespace}`, 'etcd-0', '--container=etcd', '--', 'etcdctl'];
+  await install(run, container, { 'etcd-jwt-token': '/opt/bitnami/etcd/certs/token' });
+  const etcdctl = ['exec', `--namespace=${run.namespace}`, 'etcd-0', '--container=etcd', '--', 'etcdctl'];
   for (const command of [
     `user add root:${rootPassword}`,
     `user add ${shop}`,
@@ -184,21 +184,21 @@ export async function installLikeBitnami(trial: ScenarioRun): Promise<Source> {
     'user grant-role shop shop',
     'auth enable',
   ])
-    await trial.kubectl([...etcdctl, ...command.split(' ')]);
-  return { ...addressesOf(trial, 'http'), client: { user: shop } };
+    await run.kubectl([...etcdctl, ...command.split(' ')]);
+  return { ...addressesOf(run, 'http'), client: { user: shop } };
 }
 
 /** Flags, and certificates of its own CA under the key names of cfssl. `issue` puts another one of this CA into a Secret. */
 export async function installWithTLS(
-  trial: ScenarioRun,
+  run: ScenarioRun,
 ): Promise<Source & { issue(secret: string, names: readonly string[]): Promise<void> }> {
   const authority = buildCertificate('old-ca', { extensions: [isCA()], days: [-2, 3650] });
   const serverFor = (names: readonly string[]) =>
     buildCertificate('server', { issuer: authority, extensions: [subjectAltNames(...names)] });
   const store = (name: string, { pem, key }: BuiltCertificate) =>
-    createSecret(trial, name, { 'ca.crt': authority.pem, 'tls.crt': pem, 'tls.key': key });
-  const { pem, key } = serverFor([hostOf(trial, '*'), `etcd.${trial.namespace}.svc`, 'localhost']);
-  await createSecret(trial, 'etcd-certs', { 'ca.pem': authority.pem, 'server.pem': pem, 'server-key.pem': key });
+    createSecret(run, name, { 'ca.crt': authority.pem, 'tls.crt': pem, 'tls.key': key });
+  const { pem, key } = serverFor([hostOf(run, '*'), `etcd.${run.namespace}.svc`, 'localhost']);
+  await createSecret(run, 'etcd-certs', { 'ca.pem': authority.pem, 'server.pem': pem, 'server-key.pem': key });
   await store('shop', buildCertificate('shop', { issuer: authority, extensions: [onlyForClients] }));
   const args = [
     '--name=$(POD)',
@@ -206,9 +206,9 @@ export async function installWithTLS(
     '--listen-client-urls=https://0.0.0.0:2379',
     '--listen-peer-urls=http://0.0.0.0:2380',
     '--listen-metrics-urls=http://0.0.0.0:2381',
-    `--advertise-client-urls=https://${hostOf(trial, '$(POD)')}:2379`,
-    `--initial-advertise-peer-urls=http://${hostOf(trial, '$(POD)')}:2380`,
-    `--initial-cluster=${peersOf(trial)}`,
+    `--advertise-client-urls=https://${hostOf(run, '$(POD)')}:2379`,
+    `--initial-advertise-peer-urls=http://${hostOf(run, '$(POD)')}:2380`,
+    `--initial-cluster=${peersOf(run)}`,
     '--auto-compaction-retention=1',
     '--client-cert-auth',
     '--trusted-ca-file=/pki/ca.pem',
@@ -222,28 +222,28 @@ export async function installWithTLS(
     failureThreshold: 5,
   };
   await install(
-    trial,
+    run,
     { image: await imageReference('etcd-3.6'), command: ['etcd'], args, env: [podName], readinessProbe },
     { 'etcd-certs': '/pki' },
   );
   return {
-    ...addressesOf(trial, 'https'),
+    ...addressesOf(run, 'https'),
     client: { secret: 'shop' },
     issue: (secret, names) => store(secret, serverFor(names)),
   };
 }
 
 /** Each Pod removes its member when it is deleted. The shell passes no SIGTERM on, so the hook has time also on a slow node. */
-export async function installWithPreStopHook(trial: ScenarioRun): Promise<Source> {
+export async function installWithPreStopHook(run: ScenarioRun): Promise<Source> {
   const flags = [
     '--name=$(POD)',
     '--data-dir=/bitnami/etcd/data',
     '--log-outputs=stderr,/bitnami/etcd/log',
     '--listen-client-urls=http://0.0.0.0:2379',
     '--listen-peer-urls=http://0.0.0.0:2380',
-    `--advertise-client-urls=http://${hostOf(trial, '$(POD)')}:2379`,
-    `--initial-advertise-peer-urls=http://${hostOf(trial, '$(POD)')}:2380`,
-    `--initial-cluster=${peersOf(trial)}`,
+    `--advertise-client-urls=http://${hostOf(run, '$(POD)')}:2379`,
+    `--initial-advertise-peer-urls=http://${hostOf(run, '$(POD)')}:2380`,
+    `--initial-cluster=${peersOf(run)}`,
   ];
   const shell = ['/tools/busybox', 'sh', '-c'];
   const container = {
@@ -253,15 +253,15 @@ export async function installWithPreStopHook(trial: ScenarioRun): Promise<Source
     lifecycle: { preStop: { exec: { command: [...shell, 'read id </tools/id && etcdctl member remove $id'] } } },
     readinessProbe: { httpGet: { path: '/health', port: 'client' }, periodSeconds: 2, timeoutSeconds: 5 },
   };
-  await install(trial, container, {});
+  await install(run, container, {});
   for (const pod of members)
-    await runInPod(trial, pod, `etcdctl member list | $B grep ', ${pod},' | $B cut -d, -f1 >/tools/id`);
-  return { ...addressesOf(trial, 'http'), client: {} };
+    await runInPod(run, pod, `etcdctl member list | $B grep ', ${pod},' | $B cut -d, -f1 >/tools/id`);
+  return { ...addressesOf(run, 'http'), client: {} };
 }
 
 /** Runs a script in the container of etcd. `$B` is busybox. */
-export const runInPod = (trial: ScenarioRun, pod: string, script: string): Promise<string> =>
-  trial.kubectl([
-    ...`exec -n ${trial.namespace} ${pod} -c etcd -- /tools/busybox sh -ec`.split(' '),
+export const runInPod = (run: ScenarioRun, pod: string, script: string): Promise<string> =>
+  run.kubectl([
+    ...`exec -n ${run.namespace} ${pod} -c etcd -- /tools/busybox sh -ec`.split(' '),
     `B=/tools/busybox; ${script}`,
   ]);

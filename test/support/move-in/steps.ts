@@ -29,20 +29,27 @@ export async function run(
   return (await promisify(execFile)(program, args, { env })).stdout;
 }
 
-export const etcdc = (trial: ScenarioRun, ...args: readonly string[]): Promise<string> =>
-  run(trial, process.execPath, [`${checkout}src/plugin/main.ts`, ...args, `--namespace=${trial.namespace}`]);
+export const etcdc = (scenarioRun: ScenarioRun, ...args: readonly string[]): Promise<string> =>
+  run(scenarioRun, process.execPath, [
+    `${checkout}src/plugin/main.ts`,
+    ...args,
+    `--namespace=${scenarioRun.namespace}`,
+  ]);
 
 /** Applies what the plugin prints for the StatefulSet etcd, unchanged. */
-export async function applyManifest(trial: ScenarioRun): Promise<void> {
-  await trial.api.apply(etcdClusters, parse(await etcdc(trial, 'move-in', 'etcd', `--name=${standbyName}`)));
-  trial.logProgress('applied the manifest of the plugin');
+export async function applyManifest(scenarioRun: ScenarioRun): Promise<void> {
+  await scenarioRun.api.apply(
+    etcdClusters,
+    parse(await etcdc(scenarioRun, 'move-in', 'etcd', `--name=${standbyName}`)),
+  );
+  scenarioRun.logProgress('applied the manifest of the plugin');
 }
 
 /** The commands in a text that the user runs as they are. */
-export async function runCommandsIn(trial: ScenarioRun, text: string): Promise<void> {
+export async function runCommandsIn(scenarioRun: ScenarioRun, text: string): Promise<void> {
   for (const [, command = ''] of text.matchAll(/`(kubectl -n [^`]*)`/g)) {
-    await run(trial, 'bash', ['-c', command]);
-    trial.logProgress(`ran ${command.slice(0, 150)}`);
+    await run(scenarioRun, 'bash', ['-c', command]);
+    scenarioRun.logProgress(`ran ${command.slice(0, 150)}`);
   }
 }
 
@@ -51,7 +58,7 @@ const stallTimeoutMs = 90_000;
 
 /** `meanwhile`: what the user does about each new state. */
 export async function untilMigration(
-  trial: ScenarioRun,
+  scenarioRun: ScenarioRun,
   what: string,
   isThere: (cluster: EtcdCluster) => boolean,
   meanwhile?: (cluster: EtcdCluster) => Promise<void>,
@@ -59,17 +66,18 @@ export async function untilMigration(
   const states = new Set<string>();
   let since = Date.now();
   const hasCome = await until(what, async () => {
-    const cluster = await getCluster(trial, standbyName);
+    const cluster = await getCluster(scenarioRun, standbyName);
     const state = stateOf(cluster);
     if (isThere(cluster)) return { is: true };
     if (states.has(state)) return Date.now() - since > stallTimeoutMs ? { is: false } : { seen: state };
-    trial.logProgress(`${state}: ${cluster.status?.plan?.message}`);
+    scenarioRun.logProgress(`${state}: ${cluster.status?.plan?.message}`);
     await meanwhile?.(cluster);
     states.add(state);
     since = Date.now();
     return { seen: state };
   });
-  if (!hasCome) throw new DeadlineMissed(`nothing leads to ${what}:\n${await etcdc(trial, 'status', standbyName)}`);
+  if (!hasCome)
+    throw new DeadlineMissed(`nothing leads to ${what}:\n${await etcdc(scenarioRun, 'status', standbyName)}`);
 }
 
 function stateOf(cluster: EtcdCluster): string {
@@ -80,20 +88,20 @@ function stateOf(cluster: EtcdCluster): string {
 export const phaseOf = ({ status }: EtcdCluster) => status?.standby?.phase;
 
 /** Does what ReadyToSwitch asks for. */
-export async function waitUntilReadyToSwitch(trial: ScenarioRun): Promise<void> {
+export async function waitUntilReadyToSwitch(scenarioRun: ScenarioRun): Promise<void> {
   const ready = (cluster: EtcdCluster) => conditionOf(cluster, 'ReadyToSwitch');
   const obey = async (cluster: EtcdCluster) => {
-    if (phaseOf(cluster) === 'Following') await runCommandsIn(trial, ready(cluster)?.message ?? '');
+    if (phaseOf(cluster) === 'Following') await runCommandsIn(scenarioRun, ready(cluster)?.message ?? '');
   };
   const startedAt = Date.now();
-  await untilMigration(trial, 'ReadyToSwitch', (cluster) => ready(cluster)?.status === 'True', obey);
-  trial.logProgress(`ready to switch after ${Date.now() - startedAt} ms`);
+  await untilMigration(scenarioRun, 'ReadyToSwitch', (cluster) => ready(cluster)?.status === 'True', obey);
+  scenarioRun.logProgress(`ready to switch after ${Date.now() - startedAt} ms`);
 }
 
 /** Resolves to the reason with which the operation has ended. */
-export async function resultOf(trial: ScenarioRun, name: string): Promise<string> {
+export async function resultOf(scenarioRun: ScenarioRun, name: string): Promise<string> {
   return until(`the end of ${name}`, async () => {
-    const { status } = await trial.api.get(etcdOperations, { namespace: trial.namespace, name });
+    const { status } = await scenarioRun.api.get(etcdOperations, { namespace: scenarioRun.namespace, name });
     return status?.completionTime === undefined
       ? { seen: JSON.stringify(status) }
       : { is: status.conditions?.[0]?.reason ?? '' };
@@ -101,45 +109,49 @@ export async function resultOf(trial: ScenarioRun, name: string): Promise<string
 }
 
 /** With the plugin, which refuses while ReadyToSwitch is False for a moment. Resolves to the name of the operation. */
-export const requestSwitch = (trial: ScenarioRun): Promise<string> =>
+export const requestSwitch = (scenarioRun: ScenarioRun): Promise<string> =>
   until(
     'a switch',
-    async () => ({ is: /EtcdOperation (\S+)/.exec(await etcdc(trial, 'switch', standbyName))?.[1] ?? '' }),
+    async () => ({ is: /EtcdOperation (\S+)/.exec(await etcdc(scenarioRun, 'switch', standbyName))?.[1] ?? '' }),
     90,
   );
 
 /** `stopSource`: what the user does where the operator cannot stop the old members. */
 export async function waitForSwitch(
-  trial: ScenarioRun,
+  scenarioRun: ScenarioRun,
   operation: string,
   stopSource?: () => Promise<unknown>,
 ): Promise<void> {
   const isAsked = ({ status }: EtcdCluster) => status?.switch?.operation === operation;
   await untilMigration(
-    trial,
+    scenarioRun,
     'the takeover',
     (cluster) => isAsked(cluster) && (phaseOf(cluster) === 'TakenOver' || cluster.status?.switch?.cause !== undefined),
   );
-  const cause = (await getCluster(trial, standbyName)).status?.switch?.cause;
+  const cause = (await getCluster(scenarioRun, standbyName)).status?.switch?.cause;
   if (cause !== undefined) throw new DeadlineMissed(`the switch is taken back: ${cause}`);
   await stopSource?.();
-  await untilMigration(trial, 'the end of the switch', ({ status }) => status?.switch?.completionTime !== undefined);
-  const result = await resultOf(trial, operation);
+  await untilMigration(
+    scenarioRun,
+    'the end of the switch',
+    ({ status }) => status?.switch?.completionTime !== undefined,
+  );
+  const result = await resultOf(scenarioRun, operation);
   assertInvariant(result === 'Succeeded', `the operation ends with ${result}`);
   await untilMigration(
-    trial,
+    scenarioRun,
     'a settled cluster',
     ({ status }) => status?.plan?.kind === 'Settled' && status.readyMembers === 3,
   );
 }
 
 /** The last command on the screen makes it a cluster like all others. */
-export async function leaveStandby(trial: ScenarioRun): Promise<void> {
-  const shown = await etcdc(trial, 'status', standbyName);
-  trial.logProgress(shown);
-  await runCommandsIn(trial, shown);
+export async function leaveStandby(scenarioRun: ScenarioRun): Promise<void> {
+  const shown = await etcdc(scenarioRun, 'status', standbyName);
+  scenarioRun.logProgress(shown);
+  await runCommandsIn(scenarioRun, shown);
   assertInvariant(
-    (await waitUntilSettled(trial, standbyName)).spec.standby === undefined,
+    (await waitUntilSettled(scenarioRun, standbyName)).spec.standby === undefined,
     'spec.standby is still there',
   );
 }
@@ -147,16 +159,25 @@ export async function leaveStandby(trial: ScenarioRun): Promise<void> {
 export type Clients = Readonly<Record<'open' | 'new', Writer>>;
 
 /** They know only the old Service. Some never open a connection again, and the others open one for each write. */
-export async function startClients(trial: ScenarioRun, { endpoint, urls, client }: Source): Promise<Clients> {
+export async function startClients(scenarioRun: ScenarioRun, { endpoint, urls, client }: Source): Promise<Clients> {
   const members = async () => {
-    const hasTakenOver = await getCluster(trial, standbyName).then(
+    const hasTakenOver = await getCluster(scenarioRun, standbyName).then(
       ({ status }) => status?.switch?.takeoverTime !== undefined,
       () => false,
     );
-    return hasTakenOver ? (endpoint.startsWith('https:') ? secureMemberURLs : memberURLs)(trial, standbyName) : urls;
+    return hasTakenOver
+      ? (endpoint.startsWith('https:') ? secureMemberURLs : memberURLs)(scenarioRun, standbyName)
+      : urls;
   };
   const start = (connect: 'once' | 'each') =>
-    startWriter(trial, standbyName, { ...client, endpoint, members, connect, rate: 12, name: `connects-${connect}` });
+    startWriter(scenarioRun, standbyName, {
+      ...client,
+      endpoint,
+      members,
+      connect,
+      rate: 12,
+      name: `connects-${connect}`,
+    });
   const [open, anew] = await Promise.all([start('once'), start('each')]);
   return { open, new: anew };
 }
@@ -165,11 +186,11 @@ export const keepWriting = (clients: Clients): Promise<unknown> =>
   Promise.all(Object.values(clients).map((each) => each.waitForWrites(20)));
 
 /** Both kinds of clients still write, and the three new members have each acknowledged write. The benchmark evaluates the gaps. */
-export async function expectNothingLost(trial: ScenarioRun, clients: Clients): Promise<void> {
+export async function expectNothingLost(scenarioRun: ScenarioRun, clients: Clients): Promise<void> {
   await keepWriting(clients);
   for (const [kind, writer] of Object.entries(clients)) {
     const verdict = await writer.verify(3);
-    trial.logProgress(`longest gap for ${kind} connections: ${verdict.longestGap.ms} ms`);
+    scenarioRun.logProgress(`longest gap for ${kind} connections: ${verdict.longestGap.ms} ms`);
     expectNoOutage(verdict);
   }
 }

@@ -14,15 +14,15 @@ export interface CreatedUsers {
 }
 
 /** With certificates, in a new namespace. The cluster must delegate keys to it. */
-export async function createManyUsers(trial: ScenarioRun, suffix: string): Promise<CreatedUsers> {
-  const namespace = await tenantNamespace(trial, suffix);
+export async function createManyUsers(run: ScenarioRun, suffix: string): Promise<CreatedUsers> {
+  const namespace = await tenantNamespace(run, suffix);
   const users = Array.from({ length: manyUsersCount }, (_, n) => ({ namespace, name: `app-${String(n)}` }));
   const startedAt = performance.now();
-  for (const at of users) await applyUser(trial, at, { login: 'Certificate' });
+  for (const at of users) await applyUser(run, at, { login: 'Certificate' });
   const ready = new Set<string>();
   await untilWatched(
     `${String(manyUsersCount)} EtcdUsers to be ready`,
-    (signal) => trial.api.watch(etcdUsers, { namespace }, signal),
+    (signal) => run.api.watch(etcdUsers, { namespace }, signal),
     ({ object }) => {
       if (readyOf(object)?.status === 'True') ready.add(object.metadata.name);
       return ready.size === manyUsersCount ? { is: true } : { seen: `${String(ready.size)} are ready` };

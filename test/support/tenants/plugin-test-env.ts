@@ -25,15 +25,15 @@ export interface PluginTestEnv extends Pick<CrdTestEnv, 'api' | 'stop'> {
 
 export async function startPluginTestEnv(): Promise<PluginTestEnv> {
   const program = await ensureBinaries(['kubernetes'], () => undefined);
-  const ground = await startCrdTestEnv();
-  const { api, kubeconfig } = ground;
+  const testEnv = await startCrdTestEnv();
+  const { api, kubeconfig } = testEnv;
   const folder = dirname(kubeconfig);
   const path = [dirname(program('kubernetes', 'kubectl')), process.env['PATH'] ?? ''].join(delimiter);
   const env = { PATH: path, KUBECONFIG: kubeconfig, HOME: folder, NODE_COMPILE_CACHE: join(folder, 'compiled') };
   const main = ['--disable-warning=ExperimentalWarning', join(checkout, 'src/plugin/main.ts')];
   return {
     api,
-    stop: () => ground.stop(),
+    stop: () => testEnv.stop(),
     path,
     folder,
     async etcdc(...args) {
@@ -41,17 +41,17 @@ export async function startPluginTestEnv(): Promise<PluginTestEnv> {
       return `${stdout}${stderr}`;
     },
     async createNamespace(name, secrets = {}) {
-      await create(ground, '/api/v1/namespaces', { metadata: { name } });
+      await create(testEnv, '/api/v1/namespaces', { metadata: { name } });
       for (const [secret, stringData] of Object.entries(secrets))
-        await create(ground, `/api/v1/namespaces/${name}/secrets`, { metadata: { name: secret }, stringData });
+        await create(testEnv, `/api/v1/namespaces/${name}/secrets`, { metadata: { name: secret }, stringData });
     },
     async put(kind, key, spec, status = {}) {
       const [namespace = '', name = ''] = key.split('/');
       const all = `/apis/${apiVersion}/namespaces/${namespace}/${kind.toLowerCase()}s`;
-      await create(ground, all, { apiVersion, kind, metadata: { name }, spec });
+      await create(testEnv, all, { apiVersion, kind, metadata: { name }, spec });
       expect((await api.patch(`${all}/${name}/status`, { status })).message).toBe('');
     },
-    readerOf: (namespace, resources) => readerOf(ground, namespace, resources),
+    readerOf: (namespace, resources) => readerOf(testEnv, namespace, resources),
   };
 }
 
@@ -59,18 +59,18 @@ async function create({ api }: CrdTestEnv, path: string, object: Record<string, 
   expect((await api.create(path, object)).message).toBe('');
 }
 
-async function readerOf(ground: CrdTestEnv, namespace: string, resources: readonly string[]): Promise<string> {
+async function readerOf(env: CrdTestEnv, namespace: string, resources: readonly string[]): Promise<string> {
   const name = [namespace, ...resources].join('-');
   const apiGroup = 'rbac.authorization.k8s.io';
   const rbac = `/apis/${apiGroup}/v1/namespaces/${namespace}`;
   const rules = [{ apiGroups: ['', 'apps', 'etcdoperator.dev'], resources, verbs: ['get', 'list'] }];
-  await create(ground, `${rbac}/roles`, { metadata: { name }, rules });
+  await create(env, `${rbac}/roles`, { metadata: { name }, rules });
   const binding = { roleRef: { apiGroup, kind: 'Role', name }, subjects: [{ apiGroup, kind: 'User', name }] };
-  await create(ground, `${rbac}/rolebindings`, { metadata: { name }, ...binding });
-  const config = JSON.parse(await readFile(ground.kubeconfig, 'utf8'));
+  await create(env, `${rbac}/rolebindings`, { metadata: { name }, ...binding });
+  const config = JSON.parse(await readFile(env.kubeconfig, 'utf8'));
   config.users[0].user.as = name;
   // With a space, so that a printed command needs its quotes.
-  const path = join(dirname(ground.kubeconfig), `as ${name}`);
+  const path = join(dirname(env.kubeconfig), `as ${name}`);
   await writeFile(path, JSON.stringify(config));
   return path;
 }

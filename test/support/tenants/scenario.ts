@@ -33,25 +33,25 @@ export const authDelegatingTo = (...tenants: readonly string[]): NonNullable<Clu
 });
 
 /** Resolves to its name. */
-export async function tenantNamespace(trial: ScenarioRun, suffix: string): Promise<string> {
-  const name = `${trial.namespace}-${suffix}`;
-  await createNamespace(trial.api, name);
-  trial.atEnd(() => trial.api.delete(namespaces, { name }));
+export async function tenantNamespace(run: ScenarioRun, suffix: string): Promise<string> {
+  const name = `${run.namespace}-${suffix}`;
+  await createNamespace(run.api, name);
+  run.atEnd(() => run.api.delete(namespaces, { name }));
   return name;
 }
 
 /** Of the cluster `etcd` of the trial, unless the spec names another one. */
-export async function applyUser(trial: ScenarioRun, metadata: ObjectRef, spec: object = {}): Promise<void> {
-  const object: object = { metadata, spec: { cluster: { name: 'etcd', namespace: trial.namespace }, ...spec } };
-  await trial.api.apply(etcdUsers, object);
+export async function applyUser(run: ScenarioRun, metadata: ObjectRef, spec: object = {}): Promise<void> {
+  const object: object = { metadata, spec: { cluster: { name: 'etcd', namespace: run.namespace }, ...spec } };
+  await run.api.apply(etcdUsers, object);
 }
 
 export const readyOf = ({ status }: EtcdUser) => status?.conditions?.find(({ type }) => type === 'Ready');
 
 /** Waits until the condition Ready has this reason, about this very spec. */
-export const untilUser = (trial: ScenarioRun, at: ObjectRef, reason = 'LoginWorks'): Promise<EtcdUser> =>
+export const untilUser = (run: ScenarioRun, at: ObjectRef, reason = 'LoginWorks'): Promise<EtcdUser> =>
   until(`EtcdUser ${at.namespace}/${at.name} to say ${reason}`, async () => {
-    const user = await trial.api.get(etcdUsers, at);
+    const user = await run.api.get(etcdUsers, at);
     const isSaid = readyOf(user)?.reason === reason && user.status?.observedGeneration === user.metadata.generation;
     return isSaid ? { is: user } : { seen: JSON.stringify(readyOf(user)) };
   });
@@ -63,21 +63,21 @@ export async function secretAt({ api }: ScenarioRun, at: ObjectRef): Promise<Sec
   return Object.fromEntries(Object.entries(data).map(([key, value]) => [key, Buffer.from(value, 'base64').toString()]));
 }
 
-export const secretOfUser = (trial: ScenarioRun, { namespace, name }: ObjectRef): Promise<SecretValues> =>
-  secretAt(trial, { namespace, name: `${name}-etcd` });
+export const secretOfUser = (run: ScenarioRun, { namespace, name }: ObjectRef): Promise<SecretValues> =>
+  secretAt(run, { namespace, name: `${name}-etcd` });
 
 /** Starts a writer with a new EtcdUser that has a password. Each of its clients connects and logs in once, as an application does. */
-export async function startPasswordWriter(trial: ScenarioRun): Promise<Writer> {
-  const at = { namespace: trial.namespace, name: 'shop' };
-  await applyUser(trial, at, { login: 'Password', permissions: [{ access: 'ReadWrite', prefix: '/writer/' }] });
-  await untilUser(trial, at);
-  const { username = '', password = '' } = await secretOfUser(trial, at);
-  return startWriter(trial, 'etcd', { secret: 'shop-etcd', user: `${username}:${password}`, connect: 'once' });
+export async function startPasswordWriter(run: ScenarioRun): Promise<Writer> {
+  const at = { namespace: run.namespace, name: 'shop' };
+  await applyUser(run, at, { login: 'Password', permissions: [{ access: 'ReadWrite', prefix: '/writer/' }] });
+  await untilUser(run, at);
+  const { username = '', password = '' } = await secretOfUser(run, at);
+  return startWriter(run, 'etcd', { secret: 'shop-etcd', user: `${username}:${password}`, connect: 'once' });
 }
 
-async function folderOf(trial: ScenarioRun): Promise<string> {
+async function folderOf(run: ScenarioRun): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'tenant-'));
-  trial.atEnd(() => rm(folder, { recursive: true }));
+  run.atEnd(() => rm(folder, { recursive: true }));
   return folder;
 }
 
@@ -97,12 +97,12 @@ async function inClusterRunner({ local }: ScenarioRun, cwd: string, variables: R
 const fileVariables = { 'ca.crt': 'ETCDCTL_CACERT', 'tls.crt': 'ETCDCTL_CERT', 'tls.key': 'ETCDCTL_KEY' };
 
 /** With these values of a Secret, also after the Secret has changed or gone. */
-export async function etcdctlWith(trial: ScenarioRun, secret: SecretValues): Promise<Etcdctl> {
-  const folder = await folderOf(trial);
+export async function etcdctlWith(scenarioRun: ScenarioRun, secret: SecretValues): Promise<Etcdctl> {
+  const folder = await folderOf(scenarioRun);
   const files = Object.entries(fileVariables).filter(([key]) => secret[key] !== undefined);
   for (const [key] of files) await writeFile(join(folder, key), secret[key] ?? '');
   const { endpoints = '', username = '', password } = secret;
-  const run = await inClusterRunner(trial, folder, {
+  const run = await inClusterRunner(scenarioRun, folder, {
     ETCDCTL_ENDPOINTS: endpoints,
     ...Object.fromEntries(files.map(([key, variable]) => [variable, join(folder, key)])),
     ...(password === undefined ? {} : { ETCDCTL_USER: username, ETCDCTL_PASSWORD: password }),
@@ -111,10 +111,10 @@ export async function etcdctlWith(trial: ScenarioRun, secret: SecretValues): Pro
 }
 
 /** With the certificate of the operator. */
-export async function asRoot(trial: ScenarioRun): Promise<Etcdctl> {
-  const { namespace } = trial;
-  const files = await secretAt(trial, { namespace, name: 'etcd-operator-tls' });
-  return etcdctlWith(trial, { ...files, endpoints: `https://etcd-client.${namespace}.svc:2379` });
+export async function asRoot(run: ScenarioRun): Promise<Etcdctl> {
+  const { namespace } = run;
+  const files = await secretAt(run, { namespace, name: 'etcd-operator-tls' });
+  return etcdctlWith(run, { ...files, endpoints: `https://etcd-client.${namespace}.svc:2379` });
 }
 
 export interface TenantClient extends ObjectRef {
@@ -124,11 +124,11 @@ export interface TenantClient extends ObjectRef {
 }
 
 /** Waits until the EtcdUser is ready, and returns its Secret and an etcdctl that uses it. */
-export async function tenantClientOf(trial: ScenarioRun, at: ObjectRef): Promise<TenantClient> {
-  await untilUser(trial, at);
-  const secret = await secretOfUser(trial, at);
+export async function tenantClientOf(run: ScenarioRun, at: ObjectRef): Promise<TenantClient> {
+  await untilUser(run, at);
+  const secret = await secretOfUser(run, at);
   const { namespace, name } = at;
-  return { namespace, name, secret, etcdctl: await etcdctlWith(trial, secret), prefix: prefixOf(namespace) };
+  return { namespace, name, secret, etcdctl: await etcdctlWith(run, secret), prefix: prefixOf(namespace) };
 }
 
 export const tryWrite = ({ etcdctl, prefix }: Pick<TenantClient, 'etcdctl' | 'prefix'>): Promise<string> =>
@@ -146,8 +146,11 @@ export const untilRefused = (login: TenantClient): Promise<boolean> =>
   });
 
 /** A script of bash, in which `etcdc` is the plugin. */
-export async function runShell(trial: ScenarioRun, script: string): Promise<string> {
-  const run = await inClusterRunner(trial, await folderOf(trial), { NODE: process.execPath, CHECKOUT: checkout });
+export async function runShell(scenarioRun: ScenarioRun, script: string): Promise<string> {
+  const run = await inClusterRunner(scenarioRun, await folderOf(scenarioRun), {
+    NODE: process.execPath,
+    CHECKOUT: checkout,
+  });
   const plugin = 'etcdc() { "$NODE" --disable-warning=ExperimentalWarning "$CHECKOUT/src/plugin/main.ts" "$@"; }';
   return run(['bash', '-c', `${plugin}\n${script}`]);
 }

@@ -57,9 +57,9 @@ async function attempt(
     lane: 'calm',
     run: async (trial) => run(trial, namespaces),
   };
-  const ground = { api: apiOf(present), kubectl: () => Promise.resolve(''), kubeconfig: '', writerImage: 'writer' };
+  const env = { api: apiOf(present), kubectl: () => Promise.resolve(''), kubeconfig: '', writerImage: 'writer' };
   const save = (_trial: ScenarioRun, name: string) => Promise.resolve(`saved ${name}`);
-  return { outcome: await scenarioAttemptOn(ground, () => undefined, { save, seconds })(scenario), namespaces };
+  return { outcome: await scenarioAttemptOn(env, () => undefined, { save, seconds })(scenario), namespaces };
 }
 
 function apiOf(namespaces: Set<string>): Api {

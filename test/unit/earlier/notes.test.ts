@@ -28,14 +28,14 @@ test('the ConfigMap of a history is read', () => {
 const withBase = recorderLines.map(({ history }) => history).filter(({ newestBase }) => newestBase !== undefined);
 
 test.each(withBase)('the line of the recorder from $time gives the range that can be restored', async (state) => {
-  const { ground, histories } = await historyJustEnabled();
-  ground.now = Date.parse(state.time);
+  const { env, histories } = await historyJustEnabled();
+  env.now = Date.parse(state.time);
   await histories.pass();
-  await ground.recorderReports(state);
+  await env.recorderReports(state);
   await histories.pass();
-  expect(await ground.verdict()).toBe('True HistoryOnTime');
+  expect(await env.verdict()).toBe('True HistoryOnTime');
   const from = rfc3339(Date.parse(state.from ?? ''));
-  expect((await ground.note())?.backup).toMatchObject({ from, oldestBase: state.oldestBase });
+  expect((await env.note())?.backup).toMatchObject({ from, oldestBase: state.oldestBase });
 });
 
 test('the Lease says which replica works in a namespace', () => {

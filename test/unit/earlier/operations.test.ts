@@ -14,56 +14,55 @@ import { sampleOf } from '../../support/sampling.ts';
 const slowMachine = 240_000;
 
 /** Runs the current controllers from each point of the recording to the end, and then the check. */
-async function finishEach(name: string, check: (ground: TestEnv, after: string) => Promise<void>): Promise<void> {
+async function finishEach(name: string, check: (env: TestEnv, after: string) => Promise<void>): Promise<void> {
   const interrupted = await interruptedOperations(name);
   expect(interrupted).not.toEqual([]);
-  for (const { ground, after } of sampleOf(interrupted)) {
-    const operator = new TestOperator(ground);
-    const resultOf = async () => (await operationOf(ground, 'go'))?.status?.result;
+  for (const { env, after } of sampleOf(interrupted)) {
+    const operator = new TestOperator(env);
+    const resultOf = async () => (await operationOf(env, 'go'))?.status?.result;
     await reconcileUntil(
-      ground,
-      withOperations(operator, new OperationControllerHarness(ground)),
+      env,
+      withOperations(operator, new OperationControllerHarness(env)),
       async () => (await resultOf()) !== undefined,
     );
-    await untilSettled(ground, operator);
-    const end = { after, result: await resultOf(), errors: operator.errors, violations: ground.etcd.violations };
+    await untilSettled(env, operator);
+    const end = { after, result: await resultOf(), errors: operator.errors, violations: env.etcd.violations };
     expect(end).toEqual({ after, result: 'Succeeded', errors: [], violations: [] });
-    await check(ground, after);
+    await check(env, after);
   }
 }
 
 /** The data was replaced exactly once, and each of three members has these entries. */
-async function expectReplaced(ground: TestEnv, after: string, entries: readonly object[]): Promise<void> {
-  const { clusterID, recoveries, members = [] } = await statusIn(ground);
-  const asked = (await operationOf(ground, 'go'))?.spec.clusterID;
+async function expectReplaced(env: TestEnv, after: string, entries: readonly object[]): Promise<void> {
+  const { clusterID, recoveries, members = [] } = await statusIn(env);
+  const asked = (await operationOf(env, 'go'))?.spec.clusterID;
   const once = [{ clusterID: asked, newClusterID: clusterID }];
   expect({ after, recoveries }).toMatchObject({ after, recoveries: once });
-  const logs = await Promise.all(members.map(async ({ name }) => (await ground.kubelet.diskOf(name)).log));
+  const logs = await Promise.all(members.map(async ({ name }) => (await env.kubelet.diskOf(name)).log));
   expect({ after, logs }).toEqual({ after, logs: Array(3).fill(expect.arrayContaining([...entries])) });
 }
 
 test(
   'a Restore in place',
-  () => finishEach('restore', (ground, after) => expectReplaced(ground, after, snapshotEntries)),
+  () => finishEach('restore', (env, after) => expectReplaced(env, after, snapshotEntries)),
   slowMachine,
 );
 
 test(
   'a RecoverQuorum',
-  () =>
-    finishEach('recover-quorum', (ground, after) => expectReplaced(ground, after, [{ type: 'write', key: 'key-1' }])),
+  () => finishEach('recover-quorum', (env, after) => expectReplaced(env, after, [{ type: 'write', key: 'key-1' }])),
   slowMachine,
 );
 
 test(
   'a Switch',
   () =>
-    finishEach('switch', async (ground, after) => {
-      const { isFenced, isPromoted, violations } = ground.feeders.switch;
-      const serves = (await ground.others.get(serviceKind, sourceRef)).spec?.selector?.[labels.cluster];
+    finishEach('switch', async (env, after) => {
+      const { isFenced, isPromoted, violations } = env.feeders.switch;
+      const serves = (await env.others.get(serviceKind, sourceRef)).spec?.selector?.[labels.cluster];
       const end = { after, isFenced, isPromoted, violations, serves };
       expect(end).toEqual({ after, isFenced: true, isPromoted: true, violations: [], serves: at.name });
-      await expectCompleteCluster(ground, 3, after);
+      await expectCompleteCluster(env, 3, after);
     }),
   slowMachine,
 );

@@ -130,9 +130,9 @@ describe('a connection that the host accepted, and that failed because of TLS', 
 });
 
 test('of an error of OpenSSL, only the reason is left', () => {
-  const words =
+  const text =
     '40A4:error:0A000438:SSL routines:ssl3_read_bytes:tlsv1 alert internal error:ssl/record/rec.c:918:SSL alert number 80\n';
-  const details = `No connection established. Last error: ${words}. Resolution note: `;
+  const details = `No connection established. Last error: ${text}. Resolution note: `;
   expect(toEtcdError('status', said(details, status.UNAVAILABLE))).toMatchObject({
     code: 'ConnectionEnded',
     message: 'status: tlsv1 alert internal error',

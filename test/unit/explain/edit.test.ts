@@ -15,27 +15,27 @@ import type { SpecChanges } from '../controllers/cluster/desired/example.ts';
 async function edited(spec: SpecChanges, changes: object) {
   const scene = new Scene();
   const fast = { metadata: { name: 'fast' }, provisioner: 'test', allowVolumeExpansion: true };
-  await scene.ground.others.create(storageClassKind, fast);
+  await scene.env.others.create(storageClassKind, fast);
   await scene.begin({ ...spec, storage: { storageClassName: 'fast', ...spec.storage } });
   const observed = scene.operator.memory.observed('prod/shop');
   if (observed === undefined) throw new Error('the operator has not looked');
-  await editSpec(scene.ground, changes);
-  return { scene, observed, cluster: await scene.ground.cluster() };
+  await editSpec(scene.env, changes);
+  return { scene, observed, cluster: await scene.env.cluster() };
 }
 
 /** For each member: the processes that it had. A new Pod or another image is a new process. */
-async function processesUntilSettled({ ground, operator }: Scene): Promise<ReadonlyMap<string, readonly string[]>> {
+async function processesUntilSettled({ env, operator }: Scene): Promise<ReadonlyMap<string, readonly string[]>> {
   const seen = new Map<string, readonly string[]>();
-  const both = withCertificates(operator, new CertificateControllerHarness(ground));
+  const both = withCertificates(operator, new CertificateControllerHarness(env));
   const look = async () => {
-    for (const { metadata: { name = '', uid } = {}, spec } of await listAll(ground, podKind)) {
+    for (const { metadata: { name = '', uid } = {}, spec } of await listAll(env, podKind)) {
       const process = `${String(uid)} ${String(spec?.containers[0]?.image)}`;
       const before = seen.get(name) ?? [];
       if (!before.includes(process)) seen.set(name, [...before, process]);
     }
   };
   await look();
-  await untilSettled(ground, {
+  await untilSettled(env, {
     isStopped: false,
     async pass() {
       await both.pass();

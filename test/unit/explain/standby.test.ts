@@ -27,7 +27,7 @@ test('a member that the feeder does not reach has a trouble', () => {
   ]);
 });
 
-const podsOf = async (ground: TestEnv) => (await memberPods(ground)).map(({ metadata }) => metadata ?? {});
+const podsOf = async (env: TestEnv) => (await memberPods(env)).map(({ metadata }) => metadata ?? {});
 
 function lastLook({ memory }: TestOperator) {
   const observed = memory.observed('prod/shop');
@@ -40,13 +40,13 @@ test.each([
   [{ etcd: { extraArgs: { 'max-txn-ops': '256' } } }, 'restart at once', { names: 3, pods: 0 }],
   [{ recovery: { replaceAfter: '1h' } }, 'No member restarts', { names: 3, pods: 3 }],
 ])('the edit %j: %s', async (changes, words, kept) => {
-  const { ground, operator } = await followingStandby();
+  const { env, operator } = await followingStandby();
   const dump = lastLook(operator);
-  const before = await podsOf(ground);
-  await editSpec(ground, changes);
-  expect(explainEdit(dump, await ground.cluster()).split('What the operator does first')[0]).toContain(words);
-  await runReconciles(ground, operator, 10);
-  const after = await podsOf(ground);
+  const before = await podsOf(env);
+  await editSpec(env, changes);
+  expect(explainEdit(dump, await env.cluster()).split('What the operator does first')[0]).toContain(words);
+  await runReconciles(env, operator, 10);
+  const after = await podsOf(env);
   const stay = (field: 'name' | 'uid') =>
     before.filter((pod) => after.some((each) => each[field] === pod[field])).length;
   expect({ names: stay('name'), pods: stay('uid') }).toEqual(kept);

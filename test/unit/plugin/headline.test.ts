@@ -6,13 +6,13 @@ import { untilSettled } from '../../support/loop/loop-end.ts';
 import { at, TestEnv, TestOperator } from '../../support/loop/loop.ts';
 
 test('healthy members without their client Service are unreachable', async () => {
-  const ground = new TestEnv();
-  const operator = new TestOperator(ground);
-  await ground.create(1);
-  await untilSettled(ground, operator);
-  ground.others.remove(serviceKind, { ...at, name: 'shop-client' });
+  const env = new TestEnv();
+  const operator = new TestOperator(env);
+  await env.create(1);
+  await untilSettled(env, operator);
+  env.others.remove(serviceKind, { ...at, name: 'shop-client' });
   await operator.pass();
-  expect(statusScreen(await ground.cluster(), ground)).toMatch(/^prod\/shop +UNREACHABLE/);
-  await untilSettled(ground, operator);
-  expect(statusScreen(await ground.cluster(), ground)).toMatch(/^prod\/shop +WORKS/);
+  expect(statusScreen(await env.cluster(), env)).toMatch(/^prod\/shop +UNREACHABLE/);
+  await untilSettled(env, operator);
+  expect(statusScreen(await env.cluster(), env)).toMatch(/^prod\/shop +WORKS/);
 });

@@ -9,7 +9,7 @@ const until = '2026-01-04T10:15:00Z';
 const gap = { from: '2026-01-02T10:00:00Z', cause: 'Compacted' };
 
 test.each<[BackupStatus, string]>([
-  [{}, 'history: nothing can be restored yet'],
+  [{}, 'history: this cluster has no recovery window yet'],
   [{ from, until }, `history from ${from} until ${until}`],
   [{ from, until, interruptions: [gap] }, `history from ${from} until ${until}, 1 interruption`],
   [{ from, until, interruptions: [gap, gap] }, `history from ${from} until ${until}, 2 interruptions`],

@@ -3,6 +3,7 @@ import { expect, test } from '@jest/globals';
 import { allShards, shardOf, shardTableAnnotations } from '../../../src/kube/sharding/shard-table.ts';
 import { Kubectl } from '../../../src/plugin/kubectl.ts';
 import { findOwningReplica, readOperatorHeartbeats } from '../../../src/plugin/operator.ts';
+import { operatorAbsentMessage } from '../../../src/plugin/status-screen.ts';
 
 const leader = 'operator-a-0123abcd';
 const other = 'operator-b-4567abcd';
@@ -43,4 +44,34 @@ test('the holder of a namespace that is no installation counts as absent soon, w
   }
   const heartbeats = await readOperatorHeartbeats(new WithForeignLease([]), []);
   expect(heartbeats?.get('prod')).toEqual({ at: Date.parse(spec.renewTime), patienceMs: 45_000 });
+});
+
+/** A Kubernetes whose clock is an hour behind that of the user. */
+class WithEarlierClock extends Kubectl {
+  silentMs = 0;
+
+  override read(words: readonly string[]): Promise<string> {
+    const now = Date.now() - 3_600_000;
+    if (words.includes('whoami'))
+      return Promise.resolve(JSON.stringify({ metadata: { creationTimestamp: new Date(now) } }));
+    const holderIdentity = words.includes('--namespace=home') ? leader : 'home/operator';
+    const lease = {
+      metadata: { namespace: 'prod' },
+      spec: { holderIdentity, renewTime: new Date(now - this.silentMs) },
+    };
+    return Promise.resolve(JSON.stringify({ ...lease, items: [lease] }));
+  }
+}
+
+test('the clock of the API server decides whether the operator has stopped', async () => {
+  const kubectl = new WithEarlierClock([]);
+  const message = async () => {
+    const operator = (await readOperatorHeartbeats(kubectl, []))?.get('prod');
+    return operatorAbsentMessage({ now: Date.now(), operator });
+  };
+  expect(await message()).toBeUndefined();
+  expect(await findOwningReplica(kubectl, 'prod')).toMatchObject({ pod: 'operator-a' });
+  kubectl.silentMs = 610_000;
+  expect(await message()).toContain('10m');
+  await expect(findOwningReplica(kubectl, 'prod')).rejects.toThrow('10m');
 });

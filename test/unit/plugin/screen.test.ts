@@ -34,8 +34,8 @@ const titles = [
 
 const fileOf = (title: string): string => `${title.toLowerCase().replace(/[^a-z]+/g, '-')}.txt`;
 
-const textOf = async ({ ground }: Scene, paint?: Paint): Promise<string> =>
-  statusScreen(await ground.cluster(), { now: ground.now, operator: working(ground.now), ...(paint && { paint }) });
+const textOf = async ({ env }: Scene, paint?: Paint): Promise<string> =>
+  statusScreen(await env.cluster(), { now: env.now, operator: working(env.now), ...(paint && { paint }) });
 
 const working = (at: number): OperatorHeartbeat => ({ at, patienceMs: 45_000 });
 
@@ -51,9 +51,9 @@ describe('the screen', () => {
   });
 
   test('old words are marked as old, and an edit that the operator has not seen as well', async () => {
-    const { ground } = await sceneOf('nothing happens');
-    const cluster = await ground.cluster();
-    const { now } = ground;
+    const { env } = await sceneOf('nothing happens');
+    const cluster = await env.cluster();
+    const { now } = env;
     const old = { now, operator: working(now - 600_000) };
     expect(statusScreen(cluster, old)).toContain('shop  UNKNOWN: no operator has worked here for 10m.\n');
     expect(statusScreen(cluster, old)).toContain('OLD   All that follows is from before.');
@@ -68,27 +68,27 @@ describe('the screen', () => {
   });
 
   test('backups that fail are something to do', async () => {
-    const { ground } = await sceneOf('nothing happens');
-    const { status, ...cluster } = await ground.cluster();
+    const { env } = await sceneOf('nothing happens');
+    const { status, ...cluster } = await env.cluster();
     const conditions = (status?.conditions ?? []).map((each) =>
       each.type === 'Ready' ? { ...each, type: 'BackedUp', status: 'False' as const, message: 'No PVC.' } : each,
     );
     expect(
-      statusScreen({ ...cluster, status: { observedGeneration: 1, ...status, conditions } }, { now: ground.now }),
+      statusScreen({ ...cluster, status: { observedGeneration: 1, ...status, conditions } }, { now: env.now }),
     ).toContain('ALSO  No PVC.\nYOU   If the backups stay behind, fix what ALSO names.\n');
   });
 
   test('a pause by the plugin ends with the plugin', async () => {
-    const { ground } = await sceneOf('paused, and a member is down');
-    const { metadata, ...cluster } = await ground.cluster();
+    const { env } = await sceneOf('paused, and a member is down');
+    const { metadata, ...cluster } = await env.cluster();
     const paused = { ...cluster, metadata: { ...metadata, annotations: { [annotations.paused]: 'true' } } };
     expect(statusScreen(paused, { now: 0 })).toMatch(/^YOU .*`kubectl etcdc resume shop -n prod`/m);
   });
 
   test('fits into a narrow terminal', async () => {
     const scene = await sceneOf('paused, and a member is down');
-    const cluster = await scene.ground.cluster();
-    const { now } = scene.ground;
+    const cluster = await scene.env.cluster();
+    const { now } = scene.env;
     const text = statusScreen(cluster, { now, width: 70 });
     expect(text.split('\n').filter((line) => line.length > 70 && !line.includes('`'))).toEqual([]);
     expect(statusScreen(cluster, { now, width: 0 })).toBe(await textOf(scene));
@@ -96,7 +96,7 @@ describe('the screen', () => {
 
   test('several clusters have one line each, and what the user must do', async () => {
     const clusters = await Promise.all(
-      ['nothing happens', 'volumes cannot grow'].map(async (title) => (await sceneOf(title)).ground.cluster()),
+      ['nothing happens', 'volumes cannot grow'].map(async (title) => (await sceneOf(title)).env.cluster()),
     );
     expect(overviewScreen(clusters, () => ({ now: 0 }))).toMatchSnapshot();
   });

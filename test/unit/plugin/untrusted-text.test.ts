@@ -57,6 +57,8 @@ const showing: readonly (readonly [string, Invocation['options']])[] = [
   ['restore shop', { prefix: '/a/', at: '60', yes: true }],
   ['restore shop copy', { at: '2026-01-01 00:30 UTC' }],
   ['restore monday copy', {}],
+  ['backups shop', { 'agent-image': 'operator' }],
+  ['restore shop copy', { 'agent-image': 'operator', filename: 'shop.yaml' }],
   ['move-in etcd', {}],
   ['switch shop', {}],
   ['check-integrity shop', {}],

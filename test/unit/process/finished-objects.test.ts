@@ -44,33 +44,33 @@ afterEach(async () => {
   mock.reset();
 });
 
-async function start(ground: AnyGround, ...starts: readonly ((options: ControllerOptions) => Controller)[]) {
-  mock.timers.enable({ now: ground.now, apis: ['setTimeout', 'Date'] });
-  mock.method(performance, 'now', () => ground.now);
+async function start(env: AnyGround, ...starts: readonly ((options: ControllerOptions) => Controller)[]) {
+  mock.timers.enable({ now: env.now, apis: ['setTimeout', 'Date'] });
+  mock.method(performance, 'now', () => env.now);
   const count = (verb: string, { kind }: Kind<KubeObject>) =>
     ([etcdOperations.kind, etcdSnapshots.kind].includes(kind) ? reads : otherReads).push(`${verb} ${kind}`);
   const kube: Kube = {
     ...interceptedKube(
-      () => ground.kube,
+      () => env.kube,
       (_, go) => go(),
     ),
-    get: (kind, name) => ground.kube.get(kind, name).finally(() => count('get', kind)),
-    list: (kind, scope) => ground.kube.list(kind, scope).finally(() => count('list', kind)),
+    get: (kind, name) => env.kube.get(kind, name).finally(() => count('get', kind)),
+    list: (kind, scope) => env.kube.list(kind, scope).finally(() => count('list', kind)),
   };
   const options = controllerOptions(kube);
   controllers = starts.map((each) => each(options));
-  await wait(ground, 60);
+  await wait(env, 60);
 }
 
 /** Resolves to the reads of EtcdOperations and EtcdSnapshots in this time. */
-async function wait(ground: AnyGround, seconds: number, meanwhile?: () => Promise<unknown>): Promise<string[]> {
+async function wait(env: AnyGround, seconds: number, meanwhile?: () => Promise<unknown>): Promise<string[]> {
   const before = reads.length;
   await meanwhile?.();
   await flushTasks();
   const stepMs = seconds > 60 ? 5_000 : 1_000;
   for (let left = seconds * 1000; left > 0; left -= stepMs) {
-    ground.kube.bookmark();
-    ground.now += stepMs;
+    env.kube.bookmark();
+    env.now += stepMs;
     mock.timers.tick(stepMs);
     await flushTasks();
   }
@@ -91,17 +91,17 @@ async function finish<T extends KubeObject>({ others }: AnyGround, kind: Kind<T>
   await others.patch(kind, name, { metadata: { annotations: { [annotations.origin]: note } } });
 }
 
-async function finishedOperations(ground: AnyGround, changes: Partial<EtcdOperationSpec> = {}): Promise<void> {
+async function finishedOperations(env: AnyGround, changes: Partial<EtcdOperationSpec> = {}): Promise<void> {
   for (let n = 0; n < many; n += 1) {
     const operation = { metadata: { ...at, name: `done-${String(n)}` }, spec: restartSpec(changes) };
-    await finish(ground, etcdOperations, operation, { completionTime: rfc3339(ground.now) });
+    await finish(env, etcdOperations, operation, { completionTime: rfc3339(env.now) });
   }
 }
 
-async function finishedSnapshots(ground: AnyGround, its: Record<string, string> = {}): Promise<void> {
+async function finishedSnapshots(env: AnyGround, its: Record<string, string> = {}): Promise<void> {
   for (let n = 0; n < many; n += 1) {
     const name = `done-${String(n)}`;
-    const time = rfc3339(ground.now - 1000 * (n + 1));
+    const time = rfc3339(env.now - 1000 * (n + 1));
     const metadata = { ...at, name, labels: its, finalizers: [snapshotFinalizer] };
     const status = {
       ...succeededStatus,
@@ -109,7 +109,7 @@ async function finishedSnapshots(ground: AnyGround, its: Record<string, string> 
       completionTime: time,
       location: { destination, manifest: name },
     };
-    await finish(ground, etcdSnapshots, { metadata, spec: snapshotSpec({ deletionPolicy: 'Delete' }) }, status);
+    await finish(env, etcdSnapshots, { metadata, spec: snapshotSpec({ deletionPolicy: 'Delete' }) }, status);
   }
 }
 
@@ -117,109 +117,107 @@ describe('the controller of operations', () => {
   const operations = (options: ControllerOptions) => startOperationController({ ...options, agents: agentSource });
 
   test('reads none at its start, while they rest, and when its watch begins again', async () => {
-    const ground = new TestEnv();
-    await finishedOperations(ground);
-    await start(ground, operations);
-    await wait(ground, 7_200, () => expire(ground));
+    const env = new TestEnv();
+    await finishedOperations(env);
+    await start(env, operations);
+    await wait(env, 7_200, () => expire(env));
     expect(reads).toEqual([]);
   });
 
   test('reads one with a time to live only to delete it', async () => {
-    const ground = new TestEnv();
-    await finishedOperations(ground, { ttlAfterFinished: '3h' });
-    await start(ground, operations);
-    await wait(ground, 3 * 3_600 - 90);
+    const env = new TestEnv();
+    await finishedOperations(env, { ttlAfterFinished: '3h' });
+    await start(env, operations);
+    await wait(env, 3 * 3_600 - 90);
     expect(reads).toEqual([]);
-    expect(await wait(ground, 60)).toHaveLength(many);
-    expect((await ground.others.list(etcdOperations, {})).items).toEqual([]);
+    expect(await wait(env, 60)).toHaveLength(many);
+    expect((await env.others.list(etcdOperations, {})).items).toEqual([]);
   });
 });
 
 test('the controller of snapshots reads one for each cluster, and none when its watch begins again', async () => {
-  const ground = new SnapshotTestEnv();
-  await ground.createCluster();
-  await finishedSnapshots(ground);
-  await start(ground, (options) => startSnapshotController({ ...options, agents: agentSource }));
-  await wait(ground, 600, () => expire(ground));
+  const env = new SnapshotTestEnv();
+  await env.createCluster();
+  await finishedSnapshots(env);
+  await start(env, (options) => startSnapshotController({ ...options, agents: agentSource }));
+  await wait(env, 600, () => expire(env));
   expect(reads).toEqual(['get EtcdSnapshot']);
 });
 
 describe('a cluster with TLS', () => {
   async function running() {
-    const ground = new TestEnv();
-    await createCluster(ground, { size: 3, tls: tlsSpec('Require', 'Disabled') });
-    const both = withCertificates(new TestOperator(ground), new CertificateControllerHarness(ground));
-    await untilSettled(ground, both);
-    await finishedOperations(ground);
+    const env = new TestEnv();
+    await createCluster(env, { size: 3, tls: tlsSpec('Require', 'Disabled') });
+    const both = withCertificates(new TestOperator(env), new CertificateControllerHarness(env));
+    await untilSettled(env, both);
+    await finishedOperations(env);
     await start(
-      ground,
-      (options) => startClusterController({ ...options, etcd: ground.etcd, settings, agents: agentSource }),
+      env,
+      (options) => startClusterController({ ...options, etcd: env.etcd, settings, agents: agentSource }),
       (options) => startCertificateController({ ...options, domain: 'cluster.local' }),
       (options) => startOperationController({ ...options, agents: agentSource }),
     );
-    const touch = () => ground.others.patch(etcdClusters, at, { metadata: { annotations: { touched: 'yes' } } });
-    await wait(ground, 600);
-    return { ground, touch };
+    const touch = () => env.others.patch(etcdClusters, at, { metadata: { annotations: { touched: 'yes' } } });
+    await wait(env, 600);
+    return { env, touch };
   }
 
   test('lists no operations while it rests or changes, and once for each controller after a gap', async () => {
-    const { ground, touch } = await running();
+    const { env, touch } = await running();
     expect(reads.length).toBeLessThanOrEqual(6);
-    expect(await wait(ground, 900, touch)).toEqual([]);
-    expect((await wait(ground, 900, () => expire(ground))).length).toBeLessThanOrEqual(6);
+    expect(await wait(env, 900, touch)).toEqual([]);
+    expect((await wait(env, 900, () => expire(env))).length).toBeLessThanOrEqual(6);
   });
 
   test.each([
     ['that its watch reports', () => Promise.resolve()],
     ['that is created in a gap of its watch', expire],
   ])('carries out an operation %s', async (_, before) => {
-    const { ground } = await running();
+    const { env } = await running();
     const name = { ...at, name: 'new' };
     const spec = restartSpec({ type: 'CheckIntegrity' });
-    await wait(ground, 30, () =>
-      before(ground).then(() => ground.others.create(etcdOperations, { metadata: name, spec })),
-    );
-    expect((await ground.others.get(etcdOperations, name)).status).toMatchObject({ result: 'Succeeded' });
+    await wait(env, 30, () => before(env).then(() => env.others.create(etcdOperations, { metadata: name, spec })));
+    expect((await env.others.get(etcdOperations, name)).status).toMatchObject({ result: 'Succeeded' });
   });
 });
 
 describe('a schedule', () => {
   async function running() {
-    const ground = new ScheduleTestEnv();
-    await ground.create({ schedule: '0 13 * * *', retention: { last: 2 * many } });
-    await finishedSnapshots(ground, { [labels.schedule]: 'nightly' });
-    await start(ground, startScheduleController);
-    return ground;
+    const env = new ScheduleTestEnv();
+    await env.create({ schedule: '0 13 * * *', retention: { last: 2 * many } });
+    await finishedSnapshots(env, { [labels.schedule]: 'nightly' });
+    await start(env, startScheduleController);
+    return env;
   }
 
   test('makes no request until its next run, which is on time', async () => {
-    const ground = await running();
+    const env = await running();
     expect(reads.length).toBeLessThanOrEqual(4);
     otherReads = [];
-    expect([await wait(ground, 3_535), otherReads]).toEqual([[], []]);
-    await wait(ground, 5);
-    expect(await ground.names()).toContain('nightly-20260101-1300');
+    expect([await wait(env, 3_535), otherReads]).toEqual([[], []]);
+    await wait(env, 5);
+    expect(await env.names()).toContain('nightly-20260101-1300');
   });
 
   test('lists once after a gap in a watch', async () => {
-    const ground = await running();
-    expect((await wait(ground, 600, () => expire(ground))).length).toBeLessThanOrEqual(3);
+    const env = await running();
+    expect((await wait(env, 600, () => expire(env))).length).toBeLessThanOrEqual(3);
   });
 
   test('reports a snapshot that somebody else takes, and a cluster that is deleted', async () => {
-    const ground = await running();
-    await ground.others.create(etcdSnapshots, { metadata: { ...at, name: 'by-hand' }, spec: snapshotSpec() });
-    await wait(ground, 1, () => ground.finishSnapshots());
-    expect((await ground.schedule()).status?.lastSnapshot).toBe('by-hand');
-    await wait(ground, 1, async () => ground.others.remove(etcdClusters, at));
-    expect((await ground.schedule()).status?.conditions?.[0]?.reason).toBe('ClusterNotFound');
+    const env = await running();
+    await env.others.create(etcdSnapshots, { metadata: { ...at, name: 'by-hand' }, spec: snapshotSpec() });
+    await wait(env, 1, () => env.finishSnapshots());
+    expect((await env.schedule()).status?.lastSnapshot).toBe('by-hand');
+    await wait(env, 1, async () => env.others.remove(etcdClusters, at));
+    expect((await env.schedule()).status?.conditions?.[0]?.reason).toBe('ClusterNotFound');
   });
 
   test('reports a snapshot that is deleted in a gap of its watch', async () => {
-    const ground = await running();
-    await expire(ground);
-    await wait(ground, 60, async () => ground.others.remove(etcdSnapshots, { ...at, name: 'done-0' }));
-    expect((await ground.others.get(etcdSnapshotSchedules, { ...at, name: 'nightly' })).status?.lastSnapshot).toBe(
+    const env = await running();
+    await expire(env);
+    await wait(env, 60, async () => env.others.remove(etcdSnapshots, { ...at, name: 'done-0' }));
+    expect((await env.others.get(etcdSnapshotSchedules, { ...at, name: 'nightly' })).status?.lastSnapshot).toBe(
       'done-1',
     );
   });
@@ -227,24 +225,24 @@ describe('a schedule', () => {
 
 describe('a history', () => {
   async function running() {
-    const { ground } = await historyRecording();
-    await finishedSnapshots(ground);
-    await start(ground, (options) => startHistoryController({ ...options, agents: agentSource }));
-    return ground;
+    const { env } = await historyRecording();
+    await finishedSnapshots(env);
+    await start(env, (options) => startHistoryController({ ...options, agents: agentSource }));
+    return env;
   }
 
   const ofVolume = ['get PersistentVolumeClaim', 'list Pod'];
 
   test('lists no snapshots while it records, and reads little besides the log', async () => {
-    const ground = await running();
+    const env = await running();
     otherReads = [];
-    expect(await wait(ground, 600)).toEqual([]);
+    expect(await wait(env, 600)).toEqual([]);
     expect(new Set(otherReads)).toEqual(new Set(['get ConfigMap', ...ofVolume]));
   });
 
   test('takes one base when the recorder needs one', async () => {
-    const ground = await running();
-    await wait(ground, 60, () => ground.recorderReports({ needsBaseSince: rfc3339(ground.now) }));
-    expect(await ground.bases()).toHaveLength(1);
+    const env = await running();
+    await wait(env, 60, () => env.recorderReports({ needsBaseSince: rfc3339(env.now) }));
+    expect(await env.bases()).toHaveLength(1);
   });
 });

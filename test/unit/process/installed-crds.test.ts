@@ -24,7 +24,7 @@ const operations = kind('etcdoperations');
 /** The CRDs that are installed in every case. */
 const others = [kind('etcdsnapshots'), kind('etcdsnapshotschedules'), kind('etcdusers')];
 
-function ground(...installed: readonly CustomResourceDefinition[]) {
+function env(...installed: readonly CustomResourceDefinition[]) {
   const clock = new FakeClock();
   const kube = new FakeKube();
   const stopping = new AbortController();
@@ -45,7 +45,7 @@ function ground(...installed: readonly CustomResourceDefinition[]) {
 }
 
 test('CRDs of this version match, and are read once', async () => {
-  const { begin, kinds, kube, said, counts } = ground(clusters, operations);
+  const { begin, kinds, kube, said, counts } = env(clusters, operations);
   expect(await (await begin()).checking).toBe(true);
   expect([kinds.notReadyReason(), said, counts, kube.calls]).toEqual([undefined, [], [0], { get: 5 }]);
 });
@@ -87,7 +87,7 @@ test.each([
     says: 'the CRD etcdoperations.etcdoperator.dev is older than this operator (missing: spec.type=Restore)',
   },
 ])('$title: the check says so and what to do, until the CRDs match', async ({ installed, says }) => {
-  const { begin, clock, kube, kinds, said, counts, install } = ground(...installed);
+  const { begin, clock, kube, kinds, said, counts, install } = env(...installed);
   const { checking } = await begin();
   const why = `${says}. ${advice}`;
   expect([kinds.notReadyReason(), said]).toEqual([why, [`warn: ${why}`]]);
@@ -107,13 +107,13 @@ test.each([
 
 test('a newer CRD matches', async () => {
   const newer = kind('etcdclusters', '"properties":{', '"properties":{"newer":{"type":"string"},');
-  const { begin, kinds } = ground(newer, operations);
+  const { begin, kinds } = env(newer, operations);
   expect(await (await begin()).checking).toBe(true);
   expect(kinds.notReadyReason()).toBeUndefined();
 });
 
 test('without the permission to read CRDs, the check says so once and ends', async () => {
-  const { begin, kube, kinds, said, counts } = ground(clusters, operations);
+  const { begin, kube, kinds, said, counts } = env(clusters, operations);
   kube.forbid('get', 'CustomResourceDefinition');
   expect(await (await begin()).checking).toBe(true);
   expect([kinds.notReadyReason(), said.length, counts]).toEqual([undefined, 1, []]);
@@ -121,7 +121,7 @@ test('without the permission to read CRDs, the check says so once and ends', asy
 });
 
 test('while the API server is down, the operator waits and says why', async () => {
-  const { begin, clock, kube, kinds, counts } = ground(clusters, operations);
+  const { begin, clock, kube, kinds, counts } = env(clusters, operations);
   kube.fail({ verb: 'get', error: new KubeError('Unavailable', 'away') });
   const { checking } = await begin();
   expect([kinds.notReadyReason(), counts]).toEqual(['the operator waits until it can read its CRDs: away', []]);
@@ -131,7 +131,7 @@ test('while the API server is down, the operator waits and says why', async () =
 });
 
 test('a 401 does not end the check', async () => {
-  const { begin, clock, kube, counts } = ground(clusters, operations);
+  const { begin, clock, kube, counts } = env(clusters, operations);
   kube.fail({ verb: 'get', error: new KubeError('Forbidden', 'get CustomResourceDefinition a: Unauthorized') });
   const { checking } = await begin();
   await clock.advance(2_000);
@@ -139,11 +139,11 @@ test('a 401 does not end the check', async () => {
 });
 
 test('before the first answer, the replica is not ready', () => {
-  expect(ground().kinds.notReadyReason()).toBe('the operator has not read its CRDs yet');
+  expect(env().kinds.notReadyReason()).toBe('the operator has not read its CRDs yet');
 });
 
 test('an operator that stops while it waits never begins to work', async () => {
-  const { begin, stop } = ground();
+  const { begin, stop } = env();
   const { checking } = await begin();
   stop();
   expect(await checking).toBe(false);

@@ -88,24 +88,24 @@ function rightOf(call: string): string {
 
 /** A cluster that grows, shrinks, changes, loses a member, and is deleted with its data. */
 async function life(): Promise<Iterable<string>> {
-  const ground = new TestEnv();
+  const env = new TestEnv();
   const growing = { metadata: { name: 'some' }, provisioner: 'test', allowVolumeExpansion: true };
-  await ground.others.create(storageClassKind, growing);
-  await addOperatorPod(ground);
+  await env.others.create(storageClassKind, growing);
+  await addOperatorPod(env);
   const retention = { whenDeleted: 'Delete', whenScaled: 'Delete', whenReplaced: 'Delete' } as const;
-  await createSettled(ground, { size: 3, storage: { storageClassName: 'some', retention } });
-  const operator = new TestOperator(ground);
+  await createSettled(env, { size: 3, storage: { storageClassName: 'some', retention } });
+  const operator = new TestOperator(env);
   operator.memory.schedules.note(`${at.namespace}/${at.name}`, 'prod/nightly');
-  await changeAll(ground, operator);
-  await loseMember(ground, operator);
-  await restartAll(ground, operator);
-  await changeSlowly(ground);
-  await deleteCluster(ground, 'Background');
-  await passes(ground, operator, () => isGone(ground));
-  return ground.kube.used;
+  await changeAll(env, operator);
+  await loseMember(env, operator);
+  await restartAll(env, operator);
+  await changeSlowly(env);
+  await deleteCluster(env, 'Background');
+  await passes(env, operator, () => isGone(env));
+  return env.kube.used;
 }
 
-async function changeAll(ground: TestEnv, operator: TestOperator): Promise<void> {
+async function changeAll(env: TestEnv, operator: TestOperator): Promise<void> {
   const changes = [
     { size: 5 },
     { size: 1 },
@@ -119,121 +119,121 @@ async function changeAll(ground: TestEnv, operator: TestOperator): Promise<void>
     { networkPolicy: null },
   ];
   for (const change of changes) {
-    await editSpec(ground, change);
-    await untilSettled(ground, operator);
+    await editSpec(env, change);
+    await untilSettled(env, operator);
   }
   const spoilt = { metadata: {}, spec: { publishNotReadyAddresses: false } };
-  await ground.others.patch(serviceKind, { ...at, name: 'shop-peers' }, spoilt);
-  await untilSettled(ground, operator);
-  await editSpec(ground, { deletionProtection: true });
+  await env.others.patch(serviceKind, { ...at, name: 'shop-peers' }, spoilt);
+  await untilSettled(env, operator);
+  await editSpec(env, { deletionProtection: true });
   await operator.pass();
 }
 
 /** Its PVC and its Pod, which the operator then looks for by their names. */
-async function loseMember(ground: TestEnv, operator: TestOperator): Promise<void> {
-  const [member] = (await ground.others.list(claimKind, {})).items;
+async function loseMember(env: TestEnv, operator: TestOperator): Promise<void> {
+  const [member] = (await env.others.list(claimKind, {})).items;
   const name = member?.metadata?.name ?? '';
-  ground.others.remove(claimKind, { ...at, name });
-  ground.others.remove(podKind, { ...at, name });
+  env.others.remove(claimKind, { ...at, name });
+  env.others.remove(podKind, { ...at, name });
   await operator.pass();
 }
 
 /** All members get new Pods, and one of them is not Ready meanwhile. */
-async function changeSlowly(ground: TestEnv): Promise<void> {
-  const before = await uidsOf(ground, podKind);
-  await editSpec(ground, { etcd: { snapshotCount: 30_000 } });
-  const areNew = async () => !(await uidsOf(ground, podKind)).some((uid) => before.includes(uid));
-  await passes(ground, new TestOperator(ground, slowKubelet(ground)), areNew);
+async function changeSlowly(env: TestEnv): Promise<void> {
+  const before = await uidsOf(env, podKind);
+  await editSpec(env, { etcd: { snapshotCount: 30_000 } });
+  const areNew = async () => !(await uidsOf(env, podKind)).some((uid) => before.includes(uid));
+  await passes(env, new TestOperator(env, slowKubelet(env)), areNew);
 }
 
 /** By an EtcdOperation, which is deleted later. */
-async function restartAll(ground: TestEnv, operator: TestOperator): Promise<void> {
-  const operations = new OperationControllerHarness(ground);
-  await createOperation(ground, 'now', { ttlAfterFinished: '1m' });
-  await passes(ground, withOperations(operator, operations), () => isDone(ground, 'now'));
-  ground.now += 120_000;
+async function restartAll(env: TestEnv, operator: TestOperator): Promise<void> {
+  const operations = new OperationControllerHarness(env);
+  await createOperation(env, 'now', { ttlAfterFinished: '1m' });
+  await passes(env, withOperations(operator, operations), () => isDone(env, 'now'));
+  env.now += 120_000;
   await operations.pass();
-  expect(await operationOf(ground, 'now')).toBeUndefined();
+  expect(await operationOf(env, 'now')).toBeUndefined();
 }
 
-async function passes(ground: TestEnv, by: Pick<TestOperator, 'pass'>, isOver: () => Promise<boolean>): Promise<void> {
+async function passes(env: TestEnv, by: Pick<TestOperator, 'pass'>, isOver: () => Promise<boolean>): Promise<void> {
   for (let i = 0; i < 200 && !(await isOver()); i += 1) {
     await by.pass();
-    await ground.moves();
+    await env.moves();
   }
   expect(await isOver()).toBe(true);
 }
 
 /** A snapshot that is taken, and deleted with its data. */
 async function lifeOfSnapshot(): Promise<Iterable<string>> {
-  const ground = new SnapshotTestEnv();
-  const operator = new SnapshotControllerHarness(ground);
-  await ground.createSurroundings();
-  await ground.createCluster();
-  await ground.others.patch(etcdClusters, at, { spec: { image: { pullSecrets: [{ name: 'key' }] } } });
-  await ground.create({ deletionPolicy: 'Delete' });
+  const env = new SnapshotTestEnv();
+  const operator = new SnapshotControllerHarness(env);
+  await env.createSurroundings();
+  await env.createCluster();
+  await env.others.patch(etcdClusters, at, { spec: { image: { pullSecrets: [{ name: 'key' }] } } });
+  await env.create({ deletionPolicy: 'Delete' });
   for (let i = 0; i < 4; i += 1) {
     await operator.pass();
-    await ground.setAgentStatus(running);
+    await env.setAgentStatus(running);
     await operator.pass();
-    await ground.agentsAnswer(storedAnswer);
+    await env.agentsAnswer(storedAnswer);
   }
-  const found = await ground.snapshot();
-  await ground.others.delete(etcdSnapshots, snapshotAt, found?.metadata?.uid ?? '');
+  const found = await env.snapshot();
+  await env.others.delete(etcdSnapshots, snapshotAt, found?.metadata?.uid ?? '');
   await operator.pass();
-  expect(await ground.snapshot()).toBeUndefined();
-  return ground.kube.used;
+  expect(await env.snapshot()).toBeUndefined();
+  return env.kube.used;
 }
 
 /** A schedule that creates snapshots, and deletes old ones. */
 async function lifeOfSchedule(): Promise<Iterable<string>> {
-  const ground = new ScheduleTestEnv();
-  await ground.create({ retention: { last: 1 } });
-  await ground.advanceUntil(new ScheduleControllerHarness(ground), '2026-01-04T12:00:00Z');
-  expect(await ground.names()).toHaveLength(1);
-  return ground.kube.used;
+  const env = new ScheduleTestEnv();
+  await env.create({ retention: { last: 1 } });
+  await env.advanceUntil(new ScheduleControllerHarness(env), '2026-01-04T12:00:00Z');
+  expect(await env.names()).toHaveLength(1);
+  return env.kube.used;
 }
 
 /** A history that gets a base, and is turned off. */
 async function lifeOfHistory(): Promise<Iterable<string>> {
-  const { ground, histories } = await historyRecording();
-  await ground.recorderReports({ needsBaseSince: '2026-01-01T00:00:00Z' });
+  const { env, histories } = await historyRecording();
+  await env.recorderReports({ needsBaseSince: '2026-01-01T00:00:00Z' });
   await histories.pass();
-  await ground.edit({ backup: { history: null } });
+  await env.edit({ backup: { history: null } });
   await histories.pass();
-  return ground.kube.used;
+  return env.kube.used;
 }
 
 /** An EtcdUser that gets its Secret. */
 async function lifeOfUser(): Promise<Iterable<string>> {
   const bindings = new UserControllerHarness();
   await bindings.ready();
-  return bindings.ground.kube.used;
+  return bindings.env.kube.used;
 }
 
 /** Certificates that are issued, and issued again. */
 async function lifeOfCertificates(): Promise<Iterable<string>> {
-  const ground = new TestEnv();
+  const env = new TestEnv();
   const users = [{ name: 'app', roles: [], certificate: true }];
   const spec = exampleSpec({
     size: 1,
     tls: tlsSpec('Require', 'Require'),
     auth: { enabled: false, roles: [], users },
   });
-  await ground.others.create(etcdClusters, { metadata: { ...at }, spec });
-  const certificates = new CertificateControllerHarness(ground);
-  await untilSettled(ground, withCertificates(new TestOperator(ground), certificates));
-  ground.now += 61 * 24 * 3_600_000;
+  await env.others.create(etcdClusters, { metadata: { ...at }, spec });
+  const certificates = new CertificateControllerHarness(env);
+  await untilSettled(env, withCertificates(new TestOperator(env), certificates));
+  env.now += 61 * 24 * 3_600_000;
   const issuerRef = { name: 'company', kind: 'Issuer', group: 'cert-manager.io' };
   for (const extraNames of [['a.example.com'], ['b.example.com']]) {
-    await editSpec(ground, {
+    await editSpec(env, {
       auth: { enabled: false, roles: [], users: [] },
       tls: tlsSpec('Require', 'Require', { issuer: { type: 'CertManager', issuerRef }, extraNames }),
     });
     for (let n = 0; n < 3; n += 1) await certificates.pass();
   }
-  await createIdentityCache(ground.kube, () => 0)(`${at.namespace}/shop-operator-tls`);
-  return ground.kube.used;
+  await createIdentityCache(env.kube, () => 0)(`${at.namespace}/shop-operator-tls`);
+  return env.kube.used;
 }
 
 /** All that the process does beside the passes. */

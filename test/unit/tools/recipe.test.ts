@@ -12,15 +12,15 @@ describe('the Kubernetes that runs', () => {
     ['can be named by its minor', '1.30', true, '1.30.3'],
     ['can be named as kubectl prints it', 'v1.31.4', true, '1.31.4'],
     ['can be that of the Go modules, with micromamba too', versions.kubernetes, true, versions.kubernetes],
-  ])('%s', (_, wish, prebuilt, version) => {
-    expect(chosenKubernetes(wish, prebuilt)).toBe(version);
+  ])('%s', (_, spec, prebuilt, version) => {
+    expect(chosenKubernetes(spec, prebuilt)).toBe(version);
   });
 
   test.each([
     ['1.3', true, /is 1\.3: choose 1\.30, 1\.31, /],
     ['1.30', false, /Older versions need micromamba/],
-  ])('is never another one than was named: %s', (wish, prebuilt, sentence) => {
-    expect(() => chosenKubernetes(wish, prebuilt)).toThrow(sentence);
+  ])('is never another one than was named: %s', (spec, prebuilt, sentence) => {
+    expect(() => chosenKubernetes(spec, prebuilt)).toThrow(sentence);
   });
 });
 

@@ -32,7 +32,8 @@ describe('the Go modules of tools/', () => {
   });
 
   test('the writer has the modules of etcd 3.6, so that a cold build compiles them once', () => {
-    expect(required('etcd-3.6')).toMatchObject(required('writer'));
+    const { 'github.com/anishathalye/porcupine': _, ...shared } = required('writer');
+    expect(required('etcd-3.6')).toMatchObject(shared);
   });
 
   test('each module asks for the Go that the first command checks for', () => {

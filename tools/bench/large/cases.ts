@@ -119,12 +119,14 @@ export async function measureStandbyDelete(app: string): Promise<Measurement[]> 
   const untilApplied = () => move.waitForState(({ copy }) => BigInt(copy?.revision ?? 0) >= client.revision);
   await client.putMany(smallKeys(300_000)).then(untilApplied);
   const cpuBefore = await cpuSeconds(move.pid);
-  const seconds = await secondsFor(() => client.deletePrefix('/bulk/').then(untilApplied));
+  const sourceSeconds = await secondsFor(() => client.deletePrefix('/bulk/'));
+  const seconds = sourceSeconds + (await secondsFor(untilApplied));
   const feederCpu = (await cpuSeconds(move.pid)) - cpuBefore;
   await move.endFeeder();
   const title = 'delete of 300,000 keys';
   return [
     figure(`${title}: until applied on a standby, s`, seconds, 10),
+    figure(`${title}: of that, until the source has answered, s`, sourceSeconds),
     figure(`${title}: feeder, CPU s`, feederCpu),
     figure(`${title}: feeder at its peak, MB`, await peakMB, agentLimitMB),
   ];
@@ -170,7 +172,7 @@ export async function measureLeases(app: string): Promise<Measurement[]> {
   await forEachConcurrently(95_000, 128, (n) => putWithLease(5_000 + n));
   await member.untilStored();
   const [reconnectCpu = 0] = await cpuSecondsFor([recorder], async () => {
-    await recording.ground.quit(recording.first);
+    await recording.env.quit(recording.first);
     await recording.startMembers();
     await recording.waitUntilStored();
   });

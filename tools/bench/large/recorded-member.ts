@@ -26,19 +26,19 @@ export class RecordedMember implements AsyncDisposable {
   private constructor(recording: Recording, app: string) {
     this.recording = recording;
     this.client = new BulkClient(recording.first);
-    this.agents = { app, root: recording.ground.folder };
+    this.agents = { app, root: recording.env.folder };
   }
 
   /** `app`: has the bundle. */
   static async start(app: string): Promise<RecordedMember> {
     const recording = await Recording.open('3.6');
-    const { ground, first, members } = recording;
-    const volume = join(ground.folder, volumeFolder);
+    const { env, first, members } = recording;
+    const volume = join(env.folder, volumeFolder);
     await mkdir(volume, { recursive: true });
     recording.store = await openStore({ type: 'VolumeClaim' }, { volume, credentials: '', ca: '' });
-    ground.start(first, { state: 'new', members, token: 'source' }, memberOptions);
+    env.start(first, { state: 'new', members, token: 'source' }, memberOptions);
     await recording.until(() => recording.put('first'));
-    recording.clusterID = toHex((await ground.etcd.status(first)).header.clusterID);
+    recording.clusterID = toHex((await env.etcd.status(first)).header.clusterID);
     return new RecordedMember(recording, app);
   }
 

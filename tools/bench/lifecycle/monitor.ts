@@ -27,8 +27,8 @@ export class Monitor implements AsyncDisposable {
   #progressAt = Date.now();
   #isStopped = false;
 
-  constructor(trial: ScenarioRun, gigabytes: number, report: (line: string) => void) {
-    this.#trial = trial;
+  constructor(run: ScenarioRun, gigabytes: number, report: (line: string) => void) {
+    this.#trial = run;
     this.#report = report;
     // etcd reports no progress while it starts, hashes or defragments.
     this.#stallTimeoutMs = (3 + gigabytes) * 60_000;

@@ -15,11 +15,11 @@ export const tlsSpec = {
 
 const dayMs = 24 * 3_600_000;
 
-export async function createCertificate(trial: LocalTrial, clusters: readonly string[]): Promise<void> {
+export async function createCertificate(run: LocalTrial, clusters: readonly string[]): Promise<void> {
   const lifetime = { startsAt: Date.now() - dayMs, endsAt: Date.now() + 365 * dayMs };
   const names = clusters
     .flatMap((name) => [`${name}-client`, `*.${name}-peers`])
-    .flatMap((host) => [`${host}.${trial.namespace}.svc`, `${host}.${trial.namespace}.svc.${domain}`]);
+    .flatMap((host) => [`${host}.${run.namespace}.svc`, `${host}.${run.namespace}.svc.${domain}`]);
   const authority = await issueAuthority('lifecycle', lifetime);
   const { certificate, key } = await issueLeaf(authority, {
     ...lifetime,
@@ -27,6 +27,6 @@ export async function createCertificate(trial: LocalTrial, clusters: readonly st
     names: [...names, 'localhost'],
   });
   const files = { 'ca.crt': authority.certificate, 'tls.crt': certificate, 'tls.key': key };
-  await createSecret(trial, tlsSecret, files);
-  await mountSecret(trial.local.folder, tlsSecret, files);
+  await createSecret(run, tlsSecret, files);
+  await mountSecret(run.local.folder, tlsSecret, files);
 }

@@ -1,5 +1,5 @@
 // The granted TTLs of leases, which a watch does not carry. Etcd tells them only one at a time.
-import type { MemberConnection } from './member-connection.ts';
+import { ttlLookupsPerRound, type MemberConnection } from './member-connection.ts';
 
 /** The leases of the source, as far as a change stream has got. It outlasts connections. */
 export type LeaseTable = Map<bigint, KnownLease>;
@@ -18,8 +18,6 @@ export const fallbackTTLSeconds = 60n;
 /** The timeout of a call about leases. The calls of other polls notice earlier that a member hangs. */
 export const leaseCallTimeoutMs = 30_000;
 
-const lookupConcurrency = 128;
-
 /** Adds to `ttls` those of these leases that it lacks. After an error, it has the ones that were answered. */
 export async function lookUpTTLs(
   connection: MemberConnection,
@@ -30,6 +28,6 @@ export async function lookUpTTLs(
   const lookUp = async (lease: bigint) =>
     ttls.set(lease, (await connection.grantedTTL(lease, Date.now() + leaseCallTimeoutMs)) || fallbackTTLSeconds);
   // In rounds, so that many requests share one write to the socket.
-  for (let at = 0; at < missing.length; at += lookupConcurrency)
-    await Promise.all(missing.slice(at, at + lookupConcurrency).map(lookUp));
+  for (let at = 0; at < missing.length; at += ttlLookupsPerRound)
+    await Promise.all(missing.slice(at, at + ttlLookupsPerRound).map(lookUp));
 }

@@ -22,6 +22,9 @@ import { WatchDecoder } from './watch-decoder.ts';
 /** The timeout of a call, longer than an election. After it, another member is tried. */
 export const memberCallTimeoutMs = 3_000;
 
+/** How many TTLs are asked for at the same time. */
+export const ttlLookupsPerRound = 512;
+
 /** As the beginning and the end of a range: all keys. */
 const allKeys = new Uint8Array([0]);
 
@@ -40,7 +43,7 @@ export class MemberConnection implements Disposable {
   readonly #connection: EtcdConnection;
   #rawSession: Promise<RawGrpcSession> | undefined;
   /** Since the last pause of the watch began. */
-  #hasCalled = false;
+  #activity = { hasCalled: false, ttlLookups: 0 };
 
   constructor(at: Endpoint, memberID: bigint, connection: EtcdConnection) {
     this.memberID = memberID;
@@ -49,7 +52,7 @@ export class MemberConnection implements Disposable {
   }
 
   call(milliseconds = memberCallTimeoutMs): MemberCall {
-    this.#hasCalled = true;
+    this.#activity.hasCalled = true;
     return new MemberCall(this.#at, this.#connection, Date.now() + milliseconds);
   }
 
@@ -70,7 +73,8 @@ export class MemberConnection implements Disposable {
     message: Uint8Array,
     limits: CallLimits,
   ): Promise<RawResponse> {
-    this.#hasCalled = true;
+    if (method === 'Lease/LeaseTimeToLive') this.#activity.ttlLookups += 1;
+    else this.#activity.hasCalled = true;
     const session = await this.#openRawSession();
     const send = (token?: AuthToken) => session.unary({ method, message, token: token?.value }, limits);
     const authenticator = this.#connection.authenticator(this.#at, () => limits.deadline);
@@ -164,10 +168,13 @@ export class MemberConnection implements Disposable {
       throw new EtcdError('WrongMember', `another member answers at ${this.#at.host}`);
   };
 
-  /** Pauses the watch, with a timer if other calls are active: their round trips must not each wait for a blocking pause. */
+  /**
+   * Pauses the watch, with a timer if other calls are active: their round trips must not each wait for a blocking pause. TTL lookups can wait until
+   * they fill a round, and their answers then arrive in one read.
+   */
   async #pause(milliseconds: number, pause: PauseFunction): Promise<void> {
-    const isQuiet = !this.#hasCalled;
-    this.#hasCalled = false;
+    const isQuiet = !this.#activity.hasCalled && this.#activity.ttlLookups < ttlLookupsPerRound;
+    this.#activity = { hasCalled: false, ttlLookups: 0 };
     await (isQuiet ? pause(milliseconds) : delay(milliseconds));
   }
 

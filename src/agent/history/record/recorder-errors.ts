@@ -49,11 +49,11 @@ export class RecorderErrors {
 
   /** The error to report. One of the change stream counts only after `passingMs`: an election or the restart of a member is no problem. */
   mostSevere(passingMs: number): HistoryState['trouble'] {
-    const [trouble] = activities.flatMap((work) => {
+    const [problem] = activities.flatMap((work) => {
       const { error, since = Infinity } = this.#current.get(work) ?? {};
       return performance.now() - since >= (work === 'following' ? passingMs : 0) ? [describeError(work, error)] : [];
     });
-    return trouble && { ...trouble, message: truncate(trouble.message, maxMessageLength) };
+    return problem && { ...problem, message: truncate(problem.message, maxMessageLength) };
   }
 }
 

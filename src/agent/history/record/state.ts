@@ -6,6 +6,7 @@ import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { hourFolder, type TimeSpan } from '../names.ts';
 import { recoveryOverviewOf } from '../overview.ts';
 import type { HistoryState, Interruption } from '../../protocol/record-task.ts';
+import { earlierClusterIDOf } from '../../protocol/snapshot-match.ts';
 import { recoveryWindows, type RecoveryWindow } from '../recovery-windows.ts';
 import { subtractSpans, intersectSpans, unionOfSpans } from '../spans.ts';
 import {
@@ -61,6 +62,10 @@ export function storedHistoryStateOf(
     late: late.slice(-maxListedSpans).map(formatSpan),
     newerVersions: newerVersionsOf(kept, abilities.version, offeredWith),
     bytes: listing.runs.reduce((sum, { bytes }) => sum + bytes, 0),
+    earlierClusterID: earlierClusterIDOf(
+      listing.snapshots.map(({ manifest }) => manifest),
+      clusterID,
+    ),
     oldestBase: oldest?.manifestName,
     ...(newest === undefined ? {} : newestRangeState(newest)),
   });

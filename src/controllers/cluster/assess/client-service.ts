@@ -1,5 +1,6 @@
 // Whether the client Service leads to the members, at the port of the spec. Pure.
 import { advertiseURLsOf } from '../../../crd/helpers/advertised.ts';
+import { isReservedLabel } from '../../../crd/schema/patterns.ts';
 import type { Service } from '../../../kube/objects.ts';
 import { clientServiceName } from '../desired/names.ts';
 import { desiredClientService } from '../desired/services.ts';
@@ -22,10 +23,16 @@ export function lacksAdvertisedNodePort(o: Observed): boolean {
   );
 }
 
-/** Whether the selector has a value that no member has. That lasts only while the operator cannot correct it, as during a pause. */
+/** Whether the selector is missing, or has a value that no member has. That lasts only while the operator cannot correct it, as during a pause. */
 export function selectsOtherPods(o: Observed): boolean {
   const desired = { ...desiredClientService(clusterName(o), o.cluster.spec.service).spec?.selector };
-  return Object.entries(clientService(o)?.spec?.selector ?? {}).some(
-    ([label, value]) => (desired[label] ?? value) !== value,
+  const pods = o.members.flatMap(({ pod }) => pod ?? []);
+  // Observations keep only the labels of a Pod that are not reserved.
+  const isAbsent = (label: string, value: string) =>
+    !isReservedLabel(label) && pods.length > 0 && pods.every(({ labels }) => labels?.[label] !== value);
+  const selector = Object.entries(clientService(o)?.spec?.selector ?? {});
+  return (
+    selector.length === 0 ||
+    selector.some(([label, value]) => (desired[label] ?? value) !== value || isAbsent(label, value))
   );
 }

@@ -14,13 +14,13 @@ import {
   resizableFields,
   type ResourceAmounts,
 } from '../desired/amounts.ts';
+import { parseLastGoodSpec } from '../observed/last-good-spec.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { ResizeRefusal, ResourceFacts } from '../observed/resources.ts';
 import { isInMemory } from './medium.ts';
 import { reachableAnswerOf, isVoter } from './members.ts';
 import { isBehindSpec, isOutdated, lacksOnlyResources } from './outdated.ts';
-import { parseLastGoodSpec } from './trial.ts';
 import { wantedSize } from './wanted.ts';
 
 /** The in-place resize of one member's Pod, and its state. */

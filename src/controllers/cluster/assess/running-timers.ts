@@ -1,5 +1,6 @@
 // The states of this observation that the operator times. Pure.
 import { parseJsonAs } from '../../agent-pod/answer.ts';
+import type { ObservedMember } from '../observed/member.ts';
 import type { EarlierObservation, Observed, Timer, Timers } from '../observed/observed.ts';
 import { connectionTimers } from './connections.ts';
 import { isDown, isAwaitedAfterRollout, isSilentLearner, isStuckLearner } from './down.ts';
@@ -11,6 +12,7 @@ import {
   hasTimerOfKind,
   leadsTimer,
   quietTimer,
+  refusingTimer,
   silentTimer,
   strandedTimer,
   strayTimer,
@@ -21,9 +23,11 @@ import {
 import { volumeTimers } from './volumes.ts';
 import { isPaused } from './wanted.ts';
 
-/** The timers whose state this observation sees. Without quorum or while paused only those of volumes: then a member can be down because all members are. */
+/** The timers whose state this observation sees. Without quorum or while paused none that replaces a member: then a member can be down because all members are. */
 export function runningTimers(o: Observed): readonly Timer[] {
-  if (!o.membership.known || isPaused(o)) return o.members.flatMap(volumeTimers);
+  if (!o.membership.known)
+    return [...o.members.flatMap(volumeTimers), ...o.members.filter(isReadyButRefusing).map(refusingTimer)];
+  if (isPaused(o)) return o.members.flatMap(volumeTimers);
   return [
     ...o.members.filter((m) => isDown(o, m)).map(downTimer),
     ...o.members.filter((m) => isStuckLearner(o, m)).map(stuckTimer),
@@ -38,6 +42,9 @@ export function runningTimers(o: Observed): readonly Timer[] {
     ...(o.membership.disagreeing === undefined ? [] : [divergedTimer]),
   ];
 }
+
+const isReadyButRefusing = ({ pod, answer }: ObservedMember): boolean =>
+  pod?.containersReady === true && !answer.reachable && answer.refused === true;
 
 // What a new operator process continues: the timers of clusters with a member that is down or stuck. Otherwise `recovery.replaceAfter` would
 // begin again at each upgrade of the operator. The text has durations, because two processes have two clocks.

@@ -41,7 +41,7 @@ export const largestDatabaseBytes = ({ members }: SpaceInputs): number =>
 export const readAllowanceMs = (o: SpaceInputs): number => databaseReadAllowanceMs(largestDatabaseBytes(o));
 
 /** The bytes in use. All voters have the same data, so the smallest number is right: etcd counts pages that a compaction has freed only after a later write. */
-function liveDataBytes({ members }: SpaceInputs): number {
+export function liveDataBytes({ members }: SpaceInputs): number {
   const sizes = members.filter((m) => isVoter(m) && isHealthy(m)).map((m) => reachableAnswerOf(m)?.dbSizeInUse ?? 0);
   return sizes.length === 0 ? 0 : Math.min(...sizes);
 }

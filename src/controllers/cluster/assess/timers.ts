@@ -24,6 +24,8 @@ export const divergedTimer: Timer = 'diverged';
 export const downTimer = (m: ObservedMember): Timer => `down ${listedMemberID(m)}`;
 /** The key of the timer that runs while a voter answers, but serves no clients. */
 export const unhealthyTimer = (m: ObservedMember): Timer => `unwell ${listedMemberID(m)}`;
+/** The key of the timer that runs while no quorum answers, and connections to a ready container are refused. */
+export const refusingTimer = (m: ObservedMember): Timer => `refusing ${m.name}`;
 /** The key of the timer that runs while a learner does not catch up with the leader. */
 export const stuckTimer = (m: ObservedMember): Timer => `stuck ${listedMemberID(m)}`;
 /** The key of the timer that runs while a learner has joined, and serves no clients. */

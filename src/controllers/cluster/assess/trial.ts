@@ -6,21 +6,19 @@ import { memoizeByObject } from '../../../values/memo.ts';
 import { formatShortList } from '../../../values/sentence.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { podHashesOf } from '../desired/pod.ts';
+import { parseLastGoodSpec, podSpecFields, type LastGoodSpec } from '../observed/last-good-spec.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
-import { listedDataLossReason } from './data.ts';
+import { listedDataLossReason, mayHavePod } from './data.ts';
 import { isBlamedOnSpec, specFailsToStart } from './down.ts';
-import { latchedVersion } from './identity.ts';
+import { latchedVersion, hasStarted } from './identity.ts';
 import { isHealthy, isOnDeadNode, isVoter } from './members.ts';
 import { isBehindSpec, isOutdated } from './outdated.ts';
+import { authTokenOf, pinnedAuthToken, withAuthToken } from './token-type.ts';
 import { specProblems } from './wanted.ts';
 
 /** `status.trial`: the canary member that gets a changed spec first, and the hash of that spec. */
 type Trial = NonNullable<EtcdClusterStatus['trial']>;
-/** The fields of the spec that Pods are made from. */
-const podSpecFields = ['version', 'image', 'resources', 'etcd', 'integrity', 'pod', 'tls'] as const;
-/** The Pod-related fields of the last spec with which all members ran. */
-type LastGoodSpec = Pick<EtcdClusterSpec, (typeof podSpecFields)[number]>;
 
 /** The trial in progress. Undefined: no member tries the spec, or the spec is known to work. */
 export const trialOf: (o: Observed) => Trial | undefined = memoizeByObject((o) => {
@@ -45,13 +43,19 @@ const isSpecProven = (o: Observed): boolean => o.members.some((m) => isVoter(m) 
 export function nextTrial(o: Observed, restarting: string | undefined): Trial | undefined {
   const member = o.members.find((m) => m.name === restarting && isHealthy(m) && isBehindSpec(o, m));
   const isFirst = member !== undefined && !isSpecProven(o);
-  const trying = isFirst ? member : voterFailingOnSpec(o);
+  const trying = isFirst ? member : (voterFailingOnSpec(o) ?? memberWithRefusedPod(o));
   return trialOf(o) ?? (trying && { member: trying.name, specHash: specHashOf(o) });
 }
 
 /** A voter that got the new spec first and does not start. Its Pod was lost before the rollout came, for example outside maintenance windows. */
 const voterFailingOnSpec = (o: Observed): ObservedMember | undefined =>
   isSpecProven(o) ? undefined : o.members.find((m) => isVoter(m) && isBlamedOnSpec(o, m) && specFailsToStart(o, m));
+
+/** A member that lost its Pod before the rollout came, and gets no Pod with the changed spec. Without a trial, each further one would stay down too. */
+function memberWithRefusedPod(o: Observed): ObservedMember | undefined {
+  if (o.refused?.plan !== 'CreatingPods' || isSpecProven(o) || changedFields(o).length === 0) return undefined;
+  return o.members.find((m) => m.pod === undefined && hasStarted(m) && mayHavePod(o, m));
+}
 
 /** The hash of all in the spec that Pods are made from. It identifies the spec of a trial. */
 export function specHashOf(o: Observed): string {
@@ -62,34 +66,35 @@ export function specHashOf(o: Observed): string {
 
 /** Whether a new Pod of this member is made from the current spec. */
 export const followsSpec = (o: Observed, member: string): boolean =>
-  [undefined, member].includes(trialOf(o)?.member) || o.cluster.status?.lastSettings === undefined;
+  pinnedAuthToken(o) === undefined &&
+  ([undefined, member].includes(trialOf(o)?.member) || o.cluster.status?.lastSettings === undefined);
 
 /** The observation with the spec that a new Pod of this member follows. */
 export const withSpecOf = (o: Observed, member: string): Observed => (followsSpec(o, member) ? o : withLastGoodSpec(o));
 
 /** The observation with the last spec that all members ran with, for the Pods of members other than the canary. */
 const withLastGoodSpec = memoizeByObject((o: Observed): Observed => {
-  const { version: _, pod: __, tls: ___, ...spec } = o.cluster.spec;
-  return { ...o, cluster: { ...o.cluster, spec: { ...spec, ...parseLastGoodSpec(o) } } };
+  const { version: _, pod: __, tls: ___, ...rest } = o.cluster.spec;
+  const spec = o.cluster.status?.lastSettings === undefined ? o.cluster.spec : { ...rest, ...parseLastGoodSpec(o) };
+  return {
+    ...o,
+    cluster: { ...o.cluster, spec: withAuthToken(spec, pinnedAuthToken(o) ?? authTokenOf(o.cluster.spec)) },
+  };
 });
 
 /** The changed fields that a person edits if members fail with the new spec, for example "`spec.resources`". */
 export function formatChangedFields(o: Observed): string {
+  const changed = changedFields(o).map((field) => `\`spec.${field}\``);
+  return changed.length === 0 ? 'the spec' : formatShortList(changed);
+}
+
+/** The fields that differ from the last spec with which all members ran. None if that is unknown. */
+function changedFields(o: Observed): readonly string[] {
   const now = pickPodSpecFields(o.cluster.spec);
   const last = parseLastGoodSpec(o);
-  const differs = (field: keyof LastGoodSpec): boolean => hash(now[field] ?? {}) !== hash(last[field] ?? {});
-  const changed = podSpecFields.filter(differs).map((field) => `\`spec.${field}\``);
-  return changed.length === 0 || Object.keys(last).length === 0 ? 'the spec' : formatShortList(changed);
+  if (Object.keys(last).length === 0) return [];
+  return podSpecFields.filter((field) => hash(now[field] ?? {}) !== hash(last[field] ?? {}));
 }
-
-/** Parses `status.lastSettings`. Empty until all members have run with a spec. */
-export function parseLastGoodSpec({ cluster }: Observed): Partial<LastGoodSpec> {
-  const last: unknown = JSON.parse(cluster.status?.lastSettings ?? '{}');
-  return isLastGoodSpec(last) ? last : {};
-}
-
-/** Only the operator writes the status, so the fields are those of `serializeLastGoodSpec`. */
-const isLastGoodSpec = (value: unknown): value is Partial<LastGoodSpec> => typeof value === 'object' && value !== null;
 
 /** The next `status.lastSettings`. What Pods are made of, from the last spec with which all members ran. One line, so that `kubectl describe` stays short. */
 export function serializeLastGoodSpec(o: Observed): string | undefined {

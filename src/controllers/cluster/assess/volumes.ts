@@ -118,16 +118,16 @@ export function volumeMismatchReason(o: Observed, m: ObservedMember): string | u
 /** Why the PVC of a member cannot be expanded: the driver, the StorageClass, or a timeout. Undefined if it can. */
 function expansionFailureReason(o: Observed, m: MemberWithClaim, has: string): string | undefined {
   const { infeasible, error } = m.claim.growth ?? {};
-  const words = error === undefined ? '' : `: ${error}`;
-  if (infeasible === true) return `the storage driver cannot do that${words}`;
-  return storageClassObstacle(o, has) ?? (isExpansionStuck(o, m) ? `has not grown for ten minutes${words}` : undefined);
+  const text = error === undefined ? '' : `: ${error}`;
+  if (infeasible === true) return `the storage driver cannot do that${text}`;
+  return storageClassObstacle(o, has) ?? (isExpansionStuck(o, m) ? `has not grown for ten minutes${text}` : undefined);
 }
 
 /**
  * Why the StorageClass prevents the expansion. If the operator cannot read the StorageClass, it tries to grow the volume. With `updatePolicy: Replace` it
  * replaces the member instead, because that always works.
  */
-function storageClassObstacle({ cluster: { spec }, classes }: Observed, has: string): string | undefined {
+export function storageClassObstacle({ cluster: { spec }, classes }: Observed, has: string): string | undefined {
   const found = classes?.[has];
   if (has === '') return 'a volume without StorageClass cannot grow';
   if (found?.expandable === false) return `StorageClass ${has} does not allow that`;
@@ -147,7 +147,7 @@ const formatStorageClass = (className: string): string =>
   className === '' ? 'no StorageClass' : `StorageClass ${className}`;
 
 /** Whether `storage.updatePolicy` is `Replace`: a member whose volume cannot follow the spec is replaced. */
-const hasReplacePolicy = ({ storage }: EtcdClusterSpec): boolean => storage.updatePolicy === 'Replace';
+export const hasReplacePolicy = ({ storage }: EtcdClusterSpec): boolean => storage.updatePolicy === 'Replace';
 
 /** How this volume differs from the spec, whether or not it can change. */
 export function volumeShortfall(o: Observed, m: ObservedMember): string | undefined {

@@ -12,14 +12,17 @@ import { areFirstMembersFinal, latchedVersion } from './identity.ts';
 import { hasClaims, mediaOf } from './medium.ts';
 import { presumedVoters, voterCount } from './members.ts';
 import { isSwitchOpen } from './standby/switch.ts';
+import { tokenTypeProblems } from './token-type.ts';
 
 /** What is wrong with the spec although the API server has accepted it, as sentences. */
 export const specProblems: (o: Observed) => readonly string[] = memoizeByObject((o) => {
   const { spec } = o.cluster;
   // A standby can start over with any version.
-  return areFirstMembersFinal(o) && !['Copying', 'Following'].includes(o.standby?.phase ?? '')
-    ? memoizedSpecProblems(spec, `${latchedVersions(o).join()} ${mediaOf(o).join()}`)
-    : [...memoizedSpecProblems(spec, ''), ...tenantRestoreProblems(spec)];
+  const problems =
+    areFirstMembersFinal(o) && !['Copying', 'Following'].includes(o.standby?.phase ?? '')
+      ? memoizedSpecProblems(spec, `${latchedVersions(o).join()} ${mediaOf(o).join()}`)
+      : [...memoizedSpecProblems(spec, ''), ...tenantRestoreProblems(spec)];
+  return [...problems, ...tokenTypeProblems(o)];
 });
 
 /** The versions of the voters. Before there are voters, the version that bootstrap chose. */

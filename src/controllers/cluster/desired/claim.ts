@@ -19,10 +19,12 @@ export interface ClaimInput {
   readonly version: string;
   /** Noted, too: other members know the member by its URL, with http or https. */
   readonly tls?: MemberTLS | undefined;
+  /** Noted, so that the size outlasts the other PVCs. */
+  readonly grownSize?: string | undefined;
 }
 
 /** Builds the PVC of a member. It has no owner, so garbage collection never deletes data. */
-export function desiredClaim({ cluster, spec, member, version, tls = noTLS }: ClaimInput): Claim {
+export function desiredClaim({ cluster, spec, member, version, tls = noTLS, grownSize }: ClaimInput): Claim {
   const { size, storageClassName } = spec.storage;
   const given = userFieldsOfClaim(spec);
   return {
@@ -38,6 +40,7 @@ export function desiredClaim({ cluster, spec, member, version, tls = noTLS }: Cl
         [annotations.version]: version,
         ...(tls.peer === 'Off' ? {} : { [annotations.peerTLS]: tls.peer }),
         ...(tls.client === 'Off' ? {} : { [annotations.clientTLS]: tls.client }),
+        ...(grownSize === undefined ? {} : { [annotations.grownSize]: grownSize }),
         [annotations.storageHash]: storageHash(spec),
       },
     },

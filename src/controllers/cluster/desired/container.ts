@@ -8,6 +8,7 @@ import { clientPort, metricsPort, peerPort, probesFor, type ProbeSpec } from '..
 import type { Pod, Raw } from '../../../kube/objects.ts';
 import type { OperatorSettings } from '../../../process/settings.ts';
 import { wholeQuantity } from '../../../values/quantity.ts';
+import { addedMounts } from './additions.ts';
 import { memberArguments, volumePath, type MemberInput } from './arguments.ts';
 import { ticketName } from './names.ts';
 import { etcdctlVariables, tlsVolumes, type MountedVolume } from './tls.ts';
@@ -37,14 +38,23 @@ export function desiredContainer(input: ContainerInput): Raw<V1Container> {
     args: [...args],
     // Not optional: the kubelet starts the container only when the ticket exists.
     envFrom: [{ configMapRef: { name: ticketName(member), optional: false } }],
-    env: [...goRuntimeVariables(spec), ...etcdctlVariables(input.tls), ...collectorVariables(spec)],
+    env: [
+      ...goRuntimeVariables(spec),
+      ...etcdctlVariables(input.tls),
+      ...collectorVariables(spec),
+      ...(spec.pod?.env ?? []),
+    ],
     ports: [
       { name: 'client', containerPort: clientPort, protocol: 'TCP' },
       { name: 'peer', containerPort: peerPort, protocol: 'TCP' },
       { name: 'metrics', containerPort: metricsPort, protocol: 'TCP' },
     ],
     resources: spec.resources,
-    volumeMounts: [{ name: dataVolumeName, mountPath: volumePath }, ...secretVolumes(input).map(({ mount }) => mount)],
+    volumeMounts: [
+      { name: dataVolumeName, mountPath: volumePath },
+      ...secretVolumes(input).map(({ mount }) => mount),
+      ...addedMounts(spec),
+    ],
     ...probes(version),
     securityContext: containerSecurityContextOf(spec),
     // When etcd ends with an error, the end of its log is then in the status of the Pod.

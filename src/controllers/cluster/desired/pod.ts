@@ -17,6 +17,7 @@ import { memoizeByObjectAndKey, memoizeByObject } from '../../../values/memo.ts'
 import { parseQuantity } from '../../../values/quantity.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import type { AgentSpec } from '../../agent-pod/spec.ts';
+import { addedVolumes } from './additions.ts';
 import { desiredContainer, imagesAnnotation, secretVolumes, dataVolumeName, type ContainerInput } from './container.ts';
 import { memberLabels, peersServiceName, type ClusterName, type Role } from './names.ts';
 import { memberSelector } from './services.ts';
@@ -73,7 +74,7 @@ export function memberPodSpec(input: ContainerInput): Raw<V1PodSpec> {
   const pod = spec.pod ?? {};
   return withoutUndefined<Raw<V1PodSpec>>({
     containers: [desiredContainer(input)],
-    volumes: [dataVolume(spec, member), ...secretVolumes(input).map((each) => each.volume)],
+    volumes: [dataVolume(spec, member), ...secretVolumes(input).map((each) => each.volume), ...addedVolumes(spec)],
     // Together these fields give the Pod its full DNS name, also in its own /etc/hosts.
     hostname: member,
     subdomain: peersServiceName(cluster.name),
@@ -122,8 +123,8 @@ function pullSecrets({ image }: EtcdClusterSpec, ofOperator: readonly string[]):
 }
 
 /** Tolerates not-ready and unreachable nodes without a time limit: only the operator decides when it replaces a member on a failed node. */
-const nodeFailureTolerations: readonly Raw<V1Toleration>[] = ['not-ready', 'unreachable'].map((trouble) => ({
-  key: `node.kubernetes.io/${trouble}`,
+const nodeFailureTolerations: readonly Raw<V1Toleration>[] = ['not-ready', 'unreachable'].map((problem) => ({
+  key: `node.kubernetes.io/${problem}`,
   operator: 'Exists',
   effect: 'NoExecute',
 }));

@@ -21,12 +21,14 @@ import {
   forceNewClusterCommand,
   snapshotRestoreCommand,
   type RestoreCommand,
+  supportsRevisionJump,
 } from '../../../etcd/restore.ts';
 import type { Pod, Raw } from '../../../kube/objects.ts';
 import { hash } from '../../../values/hash.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { agentContainerOf, storeMountsOf, secretMount, type AgentProgram } from '../../agent-pod/container.ts';
 import { buildAgentPod } from '../../agent-pod/pod.ts';
+import { isAddedVolume } from './additions.ts';
 import { dataPath, quotaOf, volumePath } from './arguments.ts';
 import { desiredContainer, dataVolumeName, type ContainerInput } from './container.ts';
 import { restorePodName } from './names.ts';
@@ -51,11 +53,15 @@ export interface SnapshotLocation extends Pick<FetchTask, 'manifest' | 'cluster'
 
 /** The inputs of a restore Pod that takes its data from a stored snapshot. */
 interface SnapshotRestoreInput {
+  /** Replaces the quota in the checks of the agents. */
+  readonly maxDatabaseBytes?: number | undefined;
   readonly restore: Restore;
   readonly location: SnapshotLocation;
-  /** For a restore in place. */
-  readonly terms?: Pick<ReplayOptions, 'orLess' | 'askedTime'>;
+  readonly terms?: RestoreTerms;
 }
+
+/** What follows from the occasion of a restore, and not from its spec. */
+export type RestoreTerms = Pick<ReplayOptions, 'orLess' | 'askedTime' | 'fromBackup'>;
 
 /** The inputs of a restore Pod that takes its data from the PVC of a member that survived a loss of quorum. */
 interface SurvivorRestoreInput {
@@ -73,6 +79,7 @@ interface RestoredMemberInput {
   readonly replaced?: number;
   /** From `status.highestRaftIndex`. */
   readonly replacedIndex?: number | undefined;
+  readonly revisionFromClock?: true | undefined;
   /** Data without authentication is refused, whatever the restore says. */
   readonly needsAuth?: boolean;
 }
@@ -134,7 +141,7 @@ export function buildRestorePod(input: RestoreContainerInput, podHash: string, w
  * does it cover the raft index, which grows while the old members serve.
  */
 export function restorePodHash(input: RestorePodInput): string {
-  const stable = { ...input, program: placeholderProgram, replacedIndex: undefined };
+  const stable = { ...input, program: placeholderProgram, replacedIndex: undefined, revisionFromClock: undefined };
   return 'survivor' in stable
     ? hash([restorePodSpec(stable)])
     : hash([stable.restore, restorePodSpec({ ...stable, location: placeholderLocation })]);
@@ -148,7 +155,7 @@ const placeholderLocation: SnapshotLocation = { destination: { type: 'VolumeClai
 /** The Pod gets the node that the member would get, because the volume is often bound to that node. */
 export function placedAsMember(input: RestoreContainerInput): Omit<Raw<V1PodSpec>, 'containers'> {
   const { readinessGates: _, hostname: __, subdomain: ___, containers: ____, ...placed } = memberPodSpec(input);
-  return { ...placed, restartPolicy: 'Never' };
+  return { ...placed, volumes: (placed.volumes ?? []).filter((each) => !isAddedVolume(each)), restartPolicy: 'Never' };
 }
 
 function restorePodSpec(input: RestorePodInput): Raw<V1PodSpec> {
@@ -185,7 +192,7 @@ function snapshotDataSource(input: RestoreContainerInput & SnapshotRestoreInput)
     ...secretMount('identities', restore.decryptionSecret, identitiesFolder),
   ];
   const acceptsAuth = restore.auth === 'TurnOff' || canOperatorLogIn(spec);
-  const accepted = { version, quota: quotaOf(spec) ?? 0, acceptsAuth };
+  const accepted = { version, quota: input.maxDatabaseBytes ?? quotaOf(spec) ?? 0, acceptsAuth };
   const task: FetchTask = { kind: 'Fetch', ...from, folder: restoreFolderOf(input), dataDir: dataPath, ...accepted };
   const mounts = [dataVolumeMount, ...store.map(({ mount }) => mount)];
   const replay = replayOf(input);
@@ -212,7 +219,8 @@ function replayOf(input: RestoreContainerInput & SnapshotRestoreInput): ReplayOp
   const target = recoveryTargetOf(restore);
   // The newest snapshot of a schedule can be of a later etcd cluster than the recovery target.
   const scope = restore.source === 'Schedule' ? ({ ofAnyCluster: true } as const) : {};
-  return target && { ...target, copy: sidecarFolderOf(input), ...scope, ...terms };
+  const loss = restore.acceptLoss === true && restore.target === 'Newest' ? ({ acceptLoss: true } as const) : {};
+  return target && { ...target, copy: sidecarFolderOf(input), ...scope, ...loss, ...terms };
 }
 
 /** An agent downloads a snapshot, etcd starts on it as a follower, and another agent feeds it the history and saves the result. */
@@ -279,7 +287,12 @@ export function withFullRequests(pod: Pod): Pod | undefined {
 function finishContainer(input: RestorePodInput): Raw<V1Container> {
   const volume = { folder: restoreFolderOf(input), dataDir: dataPath };
   const auth = input.needsAuth === true ? 'Require' : (input.restore?.auth ?? 'Keep');
-  const rest = { copy: hasSidecarEtcd(input) ? sidecarFolderOf(input) : undefined, replacedIndex: input.replacedIndex };
+  const hasDefaultJump = input.restore?.revisionJump === undefined && supportsRevisionJump(input.version);
+  const rest = {
+    copy: hasSidecarEtcd(input) ? sidecarFolderOf(input) : undefined,
+    replacedIndex: input.replacedIndex,
+    revisionFromClock: hasDefaultJump ? input.revisionFromClock : undefined,
+  };
   return restoreAgentContainer(
     input,
     'finish',

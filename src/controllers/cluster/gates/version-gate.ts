@@ -8,6 +8,7 @@
 // - A member with a version below the cluster version ends with a panic.
 // - No empty member can join while a downgrade is enabled.
 // Why the operator writes entries that delete nothing: docs/decisions/0008-changes-of-version.md
+import { versionSnapshotPrefix } from '../../../crd/helpers/version-snapshot.ts';
 import type { EtcdSnapshot } from '../../../crd/schema/etcdsnapshot.ts';
 import { etcdSnapshots, group } from '../../../crd/kinds.ts';
 import { labels as ownLabels } from '../../../crd/labels.ts';
@@ -30,6 +31,7 @@ import {
   versionsOf,
   type UpgradePath,
 } from '../assess/upgrade-path.ts';
+import { windowClosedNow } from '../assess/wanted.ts';
 import { clusterLabels, type ClusterName } from '../desired/names.ts';
 import { withInherited } from '../desired/user-fields.ts';
 import type { ObservedMember } from '../observed/member.ts';
@@ -251,12 +253,36 @@ function resetRaftSnapshotLatches(o: Observed, to: string): RuleVerdict | undefi
 
 /** Creates or awaits the snapshot before a version change. Undefined: it is complete, not wanted, or too late. */
 export const snapshotGate: (o: Observed) => RuleVerdict | undefined = memoizeByObject((o) => {
-  const path = activeUpgradePath(o);
-  if (path === undefined || !wantsVersionSnapshot(o) || hasVersionChangeBegun(o)) return undefined;
+  const path = pathNeedingSnapshot(o);
+  if (path === undefined) return undefined;
   const { versionSnapshot: last } = o;
   if (last === undefined || needsNewSnapshot(o, last)) return createVersionSnapshot(o, path);
   return last.state === 'complete' ? undefined : waitForSnapshot(o, path, last);
 });
+
+/**
+ * Takes the snapshot again before the next maintenance window, if it would be too old there. Otherwise a snapshot that takes longer than the window
+ * would never count.
+ */
+export function renewSnapshotBeforeWindow(o: Observed): RuleVerdict | undefined {
+  const { completedAt, createdAt } = o.versionSnapshot ?? {};
+  if (completedAt === undefined || createdAt === undefined) return undefined;
+  const path = pathNeedingSnapshot(o);
+  const opensAt = windowClosedNow(o)?.until;
+  if (path === undefined || opensAt === undefined) return undefined;
+  const maxLeadMs = dayMs - windowMarginMs;
+  const leadMs = Math.min(2 * (completedAt - createdAt) + windowMarginMs, maxLeadMs);
+  return opensAt - completedAt > maxLeadMs && opensAt - o.now <= leadMs ? createVersionSnapshot(o, path) : undefined;
+}
+
+/** Time for an idle cluster to be reconciled, and for the gates that come before the snapshot in a window. */
+const windowMarginMs = 600_000;
+
+/** The upgrade path, if its next version needs a snapshot first. */
+function pathNeedingSnapshot(o: Observed): UpgradePath | undefined {
+  const path = activeUpgradePath(o);
+  return path !== undefined && wantsVersionSnapshot(o) && !hasVersionChangeBegun(o) ? path : undefined;
+}
 
 /** Whether `spec.rollout.snapshotBefore` asks for a backup before the etcd version changes. */
 function wantsVersionSnapshot({ cluster: { spec } }: Observed): boolean {
@@ -302,7 +328,7 @@ function waitForSnapshot(o: Observed, { from, path }: UpgradePath, { name, troub
 
 /** A name for the snapshot that is derived from the change, so that a restarted operator creates the same one. */
 const versionSnapshotName = ({ name, uid }: ClusterName, change: readonly unknown[]): string =>
-  `${name}-before-${hash([uid, ...change]).slice(0, 5)}`;
+  `${versionSnapshotPrefix(name)}${hash([uid, ...change]).slice(0, 5)}`;
 
 /**
  * The EtcdSnapshot before a version change. It outlives its cluster, so it has no owner, and no label by which another tool would delete it. The

@@ -1,4 +1,5 @@
 // Reads after the labelled objects are known: volumes, nodes, classes, the admission policy, schedules, snapshots, and missing PVCs and Pods.
+import { bootstrapRestoreOf } from '../../../crd/helpers/from-backup.ts';
 import type { EtcdCluster, EtcdClusterStatus } from '../../../crd/schema/etcdcluster.ts';
 import type { Destination } from '../../../crd/schema/destination.ts';
 import type { EtcdSnapshot } from '../../../crd/schema/etcdsnapshot.ts';
@@ -249,8 +250,8 @@ export async function observeRestore(
   cluster: EtcdCluster,
   now: number,
 ): Promise<RestoreSource | undefined> {
-  const { spec, status } = cluster;
-  const restore = pendingRestoreOf(spec, status);
+  const { status } = cluster;
+  const restore = pendingRestoreOf(cluster);
   if (restore === undefined && !isWithoutQuorum(status)) return undefined;
   const [program, source, best] = await Promise.all([
     resolveAgentProgram(kube, agents),
@@ -287,8 +288,13 @@ function lastResortSource(
   history?: Destination,
 ): RestoreSource {
   const best = chooseLastResort(snapshots, status, history);
-  const isOldOne = best !== 'None' && isFromEarlierClusterID(snapshots, best, status);
-  return { lastResort: best, ...(isOldOne ? { isLastResortOld: true } : {}) };
+  if (best === 'None') return { lastResort: best };
+  const { uri = '' } = snapshots.find(({ metadata }) => metadata?.name === best.snapshotName)?.status ?? {};
+  return {
+    lastResort: best,
+    ...(isFromEarlierClusterID(snapshots, best, status) && { isLastResortOld: true }),
+    ...(uri.endsWith('.age') && { isLastResortEncrypted: true }),
+  };
 }
 
 /** Whether no member has data left. With storage in memory, the status does not say whose data is left. */
@@ -301,9 +307,10 @@ const isWithoutQuorum = (status: EtcdCluster['status']): boolean =>
   status?.plan?.reason === 'QuorumLost' ||
   (status?.clusterID === undefined && status?.bootstrap?.survivors !== undefined);
 
-/** The in-place restore in progress, else `spec.bootstrap.restore` of a cluster that has not started. */
-function pendingRestoreOf(spec: EtcdCluster['spec'], status: EtcdCluster['status']): Restore | undefined {
-  const ofNewCluster = hasPossiblyStarted(status) ? undefined : spec.bootstrap?.restore;
+/** The in-place restore in progress, else the first restore of a cluster that has not started. */
+function pendingRestoreOf(cluster: EtcdCluster): Restore | undefined {
+  const { status } = cluster;
+  const ofNewCluster = hasPossiblyStarted(status) ? undefined : bootstrapRestoreOf(cluster);
   return status?.restore?.bootstrap.restore ?? ofNewCluster;
 }
 

@@ -1,5 +1,6 @@
 // One observation of a cluster: all reads of a reconcile. An error of etcd is part of the observation. An error of Kubernetes ends the reconcile.
 import { randomBytes } from 'node:crypto';
+import { withGrownSize } from '../../../crd/helpers/grown-size.ts';
 import type { EtcdCluster } from '../../../crd/schema/etcdcluster.ts';
 import { parseHistoryNote, historyNoteName } from '../../../crd/helpers/history-note.ts';
 import type { MemberTarget } from '../../../etcd/endpoint.ts';
@@ -59,6 +60,9 @@ import {
   servicesToFind,
 } from './what-to-read.ts';
 import { isComparisonUnannounced } from '../assess/comparison.ts';
+import { claimFacts } from '../observed/claim.ts';
+import { grownSizeOf } from '../observed/grown-size.ts';
+import { latchOf } from '../observed/latch.ts';
 
 /** The result of observing a cluster, with the raw reads that it was made from. */
 export interface Observation {
@@ -78,7 +82,7 @@ export async function observeCluster(
   const found =
     remembered.reads ?? (await observeLabelled(sources.kube, at, remembered.consistent !== true, sources.operations));
   if (found === undefined || 'denied' in found) return found;
-  const labelled = { ...found, cluster: withKnownSpec(found.cluster, remembered.last) };
+  const labelled = { ...found, cluster: withKnownSpec(withEffectiveSize(found), remembered.last) };
   try {
     outdated.throwIfAborted();
     const observation = await Promise.race([observeAll(sources, labelled, remembered), rejectOnAbort(outdated)]);
@@ -100,6 +104,14 @@ export async function observeCluster(
     if (outdated.aborted) return 'outdated';
     return deniedOrThrow(labelled.cluster, error);
   }
+}
+
+/** All rules see the size that the volumes have grown to as that of the spec. */
+function withEffectiveSize({ cluster, claims }: LabelledObjects): EtcdCluster {
+  const members = claims
+    .filter(hasClusterUID(clusterNameOf(cluster, '')))
+    .map((claim) => ({ latch: latchOf(claim), claim: claimFacts(claim, undefined) }));
+  return { ...cluster, spec: withGrownSize(cluster.spec, grownSizeOf({ cluster, members })) };
 }
 
 /** An unchanged spec stays the same object. So the operator computes nothing about it again, for example hashes. */

@@ -120,7 +120,7 @@ const isShuttingDown = ({ metadata }: Pod, now: number): boolean =>
 const terminationSlackMs = 3_000;
 
 /**
- * Volumes that are possibly lost, the nodes of their Pods, the classes of volumes that must grow, the policy if the spec relies on it, and the
+ * Volumes that are possibly lost, the nodes of their Pods, the classes of volumes that can grow, the policy if the spec relies on it, and the
  * schedules if there are any. `isScheduled`: a watch has seen a schedule of the cluster.
  */
 export function relatedToRead(cluster: ClusterName, reads: LabelledObjects, isScheduled = false): RelatedToRead {
@@ -130,7 +130,11 @@ export function relatedToRead(cluster: ClusterName, reads: LabelledObjects, isSc
     latchOf(claim).volumeUID === undefined || !running.has(memberNameOfObject(claim));
   const claims = reads.claims.filter(hasClusterUID(cluster));
   const inDoubt = claims.filter(isInDoubt);
-  const small = claims.filter((claim) => isVolumeTooSmall(reads.cluster.spec, claimFacts(claim, undefined)));
+  const small = claims.filter(
+    (claim) =>
+      reads.cluster.spec.storage.maxSize !== undefined ||
+      isVolumeTooSmall(reads.cluster.spec, claimFacts(claim, undefined)),
+  );
   return {
     volumes: uniqueSortedNames([...inDoubt.map(({ spec }) => spec?.volumeName), ...volumesWithoutClaim(reads)]),
     nodes: uniqueSortedNames(

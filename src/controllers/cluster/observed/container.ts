@@ -223,7 +223,7 @@ const runtimeErrorPrefixes =
   /^((failed to create \w+ task|[\w ]+ create failed|unable to start container \w+|error during container init|error setting cgroup config for [\w ]+): )+/;
 
 /** Removes full stops and spaces from the end: our own sentence continues there. */
-const trimTrailingPeriods = (words: string): string => words.replace(/[\s.]+$/, '');
+const trimTrailingPeriods = (text: string): string => text.replace(/[\s.]+$/, '');
 
 /** Why etcd exited, by known phrases in its last log line: empty disk, inconsistent data, or full disk. */
 function endCauseOf(message: string | undefined): EndCause | undefined {

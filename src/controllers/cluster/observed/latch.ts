@@ -24,6 +24,8 @@ export interface Latch {
   readonly data?: string;
   /** RFC 3339: when the operator last defragmented the database while the member ran. */
   readonly defragmented?: string;
+  /** The size that `storage.maxSize` has let the volumes of the cluster grow to. */
+  readonly grownSize?: string;
   /** `No`: the volume gets the data of a snapshot, and no member starts there before that. Afterwards: the manifest of the snapshot. */
   readonly restored?: string;
   /** JSON: the result of a point-in-time restore, or of the restore of a plain file. See reached.ts. */
@@ -80,6 +82,7 @@ const latchKeys = [
   'clientTLS',
   'data',
   'defragmented',
+  'grownSize',
   'restored',
   'reached',
   'lastEntry',

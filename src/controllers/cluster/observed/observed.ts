@@ -141,6 +141,7 @@ export type Timer = keyof Timers;
 export type TimerKind =
   | 'down' // A voter is down.
   | 'unwell' // A voter answers, but serves no clients.
+  | 'refusing' // No quorum answers, and connections to a ready container are refused.
   | 'stuck' // A learner gets no nearer to the leader.
   | 'silent' // A learner has joined, and serves no clients.
   | 'quiet' // Meanwhile the raft log does not grow.

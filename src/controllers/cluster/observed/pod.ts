@@ -31,6 +31,8 @@ export interface PodFacts {
   readonly withoutCertificates?: true;
   /** The member asks for certificates against the spec, because the operator had no password that etcd accepts. */
   readonly letsOperatorIn?: true;
+  /** The value of `--auth-token`. */
+  readonly authToken?: string;
   readonly inQuorum: boolean;
   /** When the operator closed the readiness gate for a defragmentation; milliseconds since the epoch. */
   readonly withdrawnAt?: number;
@@ -91,7 +93,7 @@ export function podFacts(pod: Pod): PodFacts {
     container: containerFacts(pod),
     resources: resourceFacts(pod),
     ...operatorMetadataFacts(pod),
-    ...clientCertAuthFacts(pod),
+    ...clientAuthFacts(pod),
     ...unreservedMetadata(pod),
     ...podAddressAndNode(pod),
   });
@@ -137,11 +139,12 @@ function operatorMetadataFacts(pod: Pod) {
   };
 }
 
-/** Whether a member's Pod serves https without requiring client certificates, or requires them only to let the operator in. */
-function clientCertAuthFacts({ metadata, spec }: Pod) {
+/** The tokens of a member's Pod, and whether it serves https without requiring client certificates, or requires them only to let the operator in. */
+function clientAuthFacts({ metadata, spec }: Pod) {
   const { args = [] } = spec?.containers.find(({ name }) => name === etcdContainerName) ?? {};
   const has = (flag: string) => args.some((arg) => arg.startsWith(`--${flag}=`));
   return {
+    authToken: args.findLast((arg) => arg.startsWith('--auth-token='))?.replace('--auth-token=', ''),
     withoutCertificates: has('cert-file') && !has('client-cert-auth') ? (true as const) : undefined,
     letsOperatorIn: metadata?.annotations?.[annotations.letsOperatorIn] === 'true' ? (true as const) : undefined,
   };

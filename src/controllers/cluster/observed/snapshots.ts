@@ -15,16 +15,18 @@ export interface ScheduleFacts {
   readonly lastSnapshot?: { readonly name: string; readonly at: number };
   /** The newest snapshot cannot be used: a restore had other data than the cluster. */
   readonly isRejected?: true;
+  readonly earlierClusterID?: string;
 }
 
 /** Extracts the timing and the last good snapshot of an EtcdSnapshotSchedule. */
 export function scheduleFacts({ metadata, spec, status }: EtcdSnapshotSchedule): ScheduleFacts {
-  const { lastSnapshot: name, lastSuccessfulTime: time, conditions = [] } = status ?? {};
+  const { lastSnapshot: name, lastSuccessfulTime: time, conditions = [], earlierClusterID } = { ...status };
   const isRejected = conditions.some(({ type, reason }) => type === 'Ready' && reason === 'VerificationFailed');
   return {
     name: metadata?.name ?? '',
     schedule: spec.schedule,
     timeZone: spec.timeZone ?? 'UTC',
+    ...(earlierClusterID && { earlierClusterID }),
     ...(isRejected ? { isRejected } : {}),
     ...(name === undefined || time === undefined ? {} : { lastSnapshot: { name, at: parseTimeMs(time) } }),
   };
@@ -36,6 +38,8 @@ export function scheduleFacts({ metadata, spec, status }: EtcdSnapshotSchedule):
 export interface VersionSnapshot {
   readonly name: string;
   readonly state: 'running' | 'complete' | 'over';
+  /** Milliseconds since the epoch. Absent in dumps of older operators. */
+  readonly createdAt?: number;
   /** When the snapshot was complete; milliseconds since the epoch. */
   readonly completedAt?: number;
   /** Why the snapshot is not complete yet. Absent while the first attempt runs. */
@@ -52,7 +56,8 @@ export interface SnapshotProblem {
 export function versionSnapshotOf(snapshot: EtcdSnapshot, clusterName: string): VersionSnapshot {
   const { metadata, spec, status = { observedGeneration: -1 } } = snapshot;
   const isUsable = metadata?.deletionTimestamp === undefined && spec.clusterName === clusterName;
-  return { name: metadata?.name ?? '', ...(isUsable ? progressOf(status) : { state: 'over' }) };
+  const { name = '', creationTimestamp = '' } = metadata ?? {};
+  return { name, createdAt: parseTimeMs(creationTimestamp), ...(isUsable ? progressOf(status) : { state: 'over' }) };
 }
 
 /** Whether an EtcdSnapshot is running, complete or has failed (`over`), by its status. */

@@ -26,7 +26,9 @@ export function combineBackupConditions(
   if (ofSchedules === undefined) return own;
   if (ofSchedules.status === 'True')
     return own.status === 'True' ? { ...ofSchedules, message: `${ofSchedules.message} ${own.message}` } : own;
-  return own.status === 'False' ? { ...own, message: `${own.message} A schedule fails too.` } : ofSchedules;
+  return own.status === 'False'
+    ? { ...own, message: `${own.message} A schedule has no current snapshot either.` }
+    : ofSchedules;
 }
 
 /** The history controller's verdict, or Unknown if that is stale. Danger avoided: the controller cannot work, and its last good report stays for ever. */

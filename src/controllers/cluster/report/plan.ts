@@ -47,6 +47,23 @@ export function planStatus(
   });
 }
 
+/** The impact of an outage, by the reason of the condition Available. */
+const outageMessages: Readonly<Partial<Record<string, string>>> = {
+  QuorumLost: 'The cluster accepts no writes: quorum is lost.',
+  WaitingForQuorum: 'The cluster accepts no writes.',
+};
+
+/** The acts of the rule `pods`. They end the evaluation before the rule `quorum` can report. */
+const podRepairs = new Set(['CreatingPods', 'DeletingEndedPod', 'MakingRoom', 'RecreatingPods']);
+
+/** Puts the outage first in the message of a plan that comes before the rule `quorum`, and would hide it. */
+export function withOutageImpact(plan: Plan, conditions: EtcdClusterStatus['conditions'] = []): Plan {
+  const { reason = '' } = conditions.find(({ type }) => type === 'Available') ?? {};
+  const impact = outageMessages[reason];
+  const isHidden = plan.kind === 'act' ? podRepairs.has(plan.reason) : plan.held.some((held) => held.reason === reason);
+  return impact !== undefined && isHidden ? { ...plan, message: `${impact} ${plan.message}` } : plan;
+}
+
 /** The progress of a wait. Its estimate goes on when the wait moves between `status.plan` and `also`. */
 function progressOf({ cluster, now }: ReportContext, verdict: Plan | Held | Warning): ProgressStatus | undefined {
   if (!('progress' in verdict) || verdict.progress === undefined) return undefined;
@@ -145,10 +162,12 @@ export function planHistory(o: ReportContext, plan: Plan): PastPlan[] {
 /** Reasons of waits that need attention, so their Event is a Warning. */
 const warningReasons = new Set(['MemberDown']);
 
-/** The reason of Degraded=True, such as why Kubernetes or etcd refuses an act. Undefined for unhealthy or missing voters, and where a failure ends by itself. */
+/** The reason of Degraded=True, such as why Kubernetes or etcd refuses an act. Undefined for unhealthy or missing voters, a recovery, and where a failure ends by itself. */
 const degradedReasonOf = (status: EtcdClusterStatus | undefined): string | undefined => {
   const degraded = status?.conditions?.find(({ type, status }) => type === 'Degraded' && status === 'True');
-  return ['MembersUnhealthy', 'TwoVoters'].includes(degraded?.reason ?? '') ? undefined : degraded?.reason;
+  return ['MembersUnhealthy', 'TwoVoters', 'Recovering'].includes(degraded?.reason ?? '')
+    ? undefined
+    : degraded?.reason;
 };
 
 /** Whether the status differs enough for an Event and a line in the log. */

@@ -1,4 +1,5 @@
 // The whole status of an EtcdCluster, from an observation and its plan. Pure.
+import { takesRevisionFromClock } from '../../../crd/helpers/from-backup.ts';
 import type { EtcdClusterStatus, StepStatus } from '../../../crd/schema/etcdcluster.ts';
 import { labels } from '../../../crd/labels.ts';
 import { tlsNames } from '../../../crd/tls-names.ts';
@@ -19,6 +20,7 @@ import { upgradePath } from '../assess/upgrade-path.ts';
 import { windowClosedNow, effectiveSize, wantedSize } from '../assess/wanted.ts';
 import { clientURLOfService } from '../desired/names.ts';
 import { usesTLS, wantedTLS } from '../desired/tls.ts';
+import { grownSizeOf } from '../observed/grown-size.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { Plan } from '../plan.ts';
 import { downgradeStatusOf } from '../rules/members/downgrade.ts';
@@ -30,7 +32,7 @@ import { clusterConditions, lastSnapshotStatus } from './conditions.ts';
 import { memberStatuses } from './members.ts';
 import { networkPolicyStatus } from './network-policy.ts';
 import { clusterPhaseOf, rolloutStatus } from './phase.ts';
-import { planHistory, planStatus, type ReportedFailure } from './plan.ts';
+import { planHistory, planStatus, withOutageImpact, type ReportedFailure } from './plan.ts';
 import { highestRaftIndexOf, quorumLossStatusOf, recoveriesOf } from './quorum-loss.ts';
 import { standbyStatusOf, standbyStatusOverlay } from './standby/standby.ts';
 import { switchStatusOf } from './standby/switch.ts';
@@ -39,6 +41,7 @@ import { warningsOf } from './warnings.ts';
 /** Computes the whole status of an EtcdCluster from an observation, its plan and the last failure. */
 export function clusterStatusOf(o: Observed, plan: Plan, failure?: ReportedFailure): EtcdClusterStatus {
   const cluster = clusterName(o);
+  const conditions = clusterConditions(o, plan, failure);
   return withoutUndefined<EtcdClusterStatus>({
     observedGeneration: o.cluster.metadata?.generation ?? 0,
     phase: clusterPhaseOf(o, plan, failure),
@@ -58,17 +61,18 @@ export function clusterStatusOf(o: Observed, plan: Plan, failure?: ReportedFailu
     trial: nextTrial(o, plannedRestart(plan)),
     lastSettings: serializeLastGoodSpec(o),
     downgrade: downgradeStatusOf(o, plannedDowngrade(plan)),
-    plan: planStatus(o, plan, failure, warningsOf(o)),
+    plan: planStatus(o, withOutageImpact(plan, conditions), failure, warningsOf(o)),
     history: planHistory(o, plan),
     step: plannedStepStatus(o, plan),
     ...identityStatusOf(o, plan),
     highestRaftIndex: highestRaftIndexOf(o),
+    revisionFromClock: takesRevisionFromClock(o.cluster),
     integrity: integrityStatus(o),
     check: checkStatusOf(o, plan),
     quorumLoss: quorumLossStatusOf(o),
     lastSnapshot: lastSnapshotStatus(o),
     backup: backupStatusOf(o),
-    conditions: clusterConditions(o, plan, failure),
+    conditions,
     standby: standbyStatusOf(o, plan),
     switch: switchStatusOf(o, plan),
     ...standbyStatusOverlay(o, plan),
@@ -190,6 +194,7 @@ function storageSizeFields(o: Observed) {
     dbSize: answers.length === 0 ? status?.dbSize : throttledSize(o, status?.dbSize, formatBytes(largest)),
     quota: quota === undefined ? status?.quota : formatBytes(quota),
     neededStorageSize: neededSpace(o)?.storageSize,
+    grownSize: grownSizeOf(o),
     volumeSize: smallestVolumeSize(o),
   };
 }

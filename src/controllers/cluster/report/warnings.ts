@@ -20,20 +20,26 @@ import { unmovedServiceWarnings, lateSourceWritesWarning } from './standby/switc
 import type { Warning } from './warning.ts';
 import { largestDatabaseBytes } from '../assess/space.ts';
 import { wholeQuantity } from '../../../values/quantity.ts';
+import { backupVolumeWarning, startedEmptyWarning, fromBackupBlockedWarning } from './disaster-recovery.ts';
+import { growthWarning } from './growth.ts';
 
 /** The checks that produce warnings, in the order in which the status lists them. */
 const warningChecks: readonly ((o: Observed) => Warning | readonly Warning[] | undefined)[] = [
   lateSourceWritesWarning,
   noClientServiceWarning,
+  startedEmptyWarning,
   caRotationWarning,
   unmovedServiceWarnings,
   formerTenantsWarning,
+  growthWarning,
   policyWarnings,
   grantWarnings,
   unusablePasswordWarnings,
   isolationWarnings,
   lineBreakWarnings,
   addressWarnings,
+  fromBackupBlockedWarning,
+  backupVolumeWarning,
   lowMemoryWarning,
   earlyPatchWarning,
   plaintextPasswordWarning,

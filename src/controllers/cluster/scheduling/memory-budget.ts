@@ -34,8 +34,8 @@ export class MemoryBudget {
   reserveObservation(key: string, observed: Observed): KubeError | undefined {
     if (this.#observations.reserve(key, Math.max(0, estimateHeapBytes(observed) - exemptObservationBytes)))
       return undefined;
-    const words = `the large EtcdClusters in namespace ${namespaceOfKey(key)} take more than ${formatMiB(this.#maxBytes)} with their objects`;
-    return new KubeError('TooLarge', words);
+    const text = `the large EtcdClusters in namespace ${namespaceOfKey(key)} take more than ${formatMiB(this.#maxBytes)} with their objects`;
+    return new KubeError('TooLarge', text);
   }
 
   release(key: string): void {

@@ -15,6 +15,7 @@ import { desiredImage } from '../desired/container.ts';
 import type { Role } from '../desired/names.ts';
 import { desiredPod, podHashesOf } from '../desired/pod.ts';
 import { latchOfTLS, notedTLS } from '../desired/tls.ts';
+import { grownSizeOf } from '../observed/grown-size.ts';
 import { latchAnnotations, type Latch } from '../observed/latch.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
@@ -33,7 +34,10 @@ interface NewMemberPod {
 }
 
 /** The step that creates the Pod of a member, with the spec and TLS settings that apply to it. */
-export function createPodStep(o: Observed, { member, version, role }: NewMemberPod): Step {
+export function createPodStep(
+  o: Observed,
+  { member, version, role }: NewMemberPod,
+): Extract<Step, { kind: 'CreatePod' }> {
   const found = o.members.find(({ name }) => name === member);
   const spec = specForMember(withSpecOf(o, member), found);
   const tls = podTLS(o, tlsAtStart(o, found));
@@ -81,6 +85,12 @@ export function stepsToUpdate(o: Observed, m: ObservedMember, version: string, e
   return [...ticket, ...noted, { ...change, former: pod.containerID ?? '' }];
 }
 
+/** The step that asks Kubernetes whether it accepts the next Pod of a voter. None if the voter keeps its Pod. */
+export function dryRunNextPod(o: Observed, m: ObservedMember, version: string | undefined): Step[] {
+  if (version === undefined || !needsNewPod(o, m, version)) return [];
+  return [{ ...createPodStep(o, { member: m.name, version, role: 'voter' }), kind: 'DryRunPod' }];
+}
+
 /** Records version and TLS settings of the member's next Pod, if they change. */
 function latchNextPodSettings(o: Observed, m: ObservedMember, version: string): Step[] {
   const tls = nextTLS(o, m);
@@ -101,6 +111,7 @@ export function createMemberSteps(o: Observed, pod: NewMemberPod): Step[] {
     member,
     version,
     tls: tlsOfNewMember(o),
+    grownSize: grownSizeOf(o),
   });
   return [{ kind: 'CreateClaim', member, claim }, ...rest];
 }
@@ -133,7 +144,14 @@ export function createDetachedClaimStep(o: Observed, { member, version }: NewMem
  */
 function claimToRestore(o: Observed, { member, version, size, notes: more }: NewMemberClaim): Claim {
   const { spec } = o.cluster;
-  const claim = desiredClaim({ cluster: clusterName(o), spec, member, version, tls: targetTLS(o) });
+  const claim = desiredClaim({
+    cluster: clusterName(o),
+    spec,
+    member,
+    version,
+    tls: targetTLS(o),
+    grownSize: grownSizeOf(o),
+  });
   const annotations = { ...claim.metadata?.annotations, ...latchAnnotations({ ...more, restored: 'No' }) };
   const { storage = '' } = claim.spec?.resources?.requests ?? {};
   const resources = { requests: { storage: size ?? storage } };

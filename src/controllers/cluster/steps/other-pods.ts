@@ -67,7 +67,7 @@ function createFirstAccepted(
 /** A step that creates or deletes the Pod that restores data to a member's PVC. */
 export type RestorePodStep =
   | { readonly kind: 'CreateRestorePod'; readonly member: string; readonly pod: Pod }
-  | { readonly kind: 'DeleteRestorePod'; readonly member: string; readonly uid: string };
+  | { readonly kind: 'DeleteRestorePod'; readonly member: string; readonly uid: string; readonly graceSeconds?: 0 };
 
 /** The ServiceAccount of the current spec, for a snapshot whose own is gone. */
 function fallbackServiceAccount({ restore, cluster: { spec } }: Observed): string | undefined {
@@ -83,7 +83,8 @@ export const restorePodSteps: StepDefinitions<RestorePodStep> = {
     words: ({ pod }) => `creates the Pod ${pod.metadata?.name ?? ''}, which restores the snapshot to the PVC`,
   },
   DeleteRestorePod: {
-    execute: ({ kube }, o, { member, uid }) => kube.delete(podKind, namespacedName(o, restorePodName(member)), uid),
+    execute: ({ kube }, o, { member, uid, graceSeconds }) =>
+      kube.delete(podKind, namespacedName(o, restorePodName(member)), uid, { graceSeconds }),
     words: ({ member, uid }) => `deletes the Pod ${restorePodName(member)} with UID ${uid}`,
   },
 };
@@ -92,4 +93,4 @@ export const restorePodSteps: StepDefinitions<RestorePodStep> = {
 export const deleteRestorePod = ({ name, restorePod }: ObservedMember): RestorePodStep[] =>
   restorePod === undefined || restorePod.deleting
     ? []
-    : [{ kind: 'DeleteRestorePod', member: name, uid: restorePod.uid }];
+    : [{ kind: 'DeleteRestorePod', member: name, uid: restorePod.uid, ...(restorePod.exited && { graceSeconds: 0 }) }];

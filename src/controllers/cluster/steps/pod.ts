@@ -1,5 +1,6 @@
 // Steps on the Pods of members.
 import { annotations, inQuorumGate, labels } from '../../../crd/labels.ts';
+import { KubeError } from '../../../errors.ts';
 import { podKind, type ObjectMeta, type Pod } from '../../../kube/objects.ts';
 import { etcdContainerName, imagesAnnotation } from '../desired/container.ts';
 import { ticketName, type Role } from '../desired/names.ts';
@@ -33,6 +34,8 @@ interface SetInQuorum {
 /** A step on the Pod of a member: its creation, its end, or a change of its image, metadata or readiness gate. */
 export type PodStep =
   | { readonly kind: 'CreatePod'; readonly member: string; readonly pod: Pod }
+  /** Fails if Kubernetes would refuse the next Pod of a member that still runs. */
+  | { readonly kind: 'DryRunPod'; readonly member: string; readonly pod: Pod }
   | { readonly kind: 'DeletePod'; readonly member: string; readonly uid: string }
   /** For a member that works: the PodDisruptionBudget decides. */
   | { readonly kind: 'EvictPod'; readonly member: string; readonly uid: string }
@@ -56,6 +59,10 @@ export const podSteps: StepDefinitions<PodStep> = {
       const role = pod.metadata?.labels?.[labels.role] ?? 'no role';
       return `creates the Pod: ${image}, ${role}; etcd starts when ConfigMap ${ticketName(member)} exists`;
     },
+  },
+  DryRunPod: {
+    execute: ({ kube }, _, { pod }) => kube.create(podKind, pod, { dryRun: true }).catch(ignoreConflictWithOldPod),
+    words: () => 'creates the next Pod as a dry run',
   },
   DeletePod: {
     // The data of a deleted PVC exists as long as the Pod. And another tool can be evicting a Pod that is not Ready.
@@ -100,6 +107,13 @@ export const podSteps: StepDefinitions<PodStep> = {
     words: ({ role }) => `labels the Pod as ${role}`,
   },
 };
+
+/** Rethrows, unless the old Pod explains the error: it still has the name and its share of a quota. Kubernetes checks both after all policies. */
+function ignoreConflictWithOldPod(error: unknown): void {
+  if (error instanceof KubeError && (error.code === 'AlreadyExists' || error.message.includes('exceeded quota')))
+    return;
+  throw error;
+}
 
 /** The step that deletes the member's Pod. None where there is no Pod, or where it is being deleted already. */
 export const deletePod = ({ name, pod }: ObservedMember): PodStep[] =>

@@ -107,10 +107,10 @@ export const deleteAgentSteps = (agents: readonly ObservedAgent[]): readonly Sna
 /** A snapshot plan that reports the agent's job as in progress, and reconciles again soon. */
 export const workingPlan = (
   { reason, doing }: AgentJob,
-  words: string,
+  text: string,
   steps: readonly SnapshotPlanStep[] = [],
 ): SnapshotPlan & { readonly progress: SnapshotProgress } => ({
-  progress: { kind: 'inProgress', reason, message: `${doing} ${words}`.trim() },
+  progress: { kind: 'inProgress', reason, message: `${doing} ${text}`.trim() },
   steps,
   againMs: workingRequeueMs,
 });
@@ -169,10 +169,10 @@ const waitProblemOf = ({ now }: ObservedSnapshot, { wait }: ObservedAgent): stri
 
 /** The status message for a snapshot agent's Pod that does not start. */
 function notStartedMessage(o: ObservedSnapshot, agent: ObservedAgent): string {
-  const trouble = waitProblemOf(o, agent);
-  const [, claim] = /persistentvolumeclaim "([^"]+)" not found/.exec(trouble) ?? [];
+  const problem = waitProblemOf(o, agent);
+  const [, claim] = /persistentvolumeclaim "([^"]+)" not found/.exec(problem) ?? [];
   const why =
-    claim === undefined ? `${trouble}.${settingsHint(o)}` : `the PVC ${claim} does not exist in this namespace.`;
+    claim === undefined ? `${problem}.${settingsHint(o)}` : `the PVC ${claim} does not exist in this namespace.`;
   return `The Pod ${agent.name} does not start: ${why}`;
 }
 
@@ -189,12 +189,12 @@ function progressOf(o: ObservedSnapshot, work: AgentJob, agent: ObservedAgent): 
     return workingPlan(work, 'The Pod of the agent is being deleted; another one follows.');
   if (waitProblemOf(o, agent) !== '') return waitingPlan('AgentNotStarted', notStartedMessage(o, agent));
   const plan = workingPlan(work, '');
-  return { ...plan, progress: { ...plan.progress, percent: agent.progressPercent ?? 0 } };
+  return { ...plan, progress: { ...plan.progress, percent: agent.progressPercent ?? 0, measured: agent.progress } };
 }
 
 /** The plan after Kubernetes has refused the Pod of the agent: a failed attempt. */
-export function planAfterRefusedPod(o: ObservedSnapshot, words: string): SnapshotPlan {
-  const sentences = [stripUnusableSCCs(words).replace(/[.]$/, ''), refusedUserAdvice(words) ?? []].flat();
+export function planAfterRefusedPod(o: ObservedSnapshot, text: string): SnapshotPlan {
+  const sentences = [stripUnusableSCCs(text).replace(/[.]$/, ''), refusedUserAdvice(text) ?? []].flat();
   const message = `Kubernetes refuses the Pod: ${sentences.join('. ')}.${settingsHint(o)}`;
   return failedAttemptPlan(o, withAttemptNumber(o, { reason: 'AgentNotStarted', message }), []);
 }

@@ -2,7 +2,9 @@
 import { encryptedSuffix, clusterPrefix, snapshotObjectNames } from '../../../agent/protocol/names.ts';
 import type { SnapshotTask } from '../../../agent/protocol/task.ts';
 import { matchesSnapshotSettings } from '../../../agent/protocol/snapshot-match.ts';
+import { earlierBackupsWarning } from '../../../crd/helpers/from-backup.ts';
 import { isStandbyBeforeTakeover } from '../../../crd/helpers/standby-takeover.ts';
+import { isAbandonedVersionSnapshot } from '../../../crd/helpers/version-snapshot.ts';
 import type { EtcdCluster } from '../../../crd/schema/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../../crd/schema/etcdsnapshot.ts';
 import { reasons } from '../../../crd/reasons.ts';
@@ -20,21 +22,31 @@ import { restrictionViolationOf } from '../assess/destinations.ts';
 import { uriOf } from '../assess/uri.ts';
 import { planVerification } from './verifying.ts';
 
-/** Plans the next step of taking a snapshot, and fails it after `spec.timeout`. */
+/** Plans the next step of taking a snapshot, and fails it after `spec.timeout`, or if a retry is of no use. */
 export function planTakeSnapshot(o: ObservedSnapshot): SnapshotPlan {
   const decided = planUploadOrVerification(o);
   const { progress } = decided;
   if (progress === undefined || progress.kind === 'succeeded' || progress.kind === 'failed') return decided;
   const { timeout } = o.snapshot.spec;
   const leftMs = startedAt(o.snapshot, o.now) + durationMs(timeout) - o.now;
-  if (leftMs > 0) return { ...decided, againMs: Math.min(decided.againMs ?? leftMs, leftMs) };
+  if (leftMs > 0 && !isRetryUseless(o, decided))
+    return { ...decided, againMs: Math.min(decided.againMs ?? leftMs, leftMs) };
   // Between two attempts, the last failure says more than the next attempt.
   const words = progress.kind === 'stalled' ? progress.message : (lastFailureMessage(o) ?? progress.message);
-  const message = `The snapshot was not complete after ${timeout}. ${words}`;
+  const cause =
+    leftMs > 0 ? 'is not tried again, because no version change waits for it' : `was not complete after ${timeout}`;
+  const message = `The snapshot ${cause}. ${words}`;
   return {
     progress: { ...progress, kind: 'failed', reason: 'SnapshotFailed', message },
     steps: deleteAgentSteps(o.agents),
   };
+}
+
+/** Whether a snapshot in trouble has lost its purpose. An attempt that works goes on: ending it would leave partial data in the store. */
+function isRetryUseless({ snapshot, cluster, agents }: ObservedSnapshot, { progress }: SnapshotPlan): boolean {
+  const isInTrouble =
+    progress?.kind === 'stalled' || (snapshot.status?.lastFailure !== undefined && agents.length === 0);
+  return isInTrouble && cluster !== undefined && isAbandonedVersionSnapshot(snapshot, cluster);
 }
 
 const lastFailureMessage = ({ snapshot }: ObservedSnapshot): string | undefined =>
@@ -126,12 +138,16 @@ function snapshotJobOf(o: ObservedSnapshot, asked: SnapshotRequest): AgentJob {
     hasOtherStore: hasDestinationChanged(o, asked),
     reason: 'TakingSnapshot',
     doing: `An agent saves EtcdCluster ${clusterName}.`,
-    done({ manifest, manifestName, warning }) {
+    done({ manifest, manifestName, warning, earlierClusterID }) {
       if (manifest === undefined || manifestName === undefined) return undefined;
       if (manifest.cluster.name !== clusterName || !matchesSnapshotSettings(manifest, asked.how)) return undefined;
       // The destination in the spec has possibly changed since the agent began.
       const place = o.snapshot.status?.incompleteLocation ?? locationOf(asked, manifestName);
-      return planAfterUpload(o, { manifest, location: { ...place, manifest: manifestName } }, warning);
+      return planAfterUpload(
+        o,
+        { manifest, location: { ...place, manifest: manifestName }, earlierClusterID },
+        warning,
+      );
     },
     begin: (name) => planCreateAgent(o, asked, work, name),
   };
@@ -202,8 +218,11 @@ const locationOf = ({ cluster, how }: SnapshotRequest, manifest: string): Stored
 
 /** Completes an uploaded snapshot, or moves on to its verification by a restore. */
 function planAfterUpload(o: ObservedSnapshot, stored: StoredSnapshot, warning = ''): SnapshotPlan {
-  const { revision, object } = stored.manifest;
-  const message = `Revision ${revision} is in ${uriOf(stored.location.destination, object.name)}. ${warning}`.trim();
+  const { revision, object, cluster } = stored.manifest;
+  const earlier =
+    stored.earlierClusterID === undefined ? undefined : earlierBackupsWarning(cluster, stored.earlierClusterID);
+  const result = `Revision ${revision} is in ${uriOf(stored.location.destination, object.name)}.`;
+  const message = [result, warning, earlier?.message, earlier?.action].filter(Boolean).join(' ');
   if (o.snapshot.spec.verify === 'Restore') {
     return {
       progress: { kind: 'inProgress', reason: 'VerifyingSnapshot', message, stored },

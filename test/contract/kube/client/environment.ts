@@ -1,4 +1,4 @@
-// The ground that the contract of Kube stands on, and the makers of the objects it is tried with.
+// The environment of the contract of Kube, and builders for its objects.
 import { afterAll, beforeAll } from '@jest/globals';
 import type { Kube } from '../../../../src/kube/kube.ts';
 import {
@@ -10,7 +10,7 @@ import {
   type Pod,
 } from '../../../../src/kube/objects.ts';
 
-export interface Ground {
+export interface KubeTestEnv {
   /** Under the field manager etcd-operator. */
   readonly kube: Kube;
   /** The same server under another field manager. */
@@ -31,14 +31,14 @@ export const widgets: Kind<Widget> = {
   namespaced: true,
 };
 
-/** Exists on the ground, for this suite alone. */
+/** Exists in the environment, for this suite alone. */
 export const namespace = 'contract';
 
 export const absentUid = '00000000-1111-4222-8333-444444444444';
 
 let names = 0;
 
-/** What every section asks of the ground; usable inside tests only. */
+/** What every section asks of the environment; usable inside tests only. */
 export interface Tools {
   readonly kube: Kube;
   readonly other: Kube;
@@ -48,17 +48,17 @@ export interface Tools {
   makeWidget(): Promise<Widget>;
 }
 
-/** Starts the ground before the tests of this describe and stops it after them. */
-export function toolsOn(start: () => Promise<Ground>): Tools {
-  let ground: Ground | undefined;
+/** Starts the environment before the tests of this describe and stops it after them. */
+export function toolsOn(start: () => Promise<KubeTestEnv>): Tools {
+  let env: KubeTestEnv | undefined;
   const started = () => {
-    if (ground === undefined) throw new Error('the ground is used before it stands');
-    return ground;
+    if (env === undefined) throw new Error('the environment is used before it has started');
+    return env;
   };
   beforeAll(async () => {
-    ground = await start();
+    env = await start();
   }, 60_000);
-  afterAll(() => ground?.stop());
+  afterAll(() => env?.stop());
   const fresh = (prefix: string) => {
     names += 1;
     return { namespace: namespace, name: `${prefix}-${names}` };

@@ -15,20 +15,20 @@ export interface ClusterEvent {
 
 const start: ClusterEvent = { name: 'start', isOutage: true, run: () => Promise.resolve() };
 
-export async function runMatrix(trial: ScenarioRun, events: readonly ClusterEvent[]): Promise<void> {
-  await using applications = await startApplications(trial);
+export async function runMatrix(run: ScenarioRun, events: readonly ClusterEvent[]): Promise<void> {
+  await using applications = await startApplications(run);
   const rows = [['', ...realApplications.map(({ name }) => name)]];
   const failures: string[] = [];
   for (const event of [start, ...events]) {
-    const error = await event.run(trial, applications).then(() => undefined, errorMessage);
+    const error = await event.run(run, applications).then(() => undefined, errorMessage);
     if (error !== undefined) failures.push(`${event.name} did not complete: ${error}`);
     const outcomes = await applications.assess();
     for (const { application, result, details } of outcomes.filter((each) => !isAcceptable(event, each))) {
       failures.push(`${event.name}: ${application} is ${result}`);
-      trial.logProgress(`${event.name}: ${application} is ${result}: ${details}`);
+      run.logProgress(`${event.name}: ${application} is ${result}: ${details}`);
     }
     rows.push([error === undefined ? event.name : `${event.name} (incomplete)`, ...outcomes.map(formatCell)]);
-    trial.logProgress(
+    run.logProgress(
       ['outcomes so far, with the longest wait', ...rows.map((row) => `| ${row.join(' | ')} |`)].join('\n'),
     );
   }

@@ -25,16 +25,16 @@ const program = fileURLToPath(new URL('worker.ts', import.meta.url));
 const secretSyncMs = 15_000;
 
 /** Each Secret as JSON, by its name. */
-async function readSecrets(trial: ScenarioRun): Promise<Files> {
-  const { namespace } = trial;
-  const read = async (name: string) => [name, JSON.stringify(await secretAt(trial, { namespace, name }))];
+async function readSecrets(run: ScenarioRun): Promise<Files> {
+  const { namespace } = run;
+  const read = async (name: string) => [name, JSON.stringify(await secretAt(run, { namespace, name }))];
   return Object.fromEntries(await Promise.all(applicationSecrets.map(read)));
 }
 
-export async function startApplications(trial: ScenarioRun): Promise<RunningApplications> {
-  const { local, namespace } = trial;
+export async function startApplications(run: ScenarioRun): Promise<RunningApplications> {
+  const { local, namespace } = run;
   assertInvariant(local !== undefined, 'the applications run inside of a local cluster');
-  const secrets = await mountFiles(() => readSecrets(trial));
+  const secrets = await mountFiles(() => readSecrets(run));
   const { child, exited } = local.run([process.execPath, program, namespace, secrets.folder], {
     stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
   });

@@ -1,8 +1,9 @@
 // Which files of other tools the agent takes for a restore, and what it says about the others.
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { readFileSync } from 'node:fs';
+import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { gzipSync, zstdCompressSync } from 'node:zlib';
+import { gunzipSync, gzipSync, zstdCompressSync } from 'node:zlib';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
 import { Encrypter, generateX25519Identity, identityToRecipient } from 'age-encryption';
@@ -38,17 +39,24 @@ function fetched(content: Uint8Array, more: Partial<FetchTask> = {}) {
 const download = () => readFile(join(volume, '.restore/snapshot.db'));
 const snapshot = databaseFile('3.6');
 const changed = (at: number): Buffer => Buffer.from(snapshot).fill(~(snapshot[at] ?? 0) & 255, at, at + 1);
-const tar = Buffer.concat([Buffer.from('etcd-snapshot.db'.padEnd(257, '\0').concat('ustar').padEnd(512)), snapshot]);
+const archive = (name: string): Buffer => readFileSync(`test/fixtures/archives/${name}`);
+const tar = gunzipSync(archive('k0s.tar.gz'));
+const zip = archive('k3s.zip');
+const zipIndex = zip.lastIndexOf('PK\u0001\u0002');
 
 test.each<[string, Buffer]>([
   ['a snapshot', snapshot],
   ['with gzip', gzipSync(snapshot)],
   ['with zstd', zstdCompressSync(snapshot)],
+  ['a tar archive', tar],
+  ['an archive as k0s makes it', gzipSync(tar)],
+  ['an archive as k3s makes it', zip],
   ['a database without a digest', databaseOf('3.6')],
   ['a database with room for more pages', Buffer.concat([databaseOf('3.6'), Buffer.alloc(8192)])],
 ])('%s becomes a snapshot with a digest', async (_, content) => {
   expect(await fetched(content)).toMatchObject({ manifestName: 'backups/db-2026', reached: { revision: '243' } });
   expect((await download()).equals(snapshot)).toBe(true);
+  expect(await readdir(join(volume, '.restore'))).toEqual(['manifest.json', 'snapshot.db']);
 });
 
 test('a file with age needs its key', async () => {
@@ -70,9 +78,13 @@ test('the answer warns of a missing digest, and of the alarm CORRUPT', async () 
 
 test.each<[string, Buffer, string]>([
   ['an empty file', Buffer.alloc(0), 'empty'],
-  ['a tar archive', tar, 'tar archive'],
-  ['an archive of k0s', gzipSync(tar), 'tar archive'],
-  ['a zip archive', Buffer.from('PK\u0003\u0004'), 'zip archive'],
+  ['an archive with two snapshots', Buffer.concat([tar.subarray(0, -1024), tar]), 'several databases'],
+  ['an archive without a snapshot', tar.subarray(0, 1024), 'no uncompressed database'],
+  ['an archive with too many files', Buffer.concat(Array(10_001).fill(tar.subarray(0, 1024))), 'more than 10000'],
+  ['a tar archive that is cut', tar.subarray(0, 20_000), 'damaged'],
+  ['a compressed tar archive that is cut', gzipSync(tar).subarray(0, 4000), 'damaged'],
+  ['a zip archive that is cut', zip.subarray(0, 4000), 'damaged'],
+  ['a zip archive with a wrong CRC', Buffer.from(zip).fill(0, zipIndex + 16, zipIndex + 20), 'CRC'],
   ['a page of a proxy', Buffer.from('\n<!DOCTYPE html><title>403</title>'), 'HTML'],
   ['a manifest', Buffer.from('{"format":1}'), 'location.manifest'],
   ['the database of kine', Buffer.from('SQLite format 3\0'), 'SQLite'],
@@ -99,6 +111,7 @@ test.each<[string, Buffer, Partial<FetchTask>]>([
   ['SnapshotTooNew', databaseFile('3.5'), { version: '3.4.31' }],
   ['SnapshotHasAuth', databaseWithAuth(), {}],
   ['VolumeTooSmall', snapshot, { quota: 4096 }],
+  ['VolumeTooSmall', Buffer.from(zip).fill(0x7f, zipIndex + 27, zipIndex + 28), {}],
   ['SnapshotNotFound', snapshot, { file: 'db-2025' }],
   ['SnapshotNotFound', snapshot, { file: '../backups/db-2026' }],
 ])('a whole file can still be refused: %s', async (reason, content, more) => {

@@ -195,7 +195,7 @@ describe('refused before the download', () => {
     ['SnapshotTooNew', JSON.parse('{"format": 2}'), expect.stringContaining('Upgrade this operator')],
   ] as const)('%s: %j', async (reason, changes, message) => {
     await add(newestName, changes);
-    expect(await download()).toEqual({ ok: false, reason, message });
+    expect(await download()).toMatchObject({ ok: false, reason, message });
   });
 
   test('a snapshot that does not exist, or lost its data', async () => {

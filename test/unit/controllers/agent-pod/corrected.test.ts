@@ -29,23 +29,23 @@ async function begun(kind: keyof typeof prepareFor, status: Pod['status'], spec 
   const working = await operatorWith(spec);
   await prepareFor[kind](working);
   await working.operator.pass();
-  await working.ground.setAgentStatus(status);
+  await working.env.setAgentStatus(status);
   return working;
 }
 
-const statusOf = async ({ ground }: OperatorFixture) => (await ground.snapshot())?.status;
+const statusOf = async ({ env }: OperatorFixture) => (await env.snapshot())?.status;
 
 const kept = { ...at, name: 'shop-agent-settings' };
-const write = ({ ground }: OperatorFixture, text: string) =>
-  ground.others.patch(configMapKind, kept, { data: { 'spec.json': text } });
+const write = ({ env }: OperatorFixture, text: string) =>
+  env.others.patch(configMapKind, kept, { data: { 'spec.json': text } });
 
 /** The store refuses the agent, and this time passes. */
-async function agentsAfterFailure({ ground, operator }: OperatorFixture, ms: number): Promise<readonly Pod[]> {
-  await ground.agentsAnswer(failedAnswer('StoreRefused'));
+async function agentsAfterFailure({ env, operator }: OperatorFixture, ms: number): Promise<readonly Pod[]> {
+  await env.agentsAnswer(failedAnswer('StoreRefused'));
   await operator.pass();
-  ground.now += ms;
+  env.now += ms;
   await operator.pass();
-  return ground.agents();
+  return env.agents();
 }
 
 describe.each(['snapshot', 'verification', 'deletion'] as const)('%s', (kind) => {
@@ -58,7 +58,7 @@ describe.each(['snapshot', 'verification', 'deletion'] as const)('%s', (kind) =>
     const { metadata } = await onlyAgentPod(working);
     await passes(working, 2);
     expect((await onlyAgentPod(working)).metadata?.uid).toBe(metadata?.uid);
-    await working.ground.others.patch(etcdClusters, shop, { spec });
+    await working.env.others.patch(etcdClusters, shop, { spec });
     await passes(working, 2);
     expect(await onlyAgentPod(working)).toMatchObject(expected);
   });
@@ -66,22 +66,22 @@ describe.each(['snapshot', 'verification', 'deletion'] as const)('%s', (kind) =>
   test('an agent that works goes on', async () => {
     const working = await begun(kind, running);
     const { metadata } = await onlyAgentPod(working);
-    await working.ground.others.patch(etcdClusters, shop, { spec: team });
+    await working.env.others.patch(etcdClusters, shop, { spec: team });
     await passes(working, 2);
     expect((await onlyAgentPod(working)).metadata?.uid).toBe(metadata?.uid);
   });
 
   test('the pauses do not grow while Kubernetes refuses the Pod', async () => {
     const working = await operatorWith();
-    const { ground, operator } = working;
+    const { env, operator } = working;
     await prepareFor[kind](working);
     for (let refused = 0; refused < 8; refused += 1) {
-      ground.kube.fail({ verb: 'create', kind: 'Pod', error: new KubeError('Invalid', 'a label is missing') });
+      env.kube.fail({ verb: 'create', kind: 'Pod', error: new KubeError('Invalid', 'a label is missing') });
       await operator.pass();
       expect((await statusOf(working))?.lastFailure).toMatchObject({ attempt: 1, reason: 'AgentNotStarted' });
-      ground.now += 10_000;
+      env.now += 10_000;
     }
-    await ground.others.patch(etcdClusters, shop, { spec: team });
+    await env.others.patch(etcdClusters, shop, { spec: team });
     await operator.pass();
     expect((await onlyAgentPod(working)).metadata?.labels).toMatchObject({ team: 'db' });
     expect(await agentsAfterFailure(working, 20_000)).toHaveLength(1);
@@ -90,11 +90,11 @@ describe.each(['snapshot', 'verification', 'deletion'] as const)('%s', (kind) =>
   test('nor while Pods do not start', async () => {
     const working = await begun(kind, unschedulable);
     for (let late = 0; late < 6; late += 1) {
-      working.ground.now += 300_000;
+      working.env.now += 300_000;
       await working.operator.pass();
-      working.ground.now += 10_000;
+      working.env.now += 10_000;
       await working.operator.pass();
-      await working.ground.setAgentStatus(unschedulable);
+      await working.env.setAgentStatus(unschedulable);
     }
     expect(await agentsAfterFailure(working, 20_000)).toHaveLength(1);
   });
@@ -105,30 +105,30 @@ describe.each(snapshotPodKinds)('%s that the store refuses', (kind) => {
 
   test('a corrected setting ends the pause, once', async () => {
     const working = await begun(kind, running, team);
-    const { ground, operator } = working;
+    const { env, operator } = working;
     for (const pauseMs of [10_000, 20_000, 40_000]) await agentsAfterFailure(working, pauseMs);
     expect(await agentsAfterFailure(working, 10_000)).toEqual([]);
     if (kind === 'deletion without the cluster') await write(working, JSON.stringify({ backup }));
-    else await ground.others.patch(etcdClusters, shop, { spec: { backup } });
+    else await env.others.patch(etcdClusters, shop, { spec: { backup } });
     await operator.pass();
-    expect(JSON.stringify(await ground.agents())).toContain('HTTPS_PROXY');
+    expect(JSON.stringify(await env.agents())).toContain('HTTPS_PROXY');
     expect([await agentsAfterFailure(working, 60_000), operator.errors]).toEqual([[], []]);
   });
 });
 
 test('a deletion that never answers has an end, and another one follows', async () => {
   const working = await begun('deletion', running);
-  working.ground.now += 900_000;
+  working.env.now += 900_000;
   await working.operator.pass();
   expect((await statusOf(working))?.lastFailure).toMatchObject({ attempt: 1, reason: 'StoreUnreachable' });
-  working.ground.now += 10_000;
+  working.env.now += 10_000;
   await working.operator.pass();
   expect((await onlyAgentPod(working)).status).toEqual({ phase: 'Pending' });
 });
 
 describe('the settings for the time after the cluster', () => {
-  const names = async ({ ground }: OperatorFixture) =>
-    (await ground.others.list(configMapKind, { namespace: at.namespace })).items.map(({ metadata }) => metadata?.name);
+  const names = async ({ env }: OperatorFixture) =>
+    (await env.others.list(configMapKind, { namespace: at.namespace })).items.map(({ metadata }) => metadata?.name);
 
   test('can be corrected where the status says', async () => {
     const working = await begun('deletion without the cluster', unschedulable, team);
@@ -155,9 +155,9 @@ describe('the settings for the time after the cluster', () => {
 
   test('are those of the last snapshot', async () => {
     const working = await begun('snapshot', running, team);
-    await working.ground.others.patch(etcdClusters, shop, { spec: { inheritedMetadata: { labels: { team: 'new' } } } });
+    await working.env.others.patch(etcdClusters, shop, { spec: { inheritedMetadata: { labels: { team: 'new' } } } });
     await working.operator.pass();
-    const { data, metadata } = await working.ground.others.get(configMapKind, kept);
+    const { data, metadata } = await working.env.others.get(configMapKind, kept);
     expect([data?.['spec.json'], metadata?.labels?.['team']]).toEqual([expect.stringContaining('"new"'), 'new']);
   });
 
@@ -165,15 +165,15 @@ describe('the settings for the time after the cluster', () => {
     const working = await operatorWith();
     await prepareFor.deletion(working);
     // Only the complete one is left.
-    working.ground.others.remove(etcdSnapshots, at);
-    await working.ground.others.patch(etcdClusters, shop, { spec: team });
+    working.env.others.remove(etcdSnapshots, at);
+    await working.env.others.patch(etcdClusters, shop, { spec: team });
     await working.operator.pass();
     expect(await names(working)).toEqual([kept.name]);
   });
 
   test('end with the last EtcdSnapshot', async () => {
     const working = await begun('deletion without the cluster', running, team);
-    await working.ground.agentsAnswer({ ok: true });
+    await working.env.agentsAnswer({ ok: true });
     await working.operator.pass();
     expect(await names(working)).toEqual([kept.name]);
     await deleteSnapshot(working, 'second');
@@ -187,17 +187,17 @@ describe('the settings for the time after the cluster', () => {
 
   test('do not replace a ConfigMap of somebody else', async () => {
     const working = await operatorWith(team);
-    await working.ground.others.create(configMapKind, { metadata: kept, data: { mine: 'x' } });
+    await working.env.others.create(configMapKind, { metadata: kept, data: { mine: 'x' } });
     await prepareFor.verification(working);
-    expect((await working.ground.others.get(configMapKind, kept)).data).toEqual({ mine: 'x' });
+    expect((await working.env.others.get(configMapKind, kept)).data).toEqual({ mine: 'x' });
   });
 
   test('stop no snapshot if Kubernetes refuses them', async () => {
     const working = await operatorWith(team);
-    working.ground.kube.forbid('create', 'ConfigMap');
+    working.env.kube.forbid('create', 'ConfigMap');
     await prepareFor.snapshot(working);
     await working.operator.pass();
-    await working.ground.agentsAnswer(storedAnswer);
+    await working.env.agentsAnswer(storedAnswer);
     await working.operator.pass();
     expect([(await statusOf(working))?.result, working.operator.errors]).toEqual(['Succeeded', []]);
   });
@@ -208,18 +208,18 @@ test.each([
   ['verification', { resources: { limits: { memory: '1Gi' } } }],
 ] as const)('a %s that runs out of memory twice waits for an edit', async (kind, spec) => {
   const working = await begun(kind, running);
-  const { ground } = working;
+  const { env } = working;
   for (const successors of [1, 0]) {
-    await ground.setAgentStatus({
+    await env.setAgentStatus({
       phase: 'Failed',
       containerStatuses: [terminatedContainer({ exitCode: 137, reason: 'OOMKilled' })],
     });
     await passes(working, 1);
-    ground.now += 600_000;
+    env.now += 600_000;
     await passes(working, 1);
-    expect(await ground.agents()).toHaveLength(successors);
+    expect(await env.agents()).toHaveLength(successors);
   }
-  await ground.others.patch(etcdClusters, shop, { spec });
+  await env.others.patch(etcdClusters, shop, { spec });
   await passes(working, 1);
-  expect(await ground.agents()).toHaveLength(1);
+  expect(await env.agents()).toHaveLength(1);
 });

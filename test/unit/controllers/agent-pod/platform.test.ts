@@ -57,11 +57,11 @@ describe('OpenShift refuses the Pod', () => {
     new KubeError('Forbidden', `create Pod shop/etcd-a: pods "etcd-a" is forbidden: ${refusalFor(...causes)}`);
 
   async function planAfter(answer: KubeError) {
-    const ground = new TestEnv();
-    await createCluster(ground, { size: 1 });
+    const env = new TestEnv();
+    await createCluster(env, { size: 1 });
     const refusing: WriteInterceptor = (write, go) => (write === 'create Pod' ? Promise.reject(answer) : go());
-    const plan = async () => (await ground.cluster()).status?.plan;
-    await reconcileUntil(ground, new TestOperator(ground, refusing), async () => (await plan())?.action !== undefined);
+    const plan = async () => (await env.cluster()).status?.plan;
+    await reconcileUntil(env, new TestOperator(env, refusing), async () => (await plan())?.action !== undefined);
     return plan();
   }
 
@@ -86,9 +86,9 @@ describe('OpenShift refuses the Pod', () => {
   test('of an agent', async () => {
     const working = await operatorWith();
     await prepareFor.snapshot(working);
-    working.ground.kube.fail({ verb: 'create', kind: 'Pod', error: refusal(wrongGroupMessage, wrongUserMessage) });
+    working.env.kube.fail({ verb: 'create', kind: 'Pod', error: refusal(wrongGroupMessage, wrongUserMessage) });
     await working.operator.pass();
-    const { message } = (await working.ground.snapshot())?.status?.lastFailure ?? {};
+    const { message } = (await working.env.snapshot())?.status?.lastFailure ?? {};
     expect(message).toMatch(/65532.*`pod.securityProfile` to Platform/);
     expect(message).not.toContain('not usable');
   });
@@ -101,18 +101,18 @@ describe.each([
   const waiting = { reason: 'CreateContainerConfigError', message };
 
   test('the rollout stops at the first member, and the status names the field', async () => {
-    const ground = new TestEnv();
-    await createSettled(ground, { size: 3 });
-    const operator = new TestOperator(ground, async (write, go) => {
-      const target = (await ground.cluster()).status?.step?.target;
-      if (write === 'create Pod' && target !== undefined) ground.kubelet.break(target, waiting);
+    const env = new TestEnv();
+    await createSettled(env, { size: 3 });
+    const operator = new TestOperator(env, async (write, go) => {
+      const target = (await env.cluster()).status?.step?.target;
+      if (write === 'create Pod' && target !== undefined) env.kubelet.break(target, waiting);
       return go();
     });
-    await editSpec(ground, { pod: platform });
-    const plan = async () => (await ground.cluster()).status?.plan;
-    await reconcileUntil(ground, operator, async () => (await plan())?.reason === 'RolloutStalled');
+    await editSpec(env, { pod: platform });
+    const plan = async () => (await env.cluster()).status?.plan;
+    await reconcileUntil(env, operator, async () => (await plan())?.reason === 'RolloutStalled');
     expect((await plan())?.message).toMatch(/pod\.securityProfile.*runAsUser/);
-    const users = (await listAll(ground, podKind)).flatMap(({ spec }) => spec?.securityContext?.runAsUser ?? []);
+    const users = (await listAll(env, podKind)).flatMap(({ spec }) => spec?.securityContext?.runAsUser ?? []);
     expect(users).toEqual([65532, 65532]);
   });
 

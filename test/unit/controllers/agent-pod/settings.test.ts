@@ -73,7 +73,7 @@ describe.each(snapshotPodKinds)('%s', (kind) => {
   test('gets these too if Kubernetes refuses the Pod without them', async () => {
     const working = await operatorWith(spec);
     await prepareFor[kind](working);
-    working.ground.kube.fail({ verb: 'create', kind: 'Pod', error: new KubeError('Invalid', 'a label is missing') });
+    working.env.kube.fail({ verb: 'create', kind: 'Pod', error: new KubeError('Invalid', 'a label is missing') });
     await working.operator.pass();
     expect(await onlyAgentPod(working)).toMatchObject({
       metadata: { labels: { app: 'shop-etcd', ...azure } },
@@ -85,7 +85,7 @@ describe.each(snapshotPodKinds)('%s', (kind) => {
     const working = await operatorWith(changes);
     await prepareFor[kind](working);
     for (const words of refusals)
-      working.ground.kube.fail({ verb: 'create', kind: 'Pod', error: new KubeError('Forbidden', words) });
+      working.env.kube.fail({ verb: 'create', kind: 'Pod', error: new KubeError('Forbidden', words) });
     await working.operator.pass();
     return working;
   }
@@ -99,8 +99,8 @@ describe.each(snapshotPodKinds)('%s', (kind) => {
     ['of members does not hide the cause', spec, ['exceeded quota', 'exceeded quota', 'a priority is missing']],
     ['for agents is not given up', { backup: { agent: { priorityClassName: 'low' } } }, ['exceeded quota']],
   ])('the priority %s', async (_, changes, refusals) => {
-    const { ground } = await refused(changes, ...refusals);
-    expect((await ground.snapshot())?.status?.lastFailure?.message).toContain('exceeded quota');
+    const { env } = await refused(changes, ...refusals);
+    expect((await env.snapshot())?.status?.lastFailure?.message).toContain('exceeded quota');
   });
 });
 

@@ -52,19 +52,19 @@ describe('for an EtcdSnapshot', () => {
     laterMs = 0,
   ) {
     const working = await operatorWith();
-    const { ground, operator } = working;
+    const { env, operator } = working;
     await prepareFor[kind](working);
     await operator.pass();
     const { metadata: { name = '', labels = {}, annotations = {} } = {}, ...made } = await onlyAgentPod(working);
     const pod = withInjected({ ...made, metadata: { ...at, name, labels, annotations } }, added);
     const report = { metadata: {}, status: withContainerStates(pod, phase, states).status };
-    ground.others.remove(podKind, { ...at, name });
-    await ground.others.create(podKind, pod);
-    await ground.others.patch(podKind, { ...at, name }, report, 'status');
-    ground.others.writeLog({ ...at, name }, 'agent', '{"progressPercent":37}\n');
-    ground.now += laterMs;
+    env.others.remove(podKind, { ...at, name });
+    await env.others.create(podKind, pod);
+    await env.others.patch(podKind, { ...at, name }, report, 'status');
+    env.others.writeLog({ ...at, name }, 'agent', '{"progressPercent":37}\n');
+    env.now += laterMs;
     await operator.pass();
-    return { status: (await ground.snapshot())?.status, left: (await ground.agents()).length };
+    return { status: (await env.snapshot())?.status, left: (await env.agents()).length };
   }
 
   describe.each<[keyof typeof prepareFor, AgentAnswer, string | undefined]>([

@@ -26,22 +26,22 @@ import { at, TestEnv, TestOperator } from '../../../support/loop/loop.ts';
 import { putSecret } from '../../../support/loop/users.ts';
 import { exampleSpec } from '../cluster/desired/example.ts';
 
-let ground: TestEnv;
+let env: TestEnv;
 let certificates: CertificateControllerHarness;
 
 beforeEach(() => {
-  ground = new TestEnv();
-  ground.now = Date.now();
-  certificates = new CertificateControllerHarness(ground);
+  env = new TestEnv();
+  env.now = Date.now();
+  certificates = new CertificateControllerHarness(env);
   certificates.connects = async () => {
-    const { items } = await ground.others.list(secretKind, at);
+    const { items } = await env.others.list(secretKind, at);
     const trial = items.find(({ metadata }) => metadata?.name?.endsWith('-trial-tls'));
     return { kind: 'Answered', shows: certificateFacts(secretFieldText(trial?.data, 'tls.crt'))?.digest ?? '' };
   };
 });
 
 const create = (client: Parameters<typeof tlsSpec>[2]) =>
-  ground.others.create(etcdClusters, {
+  env.others.create(etcdClusters, {
     metadata: { ...at },
     spec: exampleSpec({ size: 1, tls: tlsSpec('Require', 'Disabled', client) }),
   });
@@ -52,28 +52,28 @@ const byCertManager = {
 
 const give = ({ pem, key }: BuiltCertificate, more: Record<string, string> = {}, name = 'theirs') =>
   putSecret(
-    ground,
+    env,
     name,
     encodeSecretData({ 'tls.crt': pem + intermediateCA.pem, 'tls.key': key, 'ca.crt': rootCA.pem, ...more }),
   );
 const shown = async () =>
-  secretFieldText((await ground.others.get(secretKind, { ...at, name: 'shop-server-tls' })).data, 'tls.crt');
+  secretFieldText((await env.others.get(secretKind, { ...at, name: 'shop-server-tls' })).data, 'tls.crt');
 
 async function passes(): Promise<void> {
-  const both = withCertificates(new TestOperator(ground), certificates);
+  const both = withCertificates(new TestOperator(env), certificates);
   for (let n = 0; n < 25; n += 1) {
     await both.pass();
-    await ground.moves();
+    await env.moves();
   }
   expect(certificates.errors).toEqual([]);
 }
 
 async function status() {
-  const { conditions = [], plan } = { ...(await ground.others.get(etcdClusters, at)).status };
+  const { conditions = [], plan } = { ...(await env.others.get(etcdClusters, at)).status };
   return { stalled: conditions.find(({ type }) => type === 'Stalled')?.status, message: plan?.message };
 }
 
-const stalledBy = (words: string) => ({ stalled: 'True', message: expect.stringContaining(words) });
+const stalledBy = (text: string) => ({ stalled: 'True', message: expect.stringContaining(text) });
 
 test('members get what was parsed of a renewal, without a wait', async () => {
   await give(serverCertificate());
@@ -90,7 +90,7 @@ test('a byte order mark that the operator 0.1.0 has copied is removed', async ()
   await give(leaf);
   await create(byPerson);
   await passes();
-  await putSecret(ground, 'shop-server-tls', encodeSecretData({ 'tls.crt': `\uFEFF${leaf.pem}${intermediateCA.pem}` }));
+  await putSecret(env, 'shop-server-tls', encodeSecretData({ 'tls.crt': `\uFEFF${leaf.pem}${intermediateCA.pem}` }));
   await passes();
   expect(await shown()).toBe(leaf.pem + intermediateCA.pem);
 });
@@ -104,7 +104,7 @@ test('a certificate of a new CA does not wait if the CA of the old one has ended
   await create(byPerson);
   await passes();
   const old = await shown();
-  ground.now += 2 * 86_400_000;
+  env.now += 2 * 86_400_000;
   await of(intermediateCA);
   await passes();
   expect(await shown()).not.toBe(old);
@@ -120,7 +120,7 @@ test('a renewal keeps the name of status.endpoint until the old certificate is a
   await give(next);
   await passes();
   expect(await status()).toEqual(stalledBy(`${serviceName}.cluster.local`));
-  ground.now += 9.5 * 86_400_000;
+  env.now += 9.5 * 86_400_000;
   await passes();
   expect(await shown()).toContain(next.pem);
 });
@@ -138,8 +138,8 @@ test('a person must act if cert-manager writes what members cannot use', async (
 test('a person must act if cert-manager writes nothing for minutes', async () => {
   await create(byCertManager);
   await passes();
-  const { metadata } = await ground.others.get(certManagerCertificateKind, { ...at, name: 'shop-server-issued' });
-  ground.now = Date.parse(metadata?.creationTimestamp ?? '') + 6 * 60_000;
+  const { metadata } = await env.others.get(certManagerCertificateKind, { ...at, name: 'shop-server-issued' });
+  env.now = Date.parse(metadata?.creationTimestamp ?? '') + 6 * 60_000;
   await passes();
   expect(await status()).toEqual(stalledBy('tls.client.issuer.issuerRef'));
 });
@@ -150,21 +150,21 @@ const large = (kibibytes: number) =>
   )
     .map(({ pem }) => pem)
     .join('');
-const podUIDs = async () => (await ground.others.list(podKind, at)).items.map(({ metadata }) => metadata?.uid);
+const podUIDs = async () => (await env.others.list(podKind, at)).items.map(({ metadata }) => metadata?.uid);
 const trust = { ...at, name: 'shop-trust' };
-const trusted = async () => (await ground.others.get(configMapKind, trust)).data?.['client-ca.crt'] ?? '';
+const trusted = async () => (await env.others.get(configMapKind, trust)).data?.['client-ca.crt'] ?? '';
 
 test('CAs that fit into no Pod are a problem, and restart no member', async () => {
-  await putSecret(ground, 'company', encodeSecretData({ 'ca.crt': large(220) }));
+  await putSecret(env, 'company', encodeSecretData({ 'ca.crt': large(220) }));
   await create({ trustedCAs: [{ name: 'company', key: 'ca.crt' }] });
   await passes();
   const before = [await podUIDs(), await trusted()] as const;
   expect(before[0]).toHaveLength(1);
-  await putSecret(ground, 'company', encodeSecretData({ 'ca.crt': large(300) }));
+  await putSecret(env, 'company', encodeSecretData({ 'ca.crt': large(300) }));
   await passes();
   expect(await status()).toEqual(stalledBy('tls.client.trustedCAs'));
   // As the operator 0.1.0 has left it.
-  await ground.others.patch(configMapKind, trust, { metadata: {}, data: { 'client-ca.crt': before[1] + large(80) } });
+  await env.others.patch(configMapKind, trust, { metadata: {}, data: { 'client-ca.crt': before[1] + large(80) } });
   await passes();
   expect([await podUIDs(), await trusted()]).toEqual(before);
 });
@@ -176,7 +176,7 @@ test('between two passes, the operator reads only the Secret of the spec: every 
   const waits: number[] = [];
   let whole = 0;
   const later = (_: string, ms: number) => void waits.push(ms);
-  const ports = { kube: ground.kube, mayWrite: () => undefined, later, onNews: () => undefined };
+  const ports = { kube: env.kube, mayWrite: () => undefined, later, onNews: () => undefined };
   const { glanceOrPass, forget } = createSecretPoller({
     ...certificates.sources,
     later,

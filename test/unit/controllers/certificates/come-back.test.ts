@@ -9,21 +9,21 @@ import { restartSpec } from '../../../support/loop/operations.ts';
 import { exampleSpec } from '../cluster/desired/example.ts';
 
 test('only a new operation creates another CA', async () => {
-  const ground = new TestEnv();
-  const certificates = new CertificateControllerHarness(ground);
-  await ground.others.create(etcdClusters, {
+  const env = new TestEnv();
+  const certificates = new CertificateControllerHarness(env);
+  await env.others.create(etcdClusters, {
     metadata: { ...at },
     spec: exampleSpec({ tls: tlsSpec('Require', 'Disabled') }),
   });
   async function authority() {
     for (let pass = 0; pass < 12; pass += 1) await certificates.pass();
-    ground.now += 1_000;
-    return (await ground.others.get(secretKind, { ...at, name: 'shop-client-ca' })).data;
+    env.now += 1_000;
+    return (await env.others.get(secretKind, { ...at, name: 'shop-client-ca' })).data;
   }
   const before = await authority();
   const saved = { metadata: { ...at, name: 'old' }, spec: restartSpec({ type: 'RotateCertificates' }) };
-  await ground.others.create(etcdOperations, velero(saved));
+  await env.others.create(etcdOperations, velero(saved));
   expect(await authority()).toEqual(before);
-  await ground.others.create(etcdOperations, plainTool(saved, { name: 'new' }));
+  await env.others.create(etcdOperations, plainTool(saved, { name: 'new' }));
   expect(await authority()).not.toEqual(before);
 });

@@ -20,18 +20,18 @@ let b: UserControllerHarness;
 beforeEach(async () => {
   b = new UserControllerHarness();
   await b.ready();
-  await editSpec(b.ground, { tls: { peer: { mode: 'Require' } } });
+  await editSpec(b.env, { tls: { peer: { mode: 'Require' } } });
   await after(0);
-  b.ground.now += day;
+  b.env.now += day;
 });
 
 async function after(ms: number): Promise<void> {
-  b.ground.now += ms;
+  b.env.now += ms;
   await b.issueCertificates();
   await b.settle();
 }
 
-const trust = () => b.ground.others.get(configMapKind, { ...at, name: 'shop-trust' });
+const trust = () => b.env.others.get(configMapKind, { ...at, name: 'shop-trust' });
 const trusted = async (side: string) => parseCertificateBundle((await trust()).data?.[`${side}-ca.crt`] ?? '');
 const trustedCounts = async () => [(await trusted('client')).length, (await trusted('peer')).length];
 
@@ -44,31 +44,31 @@ async function notice() {
 const announcedTime = async () => Date.parse(/\d{4}-\S+Z/.exec((await notice())?.message ?? '')?.[0] ?? '');
 
 async function shown() {
-  const { data } = await b.ground.others.get(secretKind, { ...at, name: 'shop-server-tls' });
+  const { data } = await b.env.others.get(secretKind, { ...at, name: 'shop-server-tls' });
   return certificateFacts(secretFieldText(data, 'tls.crt'));
 }
 
 const hold = (isHeld: boolean) =>
-  b.ground.others.patch(etcdClusters, at, {
+  b.env.others.patch(etcdClusters, at, {
     metadata: { annotations: { [annotations.holdCARotation]: String(isHeld) } },
   });
 
-const rotate = () => createOperation(b.ground, 'now', { type: 'RotateCertificates' });
+const rotate = () => createOperation(b.env, 'now', { type: 'RotateCertificates' });
 
 async function loseKey(): Promise<void> {
-  b.ground.others.remove(secretKind, { ...at, name: 'shop-client-ca' });
+  b.env.others.remove(secretKind, { ...at, name: 'shop-client-ca' });
   await after(0);
   await after(11 * minute);
 }
 
 async function useOtherIssuer(): Promise<void> {
-  const lifetime = { startsAt: b.ground.now - minute, endsAt: b.ground.now + 365 * day };
+  const lifetime = { startsAt: b.env.now - minute, endsAt: b.env.now + 365 * day };
   const authority = await issueAuthority('company', lifetime);
   const names = ['shop-client.prod.svc', '*.shop-peers.prod.svc', 'shop-client.prod.svc.cluster.local'];
   const leaf = await issueLeaf(authority, { commonName: 'etcd', names, ...lifetime });
   const data = encodeSecretData({ 'tls.crt': leaf.certificate, 'tls.key': leaf.key, 'ca.crt': authority.certificate });
-  await b.ground.others.create(secretKind, { metadata: { ...at, name: 'own' }, data });
-  await editSpec(b.ground, { tls: { client: { issuer: { type: 'Secret', secretName: 'own' } } } });
+  await b.env.others.create(secretKind, { metadata: { ...at, name: 'own' }, data });
+  await editSpec(b.env, { tls: { client: { issuer: { type: 'Secret', secretName: 'own' } } } });
 }
 
 test.each<[string, boolean, () => Promise<unknown>]>([
@@ -91,19 +91,19 @@ test.each<[string, boolean, () => Promise<unknown>]>([
       action: expect.stringMatching(/ca\.crt.*EtcdUser \S+ and Secret shop-client-tls/),
     });
     const deadline = await announcedTime();
-    await after(deadline - b.ground.now - minute);
+    await after(deadline - b.env.now - minute);
     const last = await shown();
     expect(last?.issuer).toBe(old?.subject);
     await after(11 * minute);
     expect((await shown())?.issuer).not.toBe(old?.subject);
-    expect(Math.min(...[last, old].map((each) => each?.endsAt ?? 0))).toBeGreaterThan(b.ground.now);
+    expect(Math.min(...[last, old].map((each) => each?.endsAt ?? 0))).toBeGreaterThan(b.env.now);
   },
 );
 
 test('the rotation of an old CA is announced too', async () => {
   await after(8.1 * 365 * day);
   expect((await notice())?.reason).toBe('CAReloadDue');
-  expect(await announcedTime()).toBeGreaterThan(b.ground.now + day);
+  expect(await announcedTime()).toBeGreaterThan(b.env.now + day);
 });
 
 test('members accept old client certificates until the hold ends', async () => {
@@ -122,7 +122,7 @@ test('members accept old client certificates until the hold ends', async () => {
 test('members forget both CAs in one restart, also if the Secret of an EtcdUser follows late', async () => {
   await rotate();
   await after(0);
-  b.ground.now += 11 * minute;
+  b.env.now += 11 * minute;
   await b.issueCertificates();
   await after(5 * minute);
   await after(6 * minute);

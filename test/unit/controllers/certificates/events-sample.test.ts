@@ -27,15 +27,15 @@ function sample(name: string): EtcdCluster {
 const subjectsIn = (bundle = '') => parseCertificateBundle(bundle).map(({ subject }) => subject);
 
 test('a client of control-plane and the members of events accept each other throughout a replacement of the CA', async () => {
-  const ground = new TestEnv();
-  const certificates = new CertificateControllerHarness(ground);
-  for (const name of names) await ground.others.create(etcdClusters, sample(name));
+  const env = new TestEnv();
+  const certificates = new CertificateControllerHarness(env);
+  for (const name of names) await env.others.create(etcdClusters, sample(name));
   const read = async (name: string, key: string) =>
-    secretFieldText((await ground.others.get(secretKind, { namespace, name })).data, key);
+    secretFieldText((await env.others.get(secretKind, { namespace, name })).data, key);
   const issuers = new Set<string | undefined>();
   let trusted: readonly string[] = [];
   for (const days of [0, 8 * 365 - 5, ...Array.from({ length: 50 }, () => 5)]) {
-    ground.now += days * day;
+    env.now += days * day;
     for (const name of names) {
       do await certificates.pass({ namespace, name });
       while (certificates.nextMs === 0);
@@ -43,9 +43,9 @@ test('a client of control-plane and the members of events accept each other thro
     const shown = certificateFacts(await read('events-server-tls', 'tls.crt'));
     trusted = subjectsIn(await read('control-plane-client-tls', 'ca.crt'));
     expect(trusted).toContain(shown?.issuer);
-    expect(shown?.endsAt).toBeGreaterThan(ground.now);
+    expect(shown?.endsAt).toBeGreaterThan(env.now);
     const client = certificateFacts(await read('control-plane-client-tls', 'tls.crt'));
-    const { data } = await ground.others.get(configMapKind, { namespace, name: 'events-trust' });
+    const { data } = await env.others.get(configMapKind, { namespace, name: 'events-trust' });
     expect(subjectsIn(data?.['client-ca.crt'])).toContain(client?.issuer);
     issuers.add(shown?.issuer);
   }

@@ -14,11 +14,11 @@ type Client = Parameters<typeof tlsSpec>[2];
 const theirs = { name: 'theirs', key: 'file' };
 
 async function given(client: Client, file = '') {
-  const ground = new TestEnv();
-  await putSecret(ground, theirs.name, encodeSecretData({ file }));
+  const env = new TestEnv();
+  await putSecret(env, theirs.name, encodeSecretData({ file }));
   const cluster = { metadata: { ...at }, spec: exampleSpec({ tls: tlsSpec('Require', 'Disabled', client) }) };
   const nothing = { shown: {}, published: '', own: '', pods: [], request: undefined };
-  return readUserProvidedTls(ground.others, { cluster, now: 0, domain: 'cluster.local', ...nothing });
+  return readUserProvidedTls(env.others, { cluster, now: 0, domain: 'cluster.local', ...nothing });
 }
 
 test.each(['', 'other/theirs', 'Theirs', '..'])(

@@ -25,16 +25,16 @@ const [first, second] = await Promise.all(['first', 'second'].map((name) => issu
 
 const byPerson = tlsSpec('Require', 'Disabled', { issuer: { type: 'Secret', secretName: 'theirs' } });
 
-let ground: TestEnv;
+let env: TestEnv;
 let certificates: CertificateControllerHarness;
 
 beforeEach(() => {
-  ground = new TestEnv();
-  certificates = new CertificateControllerHarness(ground);
+  env = new TestEnv();
+  certificates = new CertificateControllerHarness(env);
 });
 
 const create = (tls: ReturnType<typeof tlsSpec>) =>
-  ground.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 3, tls }) });
+  env.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 3, tls }) });
 
 async function untilIdle(): Promise<void> {
   for (let n = 0; n < 20; n += 1) {
@@ -64,17 +64,16 @@ async function give(
   return certificateFacts(leaf.certificate)?.digest ?? '';
 }
 
-const put = (name: string, data: Record<string, string>) => putSecret(ground, name, data);
-const find = (name: string): Promise<Secret> => ground.others.get(secretKind, { ...at, name: `shop-${name}` });
+const put = (name: string, data: Record<string, string>) => putSecret(env, name, data);
+const find = (name: string): Promise<Secret> => env.others.get(secretKind, { ...at, name: `shop-${name}` });
 const shown = async () => certificateFacts(secretFieldText((await find('server-tls')).data, 'tls.crt'))?.digest;
 const authoritiesOf = async (name: string) =>
   parseCertificateBundle(secretFieldText((await find(name)).data, 'ca.crt')).map(({ subject }) => subject);
 const trusted = async () =>
   parseCertificateBundle(
-    (await ground.others.get(configMapKind, { ...at, name: 'shop-trust' })).data?.['client-ca.crt'] ?? '',
+    (await env.others.get(configMapKind, { ...at, name: 'shop-trust' })).data?.['client-ca.crt'] ?? '',
   );
-const problems = async () =>
-  certificatesInCluster(at.name, (await ground.others.list(configMapKind, at)).items)?.problems;
+const problems = async () => certificatesInCluster(at.name, (await env.others.list(configMapKind, at)).items)?.problems;
 const said = () => certificates.events.filter(({ type }) => type === 'Warning').map(({ message }) => message);
 
 describe('a certificate in a Secret', () => {
@@ -102,11 +101,11 @@ describe('a certificate in a Secret', () => {
     await untilIdle();
     expect(await shown()).toBe(old);
     expect(await authoritiesOf('client-tls')).toEqual(expect.arrayContaining(['CN=first', 'CN=second']));
-    ground.now += 11 * 60_000;
+    env.now += 11 * 60_000;
     await untilIdle();
     expect(await shown()).toBe(next);
     expect(await authoritiesOf('client-tls')).toEqual(expect.arrayContaining(['CN=first', 'CN=second']));
-    ground.now += 11 * 60_000;
+    env.now += 11 * 60_000;
     await untilIdle();
     expect(await authoritiesOf('client-tls')).not.toContain('CN=first');
   });
@@ -115,10 +114,10 @@ describe('a certificate in a Secret', () => {
     await give(first);
     await create(byPerson);
     await untilIdle();
-    const { data = {} } = await ground.others.get(secretKind, { ...at, name: 'theirs' });
+    const { data = {} } = await env.others.get(secretKind, { ...at, name: 'theirs' });
     const chain = `${secretFieldText(data, 'tls.crt')}${second?.certificate ?? ''}`;
     await put('theirs', { ...data, ...encodeSecretData({ 'tls.crt': chain }) });
-    ground.now += 11 * 60_000;
+    env.now += 11 * 60_000;
     await untilIdle();
     expect(secretFieldText((await find('server-tls')).data, 'tls.crt')).toBe(chain);
     await put('theirs', { ...data, ...encodeSecretData({ 'tls.crt': `${chain}${truncatedCertificate}` }) });
@@ -131,7 +130,7 @@ describe('a certificate in a Secret', () => {
     await give(first, 'theirs', { endsAt: start + hour });
     await create(byPerson);
     await untilIdle();
-    ground.now += 2 * hour;
+    env.now += 2 * hour;
     await untilIdle();
     expect(await problems()).toMatchSnapshot();
     const next = await give(second);
@@ -169,9 +168,9 @@ describe('a certificate in a Secret', () => {
     await create(byPerson);
     await untilIdle();
     await give(first, 'theirs', wrong);
-    ground.now += 11 * 60_000;
+    env.now += 11 * 60_000;
     await untilIdle();
-    ground.now += 11 * 60_000;
+    env.now += 11 * 60_000;
     await untilIdle();
     expect(await shown()).toBe(digest);
     expect(await problems()).toMatchSnapshot();
@@ -197,8 +196,8 @@ describe('a certificate in a Secret', () => {
     await give(first, 'theirs', { trusted: `${first?.certificate ?? ''}${second?.certificate ?? ''}` });
     await create(byPerson);
     await untilIdle();
-    ground.others.remove(secretKind, { ...at, name: 'theirs' });
-    ground.now += 11 * 60_000;
+    env.others.remove(secretKind, { ...at, name: 'theirs' });
+    env.now += 11 * 60_000;
     await untilIdle();
     expect(await authoritiesOf('client-tls')).toEqual(expect.arrayContaining(['CN=first', 'CN=second']));
   });
@@ -208,7 +207,7 @@ describe('a certificate in a Secret', () => {
     await create(byPerson);
     await untilIdle();
     await give(first, 'theirs', { endsAt: start + hour / 4 });
-    ground.now += 11 * 60_000;
+    env.now += 11 * 60_000;
     await untilIdle();
     expect(await shown()).toBe(digest);
     expect(await problems()).toMatchSnapshot();
@@ -219,7 +218,7 @@ describe('a certificate in a Secret', () => {
     await create(byPerson);
     await untilIdle();
     expect(await problems()).toBeUndefined();
-    ground.now += 66 * hour;
+    env.now += 66 * hour;
     await untilIdle();
     expect(await problems()).toHaveLength(1);
   });
@@ -227,7 +226,7 @@ describe('a certificate in a Secret', () => {
   test('that its issuer does not renew is an Event', async () => {
     await give(first);
     await create(byPerson);
-    ground.now = lifetime.endsAt - 24 * hour;
+    env.now = lifetime.endsAt - 24 * hour;
     await untilIdle();
     expect(said()).toMatchSnapshot();
   });
@@ -238,7 +237,7 @@ test('cert-manager gets days as hours, because it knows no days', async () => {
   const tls = tlsSpec('Require', 'Disabled', { issuer: { type: 'CertManager', issuerRef } });
   await create({ ...tls, duration: '30d', renewBefore: '1w' });
   await untilIdle();
-  const { spec } = await ground.others.get(certManagerCertificateKind, { ...at, name: 'shop-server-issued' });
+  const { spec } = await env.others.get(certManagerCertificateKind, { ...at, name: 'shop-server-issued' });
   expect(spec).toMatchObject({ duration: '720h', renewBefore: '168h' });
 });
 
@@ -247,9 +246,9 @@ test('cert-manager is asked for a certificate, and again after an edit', async (
   const tls = tlsSpec('Require', 'Disabled', { issuer: { type: 'CertManager', issuerRef } });
   await create(tls);
   await untilIdle();
-  const request = () => ground.others.get(certManagerCertificateKind, { ...at, name: 'shop-server-issued' });
+  const request = () => env.others.get(certManagerCertificateKind, { ...at, name: 'shop-server-issued' });
   expect((await request()).spec).toMatchObject({ secretName: 'shop-server-issued', issuerRef, duration: '2160h' });
-  await editSpec(ground, { tls: { ...tls, client: { ...tls.client, extraNames: ['etcd.example.com'] } } });
+  await editSpec(env, { tls: { ...tls, client: { ...tls.client, extraNames: ['etcd.example.com'] } } });
   await untilIdle();
   expect((await request()).spec?.['dnsNames']).toContain('etcd.example.com');
   const digest = await give(first, 'shop-server-issued');
@@ -261,9 +260,9 @@ test('members with TLS between each other do not restart for a client certificat
   await create(tlsSpec('Disabled', 'Require'));
   await untilIdle();
   const toClients = { ...byPerson, peer: { mode: 'Require' as const } };
-  await editSpec(ground, { tls: toClients });
+  await editSpec(env, { tls: toClients });
   await untilIdle();
-  const published = async () => (await ground.others.get(configMapKind, { ...at, name: 'shop-trust' })).data;
+  const published = async () => (await env.others.get(configMapKind, { ...at, name: 'shop-trust' })).data;
   expect(await published()).toEqual({ 'peer-ca.crt': expect.stringContaining('BEGIN'), 'client-ca.crt': '' });
   expect(await problems()).toEqual([expect.stringContaining('theirs')]);
   await give(first);
@@ -286,7 +285,7 @@ describe('more CAs for clients', () => {
     await create(tls);
     await untilIdle();
     expect((await trusted()).map(({ subject }) => subject)).toContain('CN=first');
-    const { items } = await ground.others.list(configMapKind, at);
+    const { items } = await env.others.list(configMapKind, at);
     expect(JSON.stringify(items)).not.toContain('PRIVATE KEY');
   });
 
@@ -294,7 +293,7 @@ describe('more CAs for clients', () => {
     await put('company', encodeSecretData({ 'ca.crt': first?.certificate ?? '' }));
     await create(tls);
     await untilIdle();
-    ground.others.remove(secretKind, { ...at, name: 'company' });
+    env.others.remove(secretKind, { ...at, name: 'company' });
     await untilIdle();
     expect((await trusted()).map(({ subject }) => subject)).toContain('CN=first');
     expect(said()).toMatchSnapshot();
@@ -332,7 +331,7 @@ test('members always have a revocation list, and get the one of the spec in its 
   expect(empty?.length).toBeGreaterThan(100);
   const list = await revocationListOf(first, start);
   await put('refused', encodeSecretData({ 'ca.crl': pemOfList(list) }));
-  await editSpec(ground, {
+  await editSpec(env, {
     tls: tlsSpec('Require', 'Disabled', { revocationListSecret: { name: 'refused', key: 'ca.crl' } }),
   });
   await untilIdle();

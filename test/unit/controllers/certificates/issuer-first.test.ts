@@ -25,15 +25,15 @@ test('the CA that issues comes first, however the CAs are sorted', async () => {
 });
 
 test('bundle.crt has all CAs and fits tls.key, at each step of a replacement', async () => {
-  const ground = new TestEnv();
-  const certificates = new CertificateControllerHarness(ground);
+  const env = new TestEnv();
+  const certificates = new CertificateControllerHarness(env);
   const spec = exampleSpec({ size: 3, tls: tlsSpec('Require', 'Disabled') });
-  await ground.others.create(etcdClusters, { metadata: { ...at }, spec });
+  await env.others.create(etcdClusters, { metadata: { ...at }, spec });
   const seen: [authorities: number, key: string][] = [];
   for (const days of [0, 8 * 365 + 1, 91, 91]) {
-    ground.now += days * day;
+    env.now += days * day;
     for (let n = 0; n < 20; n += 1) await certificates.pass();
-    const { data } = await ground.others.get(secretKind, { ...at, name: 'shop-client-ca' });
+    const { data } = await env.others.get(secretKind, { ...at, name: 'shop-client-ca' });
     const blocks = splitPEMCertificates(secretFieldText(data, 'bundle.crt'));
     const key = secretFieldText(data, 'tls.key');
     expect(blocks.toSorted().join('')).toBe(caBundleOf(data));

@@ -17,13 +17,13 @@ import { exampleSpec } from '../cluster/desired/example.ts';
 const day = 24 * 3_600_000;
 const tls = tlsSpec('Require', 'Disabled', { extraNames: ['etcd.example.com', '2001:DB8::1'] });
 
-let ground: TestEnv;
+let env: TestEnv;
 let certificates: CertificateControllerHarness;
 
 beforeEach(async () => {
-  ground = new TestEnv();
-  certificates = new CertificateControllerHarness(ground);
-  await ground.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 3, tls }) });
+  env = new TestEnv();
+  certificates = new CertificateControllerHarness(env);
+  await env.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 3, tls }) });
 });
 
 async function untilIdle(): Promise<void> {
@@ -34,13 +34,13 @@ async function untilIdle(): Promise<void> {
   throw new Error(`still busy: ${certificates.writes.slice(-4).join()}`);
 }
 
-const find = (name: string): Promise<Secret> => ground.others.get(secretKind, { ...at, name: `shop-${name}` });
+const find = (name: string): Promise<Secret> => env.others.get(secretKind, { ...at, name: `shop-${name}` });
 const leafOf = async (name: string) =>
   certificateFacts(Buffer.from((await find(name)).data?.['tls.crt'] ?? '', 'base64').toString());
 
 test('only what the spec asks for gets certificates', async () => {
   await untilIdle();
-  const names = (await ground.others.list(secretKind, at)).items.map(({ metadata }) => metadata?.name ?? '');
+  const names = (await env.others.list(secretKind, at)).items.map(({ metadata }) => metadata?.name ?? '');
   expect(names.sort()).toEqual(['shop-client-ca', 'shop-client-tls', 'shop-operator-tls', 'shop-server-tls']);
   expect((await leafOf('server-tls'))?.names).toEqual(expect.arrayContaining(['2001:db8::1', 'etcd.example.com']));
 });
@@ -62,11 +62,11 @@ describe('a certificate is issued again', () => {
   ])('30 days before its end, also while the cluster is %s', async (_, change) => {
     await untilIdle();
     const before = await leafOf('server-tls');
-    await editSpec(ground, change);
-    ground.now += 59 * day;
+    await editSpec(env, change);
+    env.now += 59 * day;
     await untilIdle();
     expect(await leafOf('server-tls')).toEqual(before);
-    ground.now += 2 * day;
+    env.now += 2 * day;
     await untilIdle();
     expect((await leafOf('server-tls'))?.endsAt).toBeGreaterThan(before?.endsAt ?? Infinity);
   });
@@ -75,57 +75,57 @@ describe('a certificate is issued again', () => {
     await untilIdle();
     const before = await leafOf('server-tls');
     const extraNames = ['etcd.example.com', '10.0.0.5:2379', '1:2:3', '999.1.1.1'];
-    await editSpec(ground, { tls: { ...tls, client: { ...tls.client, extraNames } } });
-    ground.now += 61 * day;
+    await editSpec(env, { tls: { ...tls, client: { ...tls.client, extraNames } } });
+    env.now += 61 * day;
     await untilIdle();
     expect((await leafOf('server-tls'))?.endsAt).toBeGreaterThan(before?.endsAt ?? Infinity);
     expect((await leafOf('server-tls'))?.names).toContain('etcd.example.com');
   });
 
   test('before the CA ends, also if certificates are valid for two years', async () => {
-    await editSpec(ground, { tls: { ...tls, duration: '17520h' } });
+    await editSpec(env, { tls: { ...tls, duration: '17520h' } });
     for (let days = 0; days < 11 * 365; days += 30) {
       await untilIdle();
-      expect((await leafOf('server-tls'))?.endsAt).toBeGreaterThan(ground.now + 20 * day);
-      ground.now += 30 * day;
+      expect((await leafOf('server-tls'))?.endsAt).toBeGreaterThan(env.now + 20 * day);
+      env.now += 30 * day;
     }
   });
 
   test('for another name', async () => {
     await untilIdle();
-    await editSpec(ground, { tls: { ...tls, client: { ...tls.client, extraNames: ['other.example.com'] } } });
+    await editSpec(env, { tls: { ...tls, client: { ...tls.client, extraNames: ['other.example.com'] } } });
     await untilIdle();
     expect((await leafOf('server-tls'))?.names).toContain('other.example.com');
   });
 
   test('for the hosts of advertised URLs, which the cluster then finds in it', async () => {
     await untilIdle();
-    await editSpec(ground, {
+    await editSpec(env, {
       service: { type: 'ClusterIP', advertiseURLs: ['https://vm.example.com:1', 'https://[fd00:0::1]:1'] },
     });
     await untilIdle();
-    const { items } = await ground.others.list(configMapKind, { namespace: at.namespace });
+    const { items } = await env.others.list(configMapKind, { namespace: at.namespace });
     expect(findTrustedCAs(at.name, items)?.serverNames).toEqual(expect.arrayContaining(['vm.example.com', 'fd00::1']));
   });
 
   test('without a former host only when no member advertises it', async () => {
     const namesWith = async (host: string) => {
-      await editSpec(ground, { service: { type: 'ClusterIP', advertiseURLs: [`https://${host}:1`] } });
+      await editSpec(env, { service: { type: 'ClusterIP', advertiseURLs: [`https://${host}:1`] } });
       await untilIdle();
       return (await leafOf('server-tls'))?.names.filter((name) => name.endsWith('.test'));
     };
     await namesWith('a.test');
-    const own = { [labels.cluster]: at.name, [labels.clusterUID]: (await ground.cluster()).metadata?.uid ?? '' };
+    const own = { [labels.cluster]: at.name, [labels.clusterUID]: (await env.cluster()).metadata?.uid ?? '' };
     const containers = [{ name: 'etcd', args: ['--advertise-client-urls=https://a.test:1,https://foreign.test:1'] }];
-    await ground.others.create(podKind, { metadata: { ...at, labels: own }, spec: { containers } });
+    await env.others.create(podKind, { metadata: { ...at, labels: own }, spec: { containers } });
     expect(await namesWith('b.test')).toEqual(['a.test', 'b.test']);
-    ground.others.remove(podKind, at);
+    env.others.remove(podKind, at);
     expect(await namesWith('b.test')).toEqual(['b.test']);
   });
 
   test('after somebody has deleted its Secret', async () => {
     await untilIdle();
-    ground.others.remove(secretKind, { ...at, name: 'shop-client-tls' });
+    env.others.remove(secretKind, { ...at, name: 'shop-client-tls' });
     await untilIdle();
     expect((await leafOf('client-tls'))?.subject).toBe('CN=client');
   });
@@ -135,14 +135,14 @@ test.each([
   ['clients', tls, 'server-tls', 'client-ca.crt'],
   ['peers only', tlsSpec('Disabled', 'Require'), 'peer-tls', 'peer-ca.crt'],
 ])('new members learn of another CA before it issues certificates: %s', async (_, wanted, leaf, bundle) => {
-  await editSpec(ground, { tls: wanted });
+  await editSpec(env, { tls: wanted });
   await untilIdle();
-  await createOperation(ground, 'now', { type: 'RotateCertificates' });
+  await createOperation(env, 'now', { type: 'RotateCertificates' });
   const before = (await leafOf(leaf))?.issuer;
   for (let n = 0; n < 8; n += 1) {
-    ground.now += 2 * 60_000;
+    env.now += 2 * 60_000;
     await certificates.pass();
-    const { data } = await ground.others.get(configMapKind, { ...at, name: 'shop-trust' });
+    const { data } = await env.others.get(configMapKind, { ...at, name: 'shop-trust' });
     const trusted = parseCertificateBundle(data?.[bundle] ?? '').map(({ subject }) => subject);
     expect(trusted).toContain((await leafOf(leaf))?.issuer);
   }
@@ -151,37 +151,37 @@ test.each([
 
 describe('after a RotateCertificates', () => {
   const trusted = async () => {
-    const { data } = await ground.others.get(configMapKind, { ...at, name: 'shop-trust' });
+    const { data } = await env.others.get(configMapKind, { ...at, name: 'shop-trust' });
     return parseCertificateBundle(data?.['client-ca.crt'] ?? '').map(({ subject }) => subject);
   };
 
   test('members forget the former CA ten minutes after the last of its certificates was replaced', async () => {
     await untilIdle();
     const [before = ''] = await trusted();
-    await createOperation(ground, 'now', { type: 'RotateCertificates' });
+    await createOperation(env, 'now', { type: 'RotateCertificates' });
     await untilIdle();
-    ground.now += 11 * 60_000;
+    env.now += 11 * 60_000;
     await untilIdle();
-    ground.now += 9 * 60_000;
+    env.now += 9 * 60_000;
     await untilIdle();
     expect(await trusted()).toContain(before);
-    ground.now += 2 * 60_000;
+    env.now += 2 * 60_000;
     await untilIdle();
     expect(await trusted()).toEqual([(await leafOf('server-tls'))?.issuer]);
   });
 
   test('an operator that was away first replaces the certificates', async () => {
     await untilIdle();
-    await createOperation(ground, 'now', { type: 'RotateCertificates' });
+    await createOperation(env, 'now', { type: 'RotateCertificates' });
     const isSwitched = async () => (await find('client-ca')).metadata?.annotations?.[annotations.formerUntil];
     while ((await isSwitched()) === undefined) {
-      ground.now += 60_000;
+      env.now += 60_000;
       await certificates.pass();
     }
-    ground.now += day;
+    env.now += day;
     while ((await trusted()).length > 1) {
       expect(await trusted()).toContain((await leafOf('server-tls'))?.issuer);
-      ground.now += 60_000;
+      env.now += 60_000;
       await certificates.pass();
     }
     expect(await trusted()).toEqual([(await leafOf('server-tls'))?.issuer]);
@@ -191,51 +191,51 @@ describe('after a RotateCertificates', () => {
 test('the PVC of a removed member does not keep another CA waiting', async () => {
   await untilIdle();
   const before = (await leafOf('server-tls'))?.issuer;
-  const uid = (await ground.cluster()).metadata?.uid ?? '';
+  const uid = (await env.cluster()).metadata?.uid ?? '';
   const mine = { [labels.cluster]: at.name, [labels.clusterUID]: uid };
   const notes = { [annotations.clientTLS]: 'Require', [annotations.removed]: 'Scaled' };
-  await ground.others.create(claimKind, { metadata: { ...at, name: 'shop-aaaaa', labels: mine, annotations: notes } });
-  await createOperation(ground, 'now', { type: 'RotateCertificates' });
+  await env.others.create(claimKind, { metadata: { ...at, name: 'shop-aaaaa', labels: mine, annotations: notes } });
+  await createOperation(env, 'now', { type: 'RotateCertificates' });
   await untilIdle();
-  ground.now += 11 * 60_000;
+  env.now += 11 * 60_000;
   await untilIdle();
   expect((await leafOf('server-tls'))?.issuer).not.toBe(before);
 });
 
 test('an old CA is replaced so slowly that every application learns of the next one', async () => {
   await untilIdle();
-  ground.now += 8.1 * 365 * day;
+  env.now += 8.1 * 365 * day;
   await untilIdle();
   const before = (await leafOf('server-tls'))?.issuer;
   const known = parseCertificateBundle(
     Buffer.from((await find('client-tls')).data?.['ca.crt'] ?? '', 'base64').toString(),
   );
   expect(known).toHaveLength(2);
-  ground.now += 89 * day;
+  env.now += 89 * day;
   await untilIdle();
   expect((await leafOf('server-tls'))?.issuer).toBe(before);
-  ground.now += 2 * day;
+  env.now += 2 * day;
   await untilIdle();
   expect((await leafOf('client-tls'))?.issuer).not.toBe(before);
-  ground.now += 76 * day;
+  env.now += 76 * day;
   await untilIdle();
   expect((await leafOf('server-tls'))?.issuer).not.toBe(before);
 });
 
 describe('somebody changes the Secret of the CA', () => {
   const trusted = async () => {
-    const { data } = await ground.others.get(configMapKind, { ...at, name: 'shop-trust' });
+    const { data } = await env.others.get(configMapKind, { ...at, name: 'shop-trust' });
     return parseCertificateBundle(data?.['client-ca.crt'] ?? '').map(({ subject }) => subject);
   };
   const restore = ({ data = {} }: Secret) =>
-    ground.others.patch(secretKind, { ...at, name: 'shop-client-ca' }, { data: { 'former.crt': '', ...data } });
+    env.others.patch(secretKind, { ...at, name: 'shop-client-ca' }, { data: { 'former.crt': '', ...data } });
 
   test('a certificate that is deleted together with its CA comes back, also if the operator starts again', async () => {
     await untilIdle();
     const before = await trusted();
     for (const name of ['client-ca', 'client-tls', 'operator-tls'])
-      ground.others.remove(secretKind, { ...at, name: `shop-${name}` });
-    certificates = new CertificateControllerHarness(ground);
+      env.others.remove(secretKind, { ...at, name: `shop-${name}` });
+    certificates = new CertificateControllerHarness(env);
     await untilIdle();
     expect((await leafOf('client-tls'))?.subject).toBe('CN=client');
     expect(await trusted()).toEqual(expect.arrayContaining(before));
@@ -244,22 +244,22 @@ describe('somebody changes the Secret of the CA', () => {
   test('deleted certificates come back as they were while a member does not trust the next CA', async () => {
     await untilIdle();
     const before = await leafOf('server-tls');
-    const uid = (await ground.cluster()).metadata?.uid ?? '';
+    const uid = (await env.cluster()).metadata?.uid ?? '';
     const mine = { [labels.cluster]: at.name, [labels.clusterUID]: uid };
     const annotated = { labels: mine, annotations: { [annotations.clientTLS]: 'Require' } };
-    await ground.others.create(claimKind, { metadata: { ...at, name: 'shop-aaaaa', ...annotated } });
+    await env.others.create(claimKind, { metadata: { ...at, name: 'shop-aaaaa', ...annotated } });
     for (const name of ['client-ca', 'client-tls', 'operator-tls', 'server-tls'])
-      ground.others.remove(secretKind, { ...at, name: `shop-${name}` });
+      env.others.remove(secretKind, { ...at, name: `shop-${name}` });
     await untilIdle();
     expect(await leafOf('server-tls')).toEqual(before);
   });
 
   test('the operator looks again when applications have read another CA', async () => {
     await untilIdle();
-    ground.now += 11 * 60_000;
-    ground.others.remove(secretKind, { ...at, name: 'shop-client-ca' });
+    env.now += 11 * 60_000;
+    env.others.remove(secretKind, { ...at, name: 'shop-client-ca' });
     await untilIdle();
-    ground.now += 9 * 60_000;
+    env.now += 9 * 60_000;
     await certificates.pass();
     expect(certificates.nextMs).toBeLessThanOrEqual(60_000);
   });
@@ -267,15 +267,15 @@ describe('somebody changes the Secret of the CA', () => {
   test('applications that know only the former CA can connect for weeks', async () => {
     await untilIdle();
     const before = (await leafOf('server-tls'))?.issuer;
-    ground.others.remove(secretKind, { ...at, name: 'shop-client-ca' });
+    env.others.remove(secretKind, { ...at, name: 'shop-client-ca' });
     await untilIdle();
-    ground.now += 11 * 60_000;
+    env.now += 11 * 60_000;
     await untilIdle();
     expect((await leafOf('client-tls'))?.issuer).not.toBe(before);
-    ground.now += 70 * day;
+    env.now += 70 * day;
     await untilIdle();
     expect((await leafOf('server-tls'))?.issuer).toBe(before);
-    ground.now += 6 * day;
+    env.now += 6 * day;
     await untilIdle();
     expect((await leafOf('server-tls'))?.issuer).not.toBe(before);
   });
@@ -283,9 +283,9 @@ describe('somebody changes the Secret of the CA', () => {
   test('an older Secret comes back while certificates of the next CA are in use: members trust both', async () => {
     await untilIdle();
     const backup = await find('client-ca');
-    await createOperation(ground, 'now', { type: 'RotateCertificates' });
+    await createOperation(env, 'now', { type: 'RotateCertificates' });
     await untilIdle();
-    ground.now += 11 * 60_000;
+    env.now += 11 * 60_000;
     await untilIdle();
     const inUse = (await leafOf('client-tls'))?.issuer;
     const both = await trusted();
@@ -301,7 +301,7 @@ describe('somebody changes the Secret of the CA', () => {
     const before = (await leafOf('server-tls'))?.issuer;
     await restore(await find('server-tls'));
     await untilIdle();
-    ground.now += 11 * 60_000;
+    env.now += 11 * 60_000;
     await untilIdle();
     const after = (await leafOf('client-tls'))?.issuer;
     expect(after).toMatch(/^CN=shop client CA /);
@@ -312,10 +312,10 @@ describe('somebody changes the Secret of the CA', () => {
 test('a Secret of others with our name stays as it is, and the status says so', async () => {
   const conflict = expect.stringContaining('Secret/shop-client-tls');
   const theirs = { metadata: { ...at, name: 'shop-client-tls' }, data: { theirs: 'AA==' } };
-  await ground.others.create(secretKind, theirs);
+  await env.others.create(secretKind, theirs);
   await untilIdle();
   expect(await find('client-tls')).toMatchObject(theirs);
-  const { items } = await ground.others.list(configMapKind, at);
+  const { items } = await env.others.list(configMapKind, at);
   expect(certificatesInCluster(at.name, items)?.problems).toEqual([conflict]);
   expect(certificates.events).toEqual([
     {
@@ -327,7 +327,7 @@ test('a Secret of others with our name stays as it is, and the status says so', 
 });
 
 test('a missing permission is an Event', async () => {
-  ground.kube.forbid('create', 'Secret');
+  env.kube.forbid('create', 'Secret');
   await certificates.pass();
   expect(certificates.events).toEqual([expect.objectContaining({ type: 'Warning', reason: 'CertificatesFailed' })]);
 });
@@ -335,7 +335,7 @@ test('a missing permission is an Event', async () => {
 test('what a decision can use has no key', async () => {
   await untilIdle();
   const look = await observeCertificates(certificates.sources, at);
-  const { items } = await ground.others.list(secretKind, at);
+  const { items } = await env.others.list(secretKind, at);
   expect(findLeakedSecrets(JSON.stringify(look?.observed), items)).toEqual([]);
   expect(findLeakedSecrets(JSON.stringify(look?.stored), items)).toContain('shop-client-ca/tls.key');
 });

@@ -64,7 +64,7 @@ describe.each([
 test('a certificate of the operator has a trial, too', async () => {
   const members = await CertificateMembers.create(three, { isOwn: true });
   const old = await members.digestIn();
-  members.ground.now += 61 * day;
+  members.env.now += 61 * day;
   await members.runReconciles(1);
   expect([await members.digestIn(), members.servedDigests().length]).toEqual([old, 2]);
   const next = members.servedDigests().filter((digest) => digest !== old);
@@ -107,8 +107,8 @@ describe('no certificate goes to all untried', () => {
     members.bad.add(bad);
     await members.runReconciles(1);
     const [name = ''] = members.membersThatHad(bad).join().split(' ');
-    const { metadata } = await members.ground.others.get(podKind, { ...at, name });
-    await members.ground.others.delete(podKind, { ...at, name }, metadata?.uid ?? '');
+    const { metadata } = await members.env.others.get(podKind, { ...at, name });
+    await members.env.others.delete(podKind, { ...at, name }, metadata?.uid ?? '');
     for (const each of three) members.down.add(each);
     await members.runReconciles();
     expect(await members.digestIn()).toBe(old);
@@ -141,7 +141,7 @@ describe('no certificate goes to all untried', () => {
 test('a quota that refuses the Secret of a trial stops no other renewal', async () => {
   const members = await CertificateMembers.create(three, { isOwn: true });
   const old = await members.digestIn('shop-client-tls');
-  members.ground.admit = () => {
+  members.env.admit = () => {
     throw new KubeError('Forbidden', 'exceeded quota');
   };
   await members.advance(61 * day);
@@ -166,7 +166,7 @@ describe('a good certificate is not kept away', () => {
     const state = { waiting: { reason: 'CrashLoopBackOff' } };
     const container = { name: 'etcd', image: '', imageID: '', ready: false, restartCount: 3, state };
     const crashing = { metadata: {}, status: { containerStatuses: [container] } };
-    await members.ground.others.patch(podKind, { ...at, name: 'shop-a' }, crashing, 'status');
+    await members.env.others.patch(podKind, { ...at, name: 'shop-a' }, crashing, 'status');
     const next = await members.provideCertificate();
     await members.advance(2 * minute);
     expect(await members.digestIn()).toBe(next);
@@ -213,7 +213,7 @@ describe('a good certificate is not kept away', () => {
     ['has ended', 31 * day],
   ])('by a quota, if the old one %s', async (_, ms) => {
     const members = await CertificateMembers.create(three);
-    members.ground.admit = () => {
+    members.env.admit = () => {
       throw new KubeError('Forbidden', 'exceeded quota');
     };
     const next = await members.provideCertificate();

@@ -11,14 +11,14 @@ import { exampleSpec } from '../cluster/desired/example.ts';
 
 const day = 24 * 3_600_000;
 
-let ground: TestEnv;
+let env: TestEnv;
 let certificates: CertificateControllerHarness;
 
 beforeEach(async () => {
-  ground = new TestEnv();
-  certificates = new CertificateControllerHarness(ground);
+  env = new TestEnv();
+  certificates = new CertificateControllerHarness(env);
   const tls = tlsSpec('Require', 'Disabled');
-  await ground.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ tls, auth: withUsers('app') }) });
+  await env.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ tls, auth: withUsers('app') }) });
 });
 
 const withUsers = (...names: readonly string[]) => ({
@@ -32,7 +32,7 @@ async function untilIdle(): Promise<void> {
 }
 
 const found = async (user: string): Promise<Secret | undefined> =>
-  (await ground.others.list(secretKind, at)).items.find(({ metadata }) => metadata?.name === `shop-user-${user}`);
+  (await env.others.list(secretKind, at)).items.find(({ metadata }) => metadata?.name === `shop-user-${user}`);
 const certificateOf = async (user: string) =>
   new X509Certificate(Buffer.from((await found(user))?.data?.['tls.crt'] ?? '', 'base64'));
 
@@ -41,14 +41,14 @@ test('a user gets a certificate with its name, and a new one before the end', as
   const first = await certificateOf('app');
   expect(first.subject).toBe('CN=app');
   expect((await found('app'))?.data?.['ca.crt']).toBeDefined();
-  ground.now += 61 * day;
+  env.now += 61 * day;
   await untilIdle();
   expect((await certificateOf('app')).serialNumber).not.toBe(first.serialNumber);
 });
 
 test('the certificate is deleted with the user', async () => {
   await untilIdle();
-  await editSpec(ground, { auth: withUsers('other') });
+  await editSpec(env, { auth: withUsers('other') });
   await untilIdle();
   expect(await found('app')).toBeUndefined();
   expect((await certificateOf('other')).subject).toBe('CN=other');
@@ -62,23 +62,23 @@ test.each([
   ['app.alternate', 'Password'],
 ] as const)('the user %s gets no certificate while an EtcdUser has its name', async (name, login) => {
   const grant = { uid: 'u1', namespace: at.namespace, name: 'app', user: 'app', login };
-  await putGrants(ground.others, [grant, { ...grant, uid: 'u2', user: 'other', taken: 'other' }]);
-  await editSpec(ground, { auth: withUsers(name, 'other') });
+  await putGrants(env.others, [grant, { ...grant, uid: 'u2', user: 'other', taken: 'other' }]);
+  await editSpec(env, { auth: withUsers(name, 'other') });
   await untilIdle();
   expect([await found(name), (await certificateOf('other')).subject]).toEqual([undefined, 'CN=other']);
-  await putGrants(ground.others, []);
+  await putGrants(env.others, []);
   await untilIdle();
   expect((await certificateOf(name)).subject).toBe(`CN=${name}`);
 });
 
 test('a Secret of others stays, and all other certificates are renewed', async () => {
   const theirs = { metadata: { ...at, name: 'shop-user-app' }, data: { theirs: 'AA==' } };
-  await ground.others.create(secretKind, theirs);
+  await env.others.create(secretKind, theirs);
   await untilIdle();
   expect(certificates.events.map(({ message }) => message)).toContainEqual(
     expect.stringContaining('Secret/shop-user-app'),
   );
-  await editSpec(ground, { auth: withUsers('other') });
+  await editSpec(env, { auth: withUsers('other') });
   await untilIdle();
   expect((await found('app'))?.data).toEqual(theirs.data);
   expect((await certificateOf('other')).subject).toBe('CN=other');

@@ -7,6 +7,7 @@ import { clientURL, clientURLOfService, peerURL } from '../../../../src/controll
 import { podHashesOf } from '../../../../src/controllers/cluster/desired/pod.ts';
 import type { Observed } from '../../../../src/controllers/cluster/observed/observed.ts';
 import { clusterStatusOf } from '../../../../src/controllers/cluster/report/status.ts';
+import { labels } from '../../../../src/crd/labels.ts';
 import type { EtcdClusterSpec } from '../../../../src/crd/schema/etcdcluster.ts';
 import { clusterConnectionInfo } from '../../../../src/plugin/connect/connection-info.ts';
 import { members, observed, withSpec } from '../../../support/builders/observed.ts';
@@ -50,7 +51,7 @@ describe('members', () => {
 describe('the status', () => {
   function statusWith(service: ServiceSpec, ingress: object[], extraNames: string[]) {
     const metadata = { name: `${cluster.name}-client` };
-    const spec = { ports: [{ port: 2379, nodePort: 30_379 }] };
+    const spec = { selector: { [labels.cluster]: cluster.name }, ports: [{ port: 2379, nodePort: 30_379 }] };
     const serverNames = [metadata.name, `*.peers.${cluster.namespace}.svc`, '::1', ...extraNames];
     const o = {
       ...withService(service),

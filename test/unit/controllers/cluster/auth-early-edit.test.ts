@@ -10,11 +10,11 @@ import type { SpecChanges } from './desired/example.ts';
 
 async function editedEarly(first: SpecChanges, change: SpecChanges): Promise<PasswordOnlyCluster> {
   const all = new PasswordOnlyCluster();
-  const { ground } = all;
+  const { env } = all;
   await all.create(first);
-  await reconcileUntil(ground, all, async () => (await all.plan())?.reason === 'RecordingMembers');
+  await reconcileUntil(env, all, async () => (await all.plan())?.reason === 'RecordingMembers');
   expect((await all.pods()).filter(({ inQuorum }) => inQuorum)).toEqual([]);
-  await editSpec(ground, change);
+  await editSpec(env, change);
   return all;
 }
 
@@ -28,15 +28,15 @@ test.each<[string, SpecChanges, SpecChanges]>([
   all.check = async () => {
     expect((await all.plan())?.reason).not.toBe('AuthenticationOn');
     if ((await all.pods()).some(({ inQuorum }) => inQuorum))
-      expect((await all.ground.cluster()).status?.auth?.enabled).toBe(true);
+      expect((await all.env.cluster()).status?.auth?.enabled).toBe(true);
   };
-  await untilSettled(all.ground, all);
-  await expectCompleteCluster(all.ground, 3);
+  await untilSettled(all.env, all);
+  await expectCompleteCluster(all.env, 3);
 });
 
 test('a cluster that has just started over http gets TLS, and then authentication', async () => {
   const plain = { tls: tlsSpec('Disabled', 'Disabled'), auth: authSpec({ enabled: false }) };
   const all = await editedEarly(plain, { tls: clientTLS(true), auth: authSpec() });
-  await untilSettled(all.ground, all);
-  expect(await isAuthEnabled(all.ground)).toBe(true);
+  await untilSettled(all.env, all);
+  expect(await isAuthEnabled(all.env)).toBe(true);
 });

@@ -61,68 +61,68 @@ describe('BackedUp', () => {
 
 const key = `${at.namespace}/${at.name}`;
 
-async function conditionOf(ground: TestEnv): Promise<string | undefined> {
-  const found = (await ground.cluster()).status?.conditions?.find(({ type }) => type === 'BackedUp');
+async function conditionOf(env: TestEnv): Promise<string | undefined> {
+  const found = (await env.cluster()).status?.conditions?.find(({ type }) => type === 'BackedUp');
   return found && `${found.status} ${found.reason}`;
 }
 
 async function withSchedule(): Promise<TestEnv> {
-  const ground = new TestEnv();
-  await createSettled(ground, { size: 1 });
+  const env = new TestEnv();
+  await createSettled(env, { size: 1 });
   const status = { observedGeneration: 1, lastSnapshot: 'nightly-1', lastSuccessfulTime: '2025-12-31T02:00:00Z' };
   const metadata = { ...at, name: 'nightly' };
   const reported = { metadata: {}, status };
-  await ground.others.create(etcdSnapshotSchedules, { metadata, spec: scheduleSpec({ clusterName: at.name }) });
-  await ground.others.patch(etcdSnapshotSchedules, metadata, reported, 'status');
-  return ground;
+  await env.others.create(etcdSnapshotSchedules, { metadata, spec: scheduleSpec({ clusterName: at.name }) });
+  await env.others.patch(etcdSnapshotSchedules, metadata, reported, 'status');
+  return env;
 }
 
 describe('the operator', () => {
   test('reads schedules only after a watch has seen one', async () => {
-    const ground = await withSchedule();
-    const operator = new TestOperator(ground);
+    const env = await withSchedule();
+    const operator = new TestOperator(env);
     await operator.pass();
-    expect(await conditionOf(ground)).toBeUndefined();
+    expect(await conditionOf(env)).toBeUndefined();
     expect(operator.memory.schedules.note(key, 'prod/nightly')).toEqual([key]);
     await operator.pass();
-    expect(await conditionOf(ground)).toBe('True SnapshotsOnTime');
-    expect((await ground.cluster()).status?.lastSnapshot).toEqual({ name: 'nightly-1', time: '2025-12-31T02:00:00Z' });
-    const next = new TestOperator(ground);
+    expect(await conditionOf(env)).toBe('True SnapshotsOnTime');
+    expect((await env.cluster()).status?.lastSnapshot).toEqual({ name: 'nightly-1', time: '2025-12-31T02:00:00Z' });
+    const next = new TestOperator(env);
     await next.pass();
-    expect(await conditionOf(ground)).toBe('True SnapshotsOnTime');
+    expect(await conditionOf(env)).toBe('True SnapshotsOnTime');
   });
 
   test('removes the condition when the schedule names another cluster', async () => {
-    const ground = await withSchedule();
-    const operator = new TestOperator(ground);
+    const env = await withSchedule();
+    const operator = new TestOperator(env);
     operator.memory.schedules.note(key, 'prod/nightly');
     await operator.pass();
-    await ground.others.patch(
+    await env.others.patch(
       etcdSnapshotSchedules,
       { ...at, name: 'nightly' },
       { metadata: {}, spec: { clusterName: 'other' } },
     );
     expect(operator.memory.schedules.note(`${at.namespace}/other`, 'prod/nightly')).toContain(key);
     await operator.pass();
-    expect([await conditionOf(ground), (await ground.cluster()).status?.lastSnapshot]).toEqual([undefined, undefined]);
+    expect([await conditionOf(env), (await env.cluster()).status?.lastSnapshot]).toEqual([undefined, undefined]);
   });
 
   test('works without the permission to list schedules', async () => {
-    const ground = await withSchedule();
-    ground.kube.forbid('list', 'EtcdSnapshotSchedule');
-    const operator = new TestOperator(ground);
+    const env = await withSchedule();
+    env.kube.forbid('list', 'EtcdSnapshotSchedule');
+    const operator = new TestOperator(env);
     operator.memory.schedules.note(key, 'prod/nightly');
     await operator.pass();
-    expect([await conditionOf(ground), operator.errors]).toEqual([undefined, []]);
+    expect([await conditionOf(env), operator.errors]).toEqual([undefined, []]);
   });
 
   test('reports Unknown while it is not allowed to read the cluster', async () => {
-    const ground = await withSchedule();
-    const operator = new TestOperator(ground);
+    const env = await withSchedule();
+    const operator = new TestOperator(env);
     operator.memory.schedules.note(key, 'prod/nightly');
     await operator.pass();
-    ground.kube.forbid('list', 'Pod');
+    env.kube.forbid('list', 'Pod');
     await operator.pass();
-    expect(await conditionOf(ground)).toBe('Unknown MissingPermission');
+    expect(await conditionOf(env)).toBe('Unknown MissingPermission');
   });
 });

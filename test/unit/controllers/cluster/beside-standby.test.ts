@@ -12,7 +12,7 @@ import { restartSpec } from '../../../support/loop/operations.ts';
 import { scheduleSpec } from '../../../support/loop/schedules.ts';
 import { SnapshotTestEnv, SnapshotControllerHarness } from '../../../support/loop/snapshots.ts';
 
-const { ground: fed } = await followingStandby({ size: 1 });
+const { env: fed } = await followingStandby({ size: 1 });
 const copy = await fed.cluster();
 const { clusterID = '' } = copy.status ?? {};
 const takenOver: EtcdCluster = {
@@ -54,29 +54,29 @@ test('a schedule takes no snapshot', () => {
 });
 
 test('an EtcdSnapshot waits', async () => {
-  const ground = new SnapshotTestEnv();
-  await ground.createSurroundings();
-  await ground.createCluster();
+  const env = new SnapshotTestEnv();
+  await env.createSurroundings();
+  await env.createCluster();
   const patch = { metadata: {}, spec: { standby: standbySpec } };
-  await ground.others.patch(etcdClusters, at, patch);
-  await ground.create();
-  const snapshots = new SnapshotControllerHarness(ground);
+  await env.others.patch(etcdClusters, at, patch);
+  await env.create();
+  const snapshots = new SnapshotControllerHarness(env);
   for (let pass = 0; pass < 3; pass += 1) await snapshots.pass();
-  expect([await ground.agents(), (await ground.snapshot())?.status?.message]).toEqual([
+  expect([await env.agents(), (await env.snapshot())?.status?.message]).toEqual([
     [],
     expect.stringContaining('spec.standby'),
   ]);
 });
 
 test('the history begins after the takeover', async () => {
-  const { ground, histories } = await historyJustEnabled();
-  await ground.edit({ standby: standbySpec });
+  const { env, histories } = await historyJustEnabled();
+  await env.edit({ standby: standbySpec });
   for (let pass = 0; pass < 3; pass += 1) await histories.pass();
-  const { items: bases } = await ground.others.list(etcdSnapshots, {});
-  expect([await ground.recorders(), bases, await ground.verdict()]).toEqual([[], [], 'False Standby']);
-  await ground.patchClusterStatus({ standby: { phase: 'TakenOver' } });
+  const { items: bases } = await env.others.list(etcdSnapshots, {});
+  expect([await env.recorders(), bases, await env.verdict()]).toEqual([[], [], 'False Standby']);
+  await env.patchClusterStatus({ standby: { phase: 'TakenOver' } });
   await histories.pass();
-  expect(await ground.recorders()).toHaveLength(1);
+  expect(await env.recorders()).toHaveLength(1);
 });
 
 test('an EtcdUser waits', () => {

@@ -10,13 +10,13 @@ import { untilSettled } from '../../../support/loop/loop-end.ts';
 import { at, TestEnv, TestOperator } from '../../../support/loop/loop.ts';
 
 async function settled(forgotten: string[]) {
-  const ground = new TestEnv();
-  await ground.create(3);
-  await untilSettled(ground, new TestOperator(ground));
-  const { kube, etcd } = ground;
+  const env = new TestEnv();
+  await env.create(3);
+  await untilSettled(env, new TestOperator(env));
+  const { kube, etcd } = env;
   etcd.forget = (host?: string) => void forgotten.push(host ?? '');
   const ports: Ports = {
-    sources: { feeders: feederClient, kube, etcd, settings, agents: agentSource, now: () => ground.now },
+    sources: { feeders: feederClient, kube, etcd, settings, agents: agentSource, now: () => env.now },
     actors: { feeders: feederClient, kube, etcd, mayWrite: () => undefined, onStep: () => undefined },
     memory: new ClusterMemory(() => false),
     later: () => undefined,
@@ -26,17 +26,17 @@ async function settled(forgotten: string[]) {
   };
   const pass = () => reconcileCluster(ports, `${at.namespace}/${at.name}`);
   await pass();
-  const members = (await ground.cluster()).status?.members ?? [];
-  return { ground, pass, addresses: members.map((m) => ground.kubelet.addressOf(m.name)) };
+  const members = (await env.cluster()).status?.members ?? [];
+  return { env, pass, addresses: members.map((m) => env.kubelet.addressOf(m.name)) };
 }
 
 test('after a Pod was replaced, the operator closes the old connection once', async () => {
   const forgotten: string[] = [];
-  const { ground, pass, addresses } = await settled(forgotten);
+  const { env, pass, addresses } = await settled(forgotten);
   expect(forgotten).toEqual([]);
-  await ground.deletePods();
+  await env.deletePods();
   for (let i = 0; i < 10; i += 1) {
-    await ground.moves();
+    await env.moves();
     await pass();
   }
   expect(forgotten.sort()).toEqual([...addresses].sort());
@@ -44,8 +44,8 @@ test('after a Pod was replaced, the operator closes the old connection once', as
 
 test('after the EtcdCluster was deleted, the operator closes all connections', async () => {
   const forgotten: string[] = [];
-  const { ground, pass, addresses } = await settled(forgotten);
-  ground.others.remove(etcdClusters, at);
+  const { env, pass, addresses } = await settled(forgotten);
+  env.others.remove(etcdClusters, at);
   await pass();
   expect(forgotten.sort()).toEqual([...addresses].sort());
 });

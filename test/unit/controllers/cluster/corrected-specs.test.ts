@@ -9,37 +9,33 @@ import { exampleSpec, type SpecChanges } from './desired/example.ts';
 const noImage = { reason: 'ErrImagePull', message: 'not found' };
 
 const namesOf = (objects: readonly KubeObject[]) => objects.map(({ metadata }) => metadata?.name);
-const claimNames = async (ground: TestEnv) => namesOf((await ground.others.list(claimKind, {})).items);
+const claimNames = async (env: TestEnv) => namesOf((await env.others.list(claimKind, {})).items);
 
 /** A cluster whose first members cannot start, and that has waited for a while. */
 async function waiting(wrong: SpecChanges): Promise<TestEnv> {
-  const ground = new TestEnv();
-  ground.kubelet.breakNew(noImage);
-  await ground.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec(wrong) });
-  const operator = new TestOperator(ground);
-  await reconcileUntil(
-    ground,
-    operator,
-    async () => (await ground.cluster()).status?.plan?.reason === 'WaitingForMembers',
-  );
-  return ground;
+  const env = new TestEnv();
+  env.kubelet.breakNew(noImage);
+  await env.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec(wrong) });
+  const operator = new TestOperator(env);
+  await reconcileUntil(env, operator, async () => (await env.cluster()).status?.plan?.reason === 'WaitingForMembers');
+  return env;
 }
 
-async function correct(ground: TestEnv, spec: SpecChanges): Promise<void> {
-  ground.kubelet.breakNew(undefined);
-  for (const name of await claimNames(ground)) ground.kubelet.mend(name ?? '');
-  await ground.others.patch(etcdClusters, at, { metadata: {}, spec });
+async function correct(env: TestEnv, spec: SpecChanges): Promise<void> {
+  env.kubelet.breakNew(undefined);
+  for (const name of await claimNames(env)) env.kubelet.mend(name ?? '');
+  await env.others.patch(etcdClusters, at, { metadata: {}, spec });
 }
 
 test('a wrong image: the members get new Pods, and keep their PVCs', async () => {
-  const ground = await waiting({ image: { repository: 'example.org/ectd', pullPolicy: 'Always' } });
-  const before = await claimNames(ground);
-  await correct(ground, { image: { repository: 'example.org/etcd', pullPolicy: 'Always' } });
-  await untilSettled(ground, new TestOperator(ground));
-  expect(await claimNames(ground)).toEqual(before);
-  const images = (await ground.others.list(podKind, {})).items.map(({ spec }) => spec?.containers[0]?.image);
+  const env = await waiting({ image: { repository: 'example.org/ectd', pullPolicy: 'Always' } });
+  const before = await claimNames(env);
+  await correct(env, { image: { repository: 'example.org/etcd', pullPolicy: 'Always' } });
+  await untilSettled(env, new TestOperator(env));
+  expect(await claimNames(env)).toEqual(before);
+  const images = (await env.others.list(podKind, {})).items.map(({ spec }) => spec?.containers[0]?.image);
   expect(new Set(images)).toEqual(new Set(['example.org/etcd:v3.6.16']));
-  await expectCompleteCluster(ground, 3);
+  await expectCompleteCluster(env, 3);
 });
 
 describe('what a PVC or a name cannot follow needs other members', () => {
@@ -50,25 +46,25 @@ describe('what a PVC or a name cannot follow needs other members', () => {
     ['a wrong class', { storage: { storageClassName: 'fsat' } }, { storage: { storageClassName: 'fast' } }],
     ['volumes that are too large', { storage: { size: '800Gi' } }, { storage: { size: '8Gi' } }],
   ])('%s', async (_, wrong, right) => {
-    const ground = await waiting(wrong);
-    const before = await claimNames(ground);
-    await correct(ground, right);
-    await untilSettled(ground, new TestOperator(ground));
-    const after = await claimNames(ground);
+    const env = await waiting(wrong);
+    const before = await claimNames(env);
+    await correct(env, right);
+    await untilSettled(env, new TestOperator(env));
+    const after = await claimNames(env);
     expect(after.filter((name) => before.includes(name))).toEqual([]);
-    await expectCompleteCluster(ground, 3);
+    await expectCompleteCluster(env, 3);
   });
 
   test('the operator can stop at any write', async () => {
     for (let n = 1; ; n += 1) {
       for (const when of ['before', 'after'] as const) {
-        const ground = await waiting({ version: '3.6.99' });
-        await correct(ground, { version: '3.6.16' });
-        const first = new TestOperator(ground, stopAtWrite(n, when));
-        await untilSettled(ground, first);
+        const env = await waiting({ version: '3.6.99' });
+        await correct(env, { version: '3.6.16' });
+        const first = new TestOperator(env, stopAtWrite(n, when));
+        await untilSettled(env, first);
         if (!first.isStopped) return;
-        await untilSettled(ground, new TestOperator(ground));
-        await expectCompleteCluster(ground, 3, `stopped ${when} write ${String(n)}`);
+        await untilSettled(env, new TestOperator(env));
+        await expectCompleteCluster(env, 3, `stopped ${when} write ${String(n)}`);
       }
     }
   });
@@ -79,18 +75,18 @@ describe('a cluster that runs', () => {
 
   /** New members cannot start, and the operator waits for them. */
   async function growing(wrong: SpecChanges): Promise<TestEnv> {
-    const ground = new TestEnv();
-    await ground.create(3);
-    const operator = new TestOperator(ground);
-    await untilSettled(ground, operator);
-    ground.kubelet.breakNew(noImage);
-    await ground.others.patch(etcdClusters, at, { metadata: {}, spec: wrong });
-    await reconcileUntil(ground, operator, async () => (await claimNames(ground)).length > 3);
+    const env = new TestEnv();
+    await env.create(3);
+    const operator = new TestOperator(env);
+    await untilSettled(env, operator);
+    env.kubelet.breakNew(noImage);
+    await env.others.patch(etcdClusters, at, { metadata: {}, spec: wrong });
+    await reconcileUntil(env, operator, async () => (await claimNames(env)).length > 3);
     for (let n = 0; n < 5; n += 1) {
       await operator.pass();
-      await ground.moves();
+      await env.moves();
     }
-    return ground;
+    return env;
   }
 
   test.each<[string, number, SpecChanges, object]>([
@@ -98,16 +94,16 @@ describe('a cluster that runs', () => {
     ['grows with a wrong class', 5, { size: 5, storage: { storageClassName: 'fsat' } }, { storageClassName: null }],
     ['grows with volumes that are too large', 5, { size: 5, storage: { size: '800Gi' } }, { size: '8Gi' }],
   ])('%s', async (_, size, wrong, right) => {
-    const ground = await growing(wrong);
-    const before = await claimNames(ground);
-    await correct(ground, { storage: right });
-    await untilSettled(ground, new TestOperator(ground));
-    const wanted = (await ground.cluster()).spec.storage;
-    const made = (await ground.others.list(claimKind, {})).items.filter(
+    const env = await growing(wrong);
+    const before = await claimNames(env);
+    await correct(env, { storage: right });
+    await untilSettled(env, new TestOperator(env));
+    const wanted = (await env.cluster()).spec.storage;
+    const made = (await env.others.list(claimKind, {})).items.filter(
       ({ metadata }) => !before.includes(metadata?.name ?? ''),
     );
     expect(made).toHaveLength(size === 5 ? 2 : 3);
     expect(made.map(({ spec }) => spec?.storageClassName)).toEqual(made.map(() => wanted.storageClassName));
-    await expectCompleteCluster(ground, size);
+    await expectCompleteCluster(env, size);
   });
 });

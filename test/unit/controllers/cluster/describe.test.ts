@@ -24,9 +24,9 @@ async function sceneOf(situation: Situation): Promise<Scene> {
   return scene;
 }
 
-async function textOf({ ground, events, operator: { accessDenied } }: Scene): Promise<string> {
+async function textOf({ env, events, operator: { accessDenied } }: Scene): Promise<string> {
   const elsewhere = accessDenied === undefined ? '' : `The log, /readyz and a metric say: ${accessDenied}\n\n`;
-  return `${elsewhere}${describe({ cluster: await ground.cluster(), events, now: ground.now })}\n`;
+  return `${elsewhere}${describe({ cluster: await env.cluster(), events, now: env.now })}\n`;
 }
 
 group('kubectl describe', () => {

@@ -15,12 +15,12 @@ import { untilSettled } from '../../../support/loop/loop-end.ts';
 import { at, TestEnv, interceptedKube, TestOperator } from '../../../support/loop/loop.ts';
 
 test('when all Pods are deleted, the operator stops waiting for answers, and reports it', async () => {
-  const ground = new TestEnv();
-  await ground.create(3);
-  await untilSettled(ground, new TestOperator(ground));
-  const addresses = ((await ground.cluster()).status?.members ?? []).map((m) => ground.kubelet.addressOf(m.name));
-  ground.now = Date.now();
-  const { kube, etcd } = ground;
+  const env = new TestEnv();
+  await env.create(3);
+  await untilSettled(env, new TestOperator(env));
+  const addresses = ((await env.cluster()).status?.members ?? []).map((m) => env.kubelet.addressOf(m.name));
+  env.now = Date.now();
+  const { kube, etcd } = env;
   const asked = Promise.withResolvers<void>();
   const reported = Promise.withResolvers<void>();
   const forgotten = new Set<string>();
@@ -52,41 +52,41 @@ test('when all Pods are deleted, the operator stops waiting for answers, and rep
     metrics: createMetrics(),
   });
   await asked.promise;
-  await ground.deletePods();
+  await env.deletePods();
   await reported.promise;
-  expect((await ground.cluster()).status?.plan?.reason).toBe('WaitingForDeletedPods');
+  expect((await env.cluster()).status?.plan?.reason).toBe('WaitingForDeletedPods');
   expect([...forgotten].sort()).toEqual(addresses.sort());
   await controller.stop();
 });
 
 test('while a Pod is missing, the operator does not wait for members that start', async () => {
-  const ground = new TestEnv();
-  await ground.create(3);
-  const operator = new TestOperator(ground);
-  await untilSettled(ground, operator);
+  const env = new TestEnv();
+  await env.create(3);
+  const operator = new TestOperator(env);
+  await untilSettled(env, operator);
   const deadlines: (number | undefined)[] = [];
-  const status = ground.etcd.status.bind(ground.etcd);
+  const status = env.etcd.status.bind(env.etcd);
   const etcd: Pick<Etcd, 'status'> = {
     status(to, milliseconds) {
       deadlines.push(milliseconds);
       return status(to);
     },
   };
-  Object.assign(ground.etcd, etcd);
+  Object.assign(env.etcd, etcd);
   const asked = async () => {
     deadlines.length = 0;
     await operator.pass();
     return deadlines;
   };
-  const [started, missing] = (await ground.others.list(podKind, {})).items;
-  const startedAt = new Date(ground.now).toISOString();
+  const [started, missing] = (await env.others.list(podKind, {})).items;
+  const startedAt = new Date(env.now).toISOString();
   const containerStatuses = [{ ...started?.status?.containerStatuses?.[0], state: { running: { startedAt } } }];
   const justStarted = { metadata: {}, status: { containerStatuses } };
-  await ground.others.patch(podKind, { ...at, ...started?.metadata }, justStarted, 'status');
+  await env.others.patch(podKind, { ...at, ...started?.metadata }, justStarted, 'status');
   expect(await asked()).toEqual([undefined, undefined, undefined]);
-  ground.others.remove(podKind, { ...at, ...missing?.metadata });
+  env.others.remove(podKind, { ...at, ...missing?.metadata });
   expect((await asked()).slice(0, 2)).toEqual([100, undefined]);
-  ground.now += 10_000;
+  env.now += 10_000;
   expect((await asked()).slice(0, 2)).toEqual([undefined, undefined]);
 });
 

@@ -5,33 +5,33 @@ import { expectCompleteCluster, untilSettled, reconcileUntil } from '../../../su
 import { TestEnv, TestOperator } from '../../../support/loop/loop.ts';
 
 test('the operator does not repeat an act if the cluster has changed since the look', async () => {
-  const ground = new TestEnv();
-  await ground.create(1);
-  await untilSettled(ground, new TestOperator(ground));
-  await ground.resize(3);
+  const env = new TestEnv();
+  await env.create(1);
+  await untilSettled(env, new TestOperator(env));
+  await env.resize(3);
   let refuses = true;
-  const operator = new TestOperator(ground, async (write, go) => {
+  const operator = new TestOperator(env, async (write, go) => {
     if (write === 'addLearner' && refuses) throw new EtcdError('UnhealthyCluster', 'etcdserver: unhealthy cluster');
     return go();
   });
   const tries = () => operator.writes.filter((write) => write === 'addLearner').length;
-  await reconcileUntil(ground, operator, () => Promise.resolve(tries() >= 3));
+  await reconcileUntil(env, operator, () => Promise.resolve(tries() >= 3));
   refuses = false;
 
   const before = tries();
-  duringTheNextLook(ground, () => ground.resize(1));
+  duringTheNextLook(env, () => env.resize(1));
   await operator.pass();
   expect({ tries: tries() - before, writes: operator.writes.slice(-1) }).toEqual({
     tries: 0,
     writes: ['apply EtcdCluster/status'],
   });
-  await untilSettled(ground, operator);
-  await expectCompleteCluster(ground, 1);
+  await untilSettled(env, operator);
+  await expectCompleteCluster(env, 1);
 });
 
 /** Runs after the reads of Kubernetes was read. */
-function duringTheNextLook(ground: TestEnv, happens: () => Promise<void>): void {
-  const { etcd } = ground;
+function duringTheNextLook(env: TestEnv, happens: () => Promise<void>): void {
+  const { etcd } = env;
   const status = etcd.status.bind(etcd);
   etcd.status = async (to) => {
     etcd.status = status;

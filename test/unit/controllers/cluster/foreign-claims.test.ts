@@ -52,36 +52,36 @@ describe('a claim that a person made under the name of a member', () => {
 });
 
 test('a copy of a claim, labels, latches and all, is not taken for the claim', async () => {
-  const ground = new TestEnv();
-  await ground.create(3);
-  const operator = new TestOperator(ground);
-  await untilSettled(ground, operator);
-  const name = (await ground.cluster()).status?.members?.[0]?.name ?? '';
-  await copyOf(ground, name);
+  const env = new TestEnv();
+  await env.create(3);
+  const operator = new TestOperator(env);
+  await untilSettled(env, operator);
+  const name = (await env.cluster()).status?.members?.[0]?.name ?? '';
+  await copyOf(env, name);
 
-  const before = await podUID(ground, name);
-  await ground.others.delete(podKind, { ...at, name }, before ?? '');
-  await reconcileUntil(ground, operator, async () => {
-    const after = await podUID(ground, name);
+  const before = await podUID(env, name);
+  await env.others.delete(podKind, { ...at, name }, before ?? '');
+  await reconcileUntil(env, operator, async () => {
+    const after = await podUID(env, name);
     return after !== undefined && after !== before;
   });
-  await untilSettled(ground, operator);
-  const names = (await ground.others.list(claimKind, { namespace: at.namespace })).items.map((c) => c.metadata?.name);
+  await untilSettled(env, operator);
+  const names = (await env.others.list(claimKind, { namespace: at.namespace })).items.map((c) => c.metadata?.name);
   expect(names).toContain(name);
   expect(names).toContain('a-copy');
   expect(names).toHaveLength(4);
 });
 
 /** As a tool that restores claims makes them. */
-async function copyOf(ground: TestEnv, name: string): Promise<void> {
-  const { metadata, spec = {} } = await ground.others.get(claimKind, { ...at, name });
+async function copyOf(env: TestEnv, name: string): Promise<void> {
+  const { metadata, spec = {} } = await env.others.get(claimKind, { ...at, name });
   const { labels: own = {}, annotations: notes = {}, uid } = metadata ?? {};
   expect(own[labels.member]).toBe(name);
   expect(notes[annotations.claimUID]).toBe(uid);
-  await ground.others.create(claimKind, { metadata: { ...at, name: 'a-copy', labels: own, annotations: notes }, spec });
+  await env.others.create(claimKind, { metadata: { ...at, name: 'a-copy', labels: own, annotations: notes }, spec });
 }
 
-async function podUID(ground: TestEnv, name: string): Promise<string | undefined> {
-  const { items } = await ground.others.list(podKind, { namespace: at.namespace });
+async function podUID(env: TestEnv, name: string): Promise<string | undefined> {
+  const { items } = await env.others.list(podKind, { namespace: at.namespace });
   return items.find(({ metadata }) => metadata?.name === name)?.metadata?.uid;
 }

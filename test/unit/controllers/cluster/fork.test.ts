@@ -1,4 +1,4 @@
-// The tests of the loop go on from copies of a ground: one that forgot something, or shared it, would be another world than the one stopped.
+// The tests of the loop go on from copies of an environment: one that forgot something, or shared it, would be another world than the one stopped.
 import { expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../src/crd/kinds.ts';
 import {
@@ -29,9 +29,9 @@ const kinds: readonly Kind<KubeObject>[] = [
   nodeKind,
 ];
 
-async function all(ground: TestEnv): Promise<unknown> {
-  const { kube, kubelet, etcd, now } = ground;
-  const objects = await Promise.all(kinds.map((kind) => ground.others.list(kind, {})));
+async function all(env: TestEnv): Promise<unknown> {
+  const { kube, kubelet, etcd, now } = env;
+  const objects = await Promise.all(kinds.map((kind) => env.others.list(kind, {})));
   const { violations, exits, failedStarts } = etcd;
   const hosts = objects[1]?.items.map(({ metadata }) => kubelet.addressOf(metadata?.name ?? ''));
   const statuses = await Promise.allSettled((hosts ?? []).map((host) => etcd.status({ host, serverName: host })));
@@ -40,35 +40,35 @@ async function all(ground: TestEnv): Promise<unknown> {
 }
 
 /** An observation of an operator that remembers nothing, and a second of everybody else. */
-async function step(ground: TestEnv, i: number): Promise<void> {
+async function step(env: TestEnv, i: number): Promise<void> {
   let count = i * 10;
   const random = (bytes: number) => new Uint8Array(bytes).fill((count += 1));
-  await new TestOperator(ground, undefined, { random }).pass();
-  await ground.moves();
+  await new TestOperator(env, undefined, { random }).pass();
+  await env.moves();
 }
 
-async function lose(ground: TestEnv): Promise<void> {
-  const name = (await ground.cluster()).status?.members?.[0]?.name ?? '';
-  await ground.others.delete(claimKind, { ...at, name }, '');
-  await ground.others.delete(podKind, { ...at, name }, '');
+async function lose(env: TestEnv): Promise<void> {
+  const name = (await env.cluster()).status?.members?.[0]?.name ?? '';
+  await env.others.delete(claimKind, { ...at, name }, '');
+  await env.others.delete(podKind, { ...at, name }, '');
 }
 
-const events: Readonly<Record<number, (ground: TestEnv) => Promise<void>>> = {
-  20: (ground) => editSpec(ground, { version: '3.6.16' }),
-  45: (ground) => lose(ground),
-  60: (ground) => editSpec(ground, { size: 5 }),
+const events: Readonly<Record<number, (env: TestEnv) => Promise<void>>> = {
+  20: (env) => editSpec(env, { version: '3.6.16' }),
+  45: (env) => lose(env),
+  60: (env) => editSpec(env, { size: 5 }),
 };
 
-test('a copy of a ground goes on as the ground does, and neither of them notices the other', async () => {
-  const ground = new TestEnv();
-  ground.kubelet.nodes = 3;
-  await createCluster(ground, { size: 3, version: '3.5.35' });
+test('a copy of an environment goes on as the environment does, and neither of them notices the other', async () => {
+  const env = new TestEnv();
+  env.kubelet.nodes = 3;
+  await createCluster(env, { size: 3, version: '3.5.35' });
   for (let i = 1; i < 80; i += 1) {
-    await events[i]?.(ground);
-    const copy = new TestEnv(ground);
+    await events[i]?.(env);
+    const copy = new TestEnv(env);
     await step(copy, i);
-    await step(ground, i);
-    expect(await all(copy)).toEqual(await all(ground));
+    await step(env, i);
+    expect(await all(copy)).toEqual(await all(env));
   }
 });
 

@@ -50,41 +50,41 @@ test('an old note never says that the cluster is backed up', () => {
 });
 
 test('the status has the range of the note, and keeps it without a note', async () => {
-  const ground = new TestEnv();
-  await createSettled(ground, { size: 1, backup });
+  const env = new TestEnv();
+  await createSettled(env, { size: 1, backup });
   const range = { from: '2026-01-01T00:00:00Z', until: '2026-01-01T01:00:00Z' };
-  const its = { [labels.cluster]: at.name, [labels.clusterUID]: (await ground.cluster()).metadata?.uid ?? '' };
+  const its = { [labels.cluster]: at.name, [labels.clusterUID]: (await env.cluster()).metadata?.uid ?? '' };
   const metadata = { ...at, name: historyNoteName(at.name), labels: its };
-  const data = { [historyNoteKey]: JSON.stringify({ at: ground.now, backup: range, verdict: onTime }) };
+  const data = { [historyNoteKey]: JSON.stringify({ at: env.now, backup: range, verdict: onTime }) };
   const statusNow = async () => {
-    await new TestOperator(ground).pass();
-    const { status } = await ground.cluster();
+    await new TestOperator(env).pass();
+    const { status } = await env.cluster();
     return [status?.backup, status?.conditions?.find(({ type }) => type === 'BackedUp')?.reason, status?.plan?.kind];
   };
-  await ground.others.create(configMapKind, { metadata, data });
+  await env.others.create(configMapKind, { metadata, data });
   expect(await statusNow()).toEqual([range, 'HistoryOnTime', 'Settled']);
-  ground.others.remove(configMapKind, metadata);
+  env.others.remove(configMapKind, metadata);
   expect(await statusNow()).toEqual([range, 'HistoryUnknown', 'Settled']);
 });
 
 test('the history learns of a member with other data, and of its last good revision', async () => {
-  const ground = new TestEnv();
-  await createSettled(ground, { size: 3, backup });
-  const operator = new TestOperator(ground);
-  await compactTwice(ground, operator);
-  const { equalRevision } = (await ground.cluster()).status?.integrity ?? {};
+  const env = new TestEnv();
+  await createSettled(env, { size: 3, backup });
+  const operator = new TestOperator(env);
+  await compactTwice(env, operator);
+  const { equalRevision } = (await env.cluster()).status?.integrity ?? {};
   expect(Number(equalRevision)).toBeGreaterThan(0);
-  const { name = '', id } = (await membersOf(ground)).find(({ leader }) => leader !== true) ?? {};
-  await corruptDisk(ground, name);
-  await compactTwice(ground, operator);
-  await reconcileUntil(ground, operator, async () => !(await membersOf(ground)).some((m) => m.name === name));
-  const { divergent = [] } = (await ground.cluster()).status?.integrity ?? {};
+  const { name = '', id } = (await membersOf(env)).find(({ leader }) => leader !== true) ?? {};
+  await corruptDisk(env, name);
+  await compactTwice(env, operator);
+  await reconcileUntil(env, operator, async () => !(await membersOf(env)).some((m) => m.name === name));
+  const { divergent = [] } = (await env.cluster()).status?.integrity ?? {};
   expect(divergent).toMatchObject([{ name, id, equalRevision }]);
 });
 
 test('without a history, compactions change nothing in the status', async () => {
-  const ground = new TestEnv();
-  await createSettled(ground, { size: 3 });
-  await compactTwice(ground, new TestOperator(ground));
-  expect((await ground.cluster()).status?.integrity?.equalRevision).toBeUndefined();
+  const env = new TestEnv();
+  await createSettled(env, { size: 3 });
+  await compactTwice(env, new TestOperator(env));
+  expect((await env.cluster()).status?.integrity?.equalRevision).toBeUndefined();
 });

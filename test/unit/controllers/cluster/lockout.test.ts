@@ -18,35 +18,35 @@ import { anyMember, authSpec, putPassword } from '../../../support/loop/users.ts
 import { exampleSpec } from './desired/example.ts';
 
 let all: PasswordOnlyCluster;
-let ground: TestEnv;
+let env: TestEnv;
 
 beforeEach(() => {
   all = new PasswordOnlyCluster();
-  ({ ground } = all);
+  ({ env } = all);
   all.check = all.expectServesPasswords;
 });
 
-const takeAway = async (entry: AuthEntry) => ground.etcd.changeAuthentication(await anyMember(ground), entry, false);
+const takeAway = async (entry: AuthEntry) => env.etcd.changeAuthentication(await anyMember(env), entry, false);
 
 const ofSecret = {
-  'is deleted': async () => ground.others.remove(secretKind, loginSecret),
-  'gets another password': () => putPassword(ground, 'chosen', loginSecret.name),
-  'is emptied': () => putPassword(ground, '', loginSecret.name),
-  'gets a password that is too long': () => putPassword(ground, 'x'.repeat(73), loginSecret.name),
+  'is deleted': async () => env.others.remove(secretKind, loginSecret),
+  'gets another password': () => putPassword(env, 'chosen', loginSecret.name),
+  'is emptied': () => putPassword(env, '', loginSecret.name),
+  'gets a password that is too long': () => putPassword(env, 'x'.repeat(73), loginSecret.name),
 };
 
 const ofUser = {
-  'gets another password': async () => ground.etcd.setPassword(await anyMember(ground), operatorUser, btoa('by hand')),
+  'gets another password': async () => env.etcd.setPassword(await anyMember(env), operatorUser, btoa('by hand')),
   'is deleted': () => takeAway({ kind: 'User', user: operatorUser }),
   'loses its role': () => takeAway({ kind: 'UserRole', user: operatorUser, role: 'root' }),
 };
 
 const podsNotIn = async (before: readonly string[]) =>
   (await all.podUIDs()).filter((uid) => !before.includes(uid)).length;
-const untilLockedOut = () => reconcileUntil(ground, all, async () => (await all.plan())?.reason === 'AuthenticationOn');
+const untilLockedOut = () => reconcileUntil(env, all, async () => (await all.plan())?.reason === 'AuthenticationOn');
 
 async function wait(passes: number): Promise<void> {
-  for (let n = 0; n < passes; n += 1) await all.pass().then(() => ground.moves());
+  for (let n = 0; n < passes; n += 1) await all.pass().then(() => env.moves());
 }
 
 describe('no member restarts', () => {
@@ -64,14 +64,14 @@ describe('no member restarts', () => {
   test('when the notes are deleted', async () => {
     await all.createSettled();
     const before = await all.podUIDs();
-    ground.others.remove(configMapKind, { ...at, name: 'shop-auth' });
+    env.others.remove(configMapKind, { ...at, name: 'shop-auth' });
     await all.settle();
     await all.expectLoggedIn();
     expect(await podsNotIn(before)).toBe(0);
   });
 
   test.each(Object.entries(ofUser))('when the user %s, and root has a password', async (_, change) => {
-    await putPassword(ground, 'of root', 'root');
+    await putPassword(env, 'of root', 'root');
     await all.createSettled({ auth: authSpec({ rootPasswordSecret: { name: 'root', key: 'password' } }) });
     const before = await all.podUIDs();
     await change();
@@ -96,7 +96,7 @@ describe('one member restarts twice', () => {
     async (peer) => {
       await all.createSettled({ tls: tlsSpec('Require', peer, { requireCertificate: false }) });
       const before = await all.podUIDs();
-      ground.others.remove(secretKind, loginSecret);
+      env.others.remove(secretKind, loginSecret);
       all.restartOperator();
       await all.settle();
       await all.expectLoggedIn();
@@ -118,8 +118,8 @@ describe('a person restarts a member', () => {
     await wait(40);
     expect([await podsNotIn(before), all.logins.tried.length - tried]).toEqual([0, 2]);
     const [, name = ''] = /delete pod (\S+)`/.exec((await all.plan())?.action ?? '') ?? [];
-    const { metadata } = await ground.others.get(podKind, { ...at, name });
-    await ground.others.delete(podKind, { ...at, name }, metadata?.uid ?? '');
+    const { metadata } = await env.others.get(podKind, { ...at, name });
+    await env.others.delete(podKind, { ...at, name }, metadata?.uid ?? '');
     await all.settle();
     await all.expectLoggedIn(before.length);
   });
@@ -128,7 +128,7 @@ describe('a person restarts a member', () => {
     await all.createSettled();
     const before = await all.podUIDs();
     await ofUser['gets another password']();
-    ground.etcd.cutOff((await all.pods()).at(-1)?.ip ?? '');
+    env.etcd.cutOff((await all.pods()).at(-1)?.ip ?? '');
     await untilLockedOut();
     await wait(5);
     expect(await podsNotIn(before)).toBe(0);
@@ -144,32 +144,32 @@ test('a member in memory never restarts for the operator, and the earlier passwo
   await untilLockedOut();
   await wait(5);
   expect((await all.plan())?.action).toContain('put the earlier password back');
-  await putPassword(ground, password, loginSecret.name);
+  await putPassword(env, password, loginSecret.name);
   await all.settle();
   await all.expectLoggedIn();
   expect(await podsNotIn(before)).toBe(0);
 });
 
 test('after a lost quorum, the operator gets into the recovered data without its old password', async () => {
-  ground.kubelet.nodes = 4;
-  await addOperatorPod(ground);
+  env.kubelet.nodes = 4;
+  await addOperatorPod(env);
   await all.createSettled();
-  const { clusterID = '', members = [] } = (await ground.cluster()).status ?? {};
+  const { clusterID = '', members = [] } = (await env.cluster()).status ?? {};
   for (const { name } of members.slice(0, 2)) {
-    ground.others.remove(claimKind, { ...at, name });
-    ground.others.remove(podKind, { ...at, name });
+    env.others.remove(claimKind, { ...at, name });
+    env.others.remove(podKind, { ...at, name });
   }
-  ground.others.remove(secretKind, loginSecret);
+  env.others.remove(secretKind, loginSecret);
   all.restartOperator();
-  await reconcileUntil(ground, all, async () => (await ground.cluster()).status?.quorumLoss?.lost.length === 2);
-  await createOperation(ground, 'go-on', { type: 'RecoverQuorum', clusterID });
-  const operations = new OperationControllerHarness(ground);
-  await reconcileUntil(ground, { isStopped: false, pass: () => all.pass().then(() => operations.pass()) }, () =>
-    isDone(ground, 'go-on'),
+  await reconcileUntil(env, all, async () => (await env.cluster()).status?.quorumLoss?.lost.length === 2);
+  await createOperation(env, 'go-on', { type: 'RecoverQuorum', clusterID });
+  const operations = new OperationControllerHarness(env);
+  await reconcileUntil(env, { isStopped: false, pass: () => all.pass().then(() => operations.pass()) }, () =>
+    isDone(env, 'go-on'),
   );
-  await untilSettled(ground, all);
+  await untilSettled(env, all);
   expect((await all.pods()).map((pod) => pod.withoutCertificates)).toEqual([true, true, true]);
-  expect((await ground.cluster()).status?.auth).toEqual({ enabled: true });
+  expect((await env.cluster()).status?.auth).toEqual({ enabled: true });
   expect(all.logins.tried).not.toEqual([]);
 });
 
@@ -183,13 +183,13 @@ describe.each<[string, readonly AuthEntry[]]>([
   ['without the user of the operator', [...rootEntries, { kind: 'Enabled' }]],
 ])('a snapshot %s', (_, entries) => {
   beforeEach(async () => {
-    await addOperatorPod(ground);
-    await addSnapshot(ground);
+    await addOperatorPod(env);
+    await addSnapshot(env);
     all.check = async () => {
       await all.expectServesPasswords();
       expect((await all.plan())?.reason).not.toBe('AuthenticationOn');
-      for (const { metadata } of (await ground.others.list(claimKind, at)).items) {
-        const disk = await ground.kubelet.diskOf(metadata?.name ?? '').catch(() => undefined);
+      for (const { metadata } of (await env.others.list(claimKind, at)).items) {
+        const disk = await env.kubelet.diskOf(metadata?.name ?? '').catch(() => undefined);
         if (disk === undefined || disk.log.at(-1) !== snapshotEntries.at(-1)) continue;
         disk.log = [
           ...disk.log,
@@ -207,14 +207,14 @@ describe.each<[string, readonly AuthEntry[]]>([
 
   test('replaces the data of a running cluster', async () => {
     await all.createSettled();
-    const { clusterID = '' } = (await ground.cluster()).status ?? {};
-    await createOperation(ground, 'back', { type: 'Restore', clusterID, restore: fromSnapshot });
-    const operations = new OperationControllerHarness(ground);
-    await reconcileUntil(ground, { isStopped: false, pass: () => all.pass().then(() => operations.pass()) }, () =>
-      isDone(ground, 'back'),
+    const { clusterID = '' } = (await env.cluster()).status ?? {};
+    await createOperation(env, 'back', { type: 'Restore', clusterID, restore: fromSnapshot });
+    const operations = new OperationControllerHarness(env);
+    await reconcileUntil(env, { isStopped: false, pass: () => all.pass().then(() => operations.pass()) }, () =>
+      isDone(env, 'back'),
     );
-    await untilSettled(ground, all);
-    const log = ground.etcd.logOf((await anyMember(ground)).host);
+    await untilSettled(env, all);
+    const log = env.etcd.logOf((await anyMember(env)).host);
     expect(log).toEqual(expect.arrayContaining([...snapshotEntries]));
     expect(acceptsRootPassword(log, { user: operatorUser, password: await all.password() })).toBe(true);
     expect((await all.pods()).map((pod) => pod.withoutCertificates)).toEqual([true, true, true]);
@@ -224,8 +224,8 @@ describe.each<[string, readonly AuthEntry[]]>([
 test('a cluster that continues with retained PVCs gets a new password', async () => {
   await all.createSettled();
   const password = await all.password();
-  await deleteCluster(ground, 'Background');
-  while ((await clusterOf(ground)) !== undefined || (await all.pods()).length > 0) await wait(1);
+  await deleteCluster(env, 'Background');
+  while ((await clusterOf(env)) !== undefined || (await all.pods()).length > 0) await wait(1);
   all.restartOperator();
   await all.createSettled({ bootstrap: { retainedClaims: 'Adopt' } });
   await all.expectLoggedIn();
@@ -234,11 +234,11 @@ test('a cluster that continues with retained PVCs gets a new password', async ()
 
 test('a cluster that wakes up needs no certificate', async () => {
   await all.createSettled();
-  await editSpec(ground, { size: 0 });
-  await untilSettled(ground, all);
+  await editSpec(env, { size: 0 });
+  await untilSettled(env, all);
   all.restartOperator();
   all.check = async () => expect((await all.pods()).filter((pod) => !pod.withoutCertificates)).toEqual([]);
-  await editSpec(ground, { size: 3 });
-  await untilSettled(ground, all);
+  await editSpec(env, { size: 3 });
+  await untilSettled(env, all);
   await all.expectLoggedIn();
 });

@@ -12,17 +12,17 @@ import { addOperatorPod, addSnapshot } from '../../../support/loop/restored.ts';
 import { authSpec, putPassword } from '../../../support/loop/users.ts';
 
 let all: PasswordOnlyCluster;
-let ground: TestEnv;
+let env: TestEnv;
 
 beforeEach(() => {
   all = new PasswordOnlyCluster();
-  ({ ground } = all);
+  ({ env } = all);
 });
 
 /** No Service sends a client to a member that asks for neither a certificate nor a user. */
 async function isClosed(): Promise<void> {
   const running = (await all.pods()).filter((pod) => pod.withoutCertificates && pod.inQuorum && !pod.deleting);
-  expect(running.filter(({ ip = '' }) => !isAuthOn(ground.etcd.logOf(ip)))).toEqual([]);
+  expect(running.filter(({ ip = '' }) => !isAuthOn(env.etcd.logOf(ip)))).toEqual([]);
 }
 
 describe('one edit turns authentication on and certificates off', () => {
@@ -31,20 +31,20 @@ describe('one edit turns authentication on and certificates off', () => {
   test.each([1, 3])('each of %d members restarts once, after authentication is on', async (size) => {
     await all.createSettled({ size, tls: clientTLS(true), auth: authSpec({ enabled: false }) });
     all.check = isClosed;
-    await editSpec(ground, change);
-    await untilSettled(ground, all);
+    await editSpec(env, change);
+    await untilSettled(env, all);
     await all.expectLoggedIn(size);
     expect(all.operator.writes.filter((write) => /^(evict|delete) Pod$/.test(write))).toHaveLength(size);
   });
 
   test('while a password is missing, members ask for certificates and serve their clients', async () => {
     await all.createSettled({ tls: clientTLS(true), auth: authSpec({ enabled: false }) });
-    ground.others.remove(secretKind, { ...at, name: 'login' });
+    env.others.remove(secretKind, { ...at, name: 'login' });
     all.check = isClosed;
-    await editSpec(ground, { ...change, size: 5 });
-    await reconcileUntil(ground, all, async () => (await all.plan())?.reason === 'PasswordMissing');
+    await editSpec(env, { ...change, size: 5 });
+    await reconcileUntil(env, all, async () => (await all.plan())?.reason === 'PasswordMissing');
     expect((await all.pods()).filter((pod) => pod.inQuorum && !pod.withoutCertificates)).toHaveLength(5);
-    await putPassword(ground, 'secret');
+    await putPassword(env, 'secret');
     await all.settle();
     await all.expectLoggedIn(5);
   });
@@ -52,13 +52,13 @@ describe('one edit turns authentication on and certificates off', () => {
 
 describe('a snapshot without authentication', () => {
   beforeEach(async () => {
-    await addOperatorPod(ground);
-    await addSnapshot(ground);
+    await addOperatorPod(env);
+    await addSnapshot(env);
   });
 
   test.each([1, 3])('starts a cluster of %d', async (size) => {
     all.check = async () => {
-      const { auth } = { ...(await ground.cluster()).status };
+      const { auth } = { ...(await env.cluster()).status };
       expect((await all.pods()).filter((pod) => pod.withoutCertificates && auth?.enabled !== true)).toEqual([]);
     };
     await all.createSettled({ size, bootstrap: { restore: fromSnapshot } });
@@ -68,33 +68,33 @@ describe('a snapshot without authentication', () => {
   test('replaces the data of a running cluster', async () => {
     await all.createSettled();
     all.check = isClosed;
-    const { clusterID = '' } = (await ground.cluster()).status ?? {};
-    await createOperation(ground, 'back', { type: 'Restore', clusterID, restore: fromSnapshot });
-    const operations = new OperationControllerHarness(ground);
-    await reconcileUntil(ground, { isStopped: false, pass: () => all.pass().then(() => operations.pass()) }, () =>
-      isDone(ground, 'back'),
+    const { clusterID = '' } = (await env.cluster()).status ?? {};
+    await createOperation(env, 'back', { type: 'Restore', clusterID, restore: fromSnapshot });
+    const operations = new OperationControllerHarness(env);
+    await reconcileUntil(env, { isStopped: false, pass: () => all.pass().then(() => operations.pass()) }, () =>
+      isDone(env, 'back'),
     );
-    await untilSettled(ground, all);
+    await untilSettled(env, all);
     expect((await all.pods()).map((pod) => pod.withoutCertificates)).toEqual([true, true, true]);
   });
 });
 
 test.each([1, 3])('a cluster of %d wakes up after its login Secret was deleted', async (size) => {
   await all.createSettled({ size });
-  await editSpec(ground, { size: 0 });
-  await untilSettled(ground, all);
-  ground.others.remove(secretKind, loginSecret);
+  await editSpec(env, { size: 0 });
+  await untilSettled(env, all);
+  env.others.remove(secretKind, loginSecret);
   all.restartOperator();
   all.check = all.expectServesPasswords;
-  await editSpec(ground, { size });
-  await untilSettled(ground, all);
+  await editSpec(env, { size });
+  await untilSettled(env, all);
   await all.expectLoggedIn(size);
 });
 
 test('the only member goes from 3.4 to 3.5, and serves passwords all the time', async () => {
   await all.createSettled({ size: 1, version: '3.4.31' });
   all.check = all.expectServesPasswords;
-  await editSpec(ground, { version: '3.5.37' });
-  await untilSettled(ground, all);
+  await editSpec(env, { version: '3.5.37' });
+  await untilSettled(env, all);
   await all.expectLoggedIn(1);
 });

@@ -19,11 +19,11 @@ import {
 } from '../../../support/loop/users.ts';
 
 let all: PasswordOnlyCluster;
-let ground: TestEnv;
+let env: TestEnv;
 
 beforeEach(() => {
   all = new PasswordOnlyCluster();
-  ({ ground } = all);
+  ({ env } = all);
 });
 
 const asRoot = `UserRole ${operatorUser} root`;
@@ -39,44 +39,44 @@ describe('a new cluster', () => {
     await all.createSettled();
     await all.expectLoggedIn();
     expect(await all.password()).toMatch(/^[\w-]{43}$/);
-    expect(await passwordOf(ground, 'root')).toBeUndefined();
+    expect(await passwordOf(env, 'root')).toBeUndefined();
     expect([restarts(), all.operator.errors]).toEqual([0, []]);
   });
 
   test('has the password in its Secret only', async () => {
     await all.createSettled();
-    const found = (await ground.others.list(secretKind, at)).items.filter(
+    const found = (await env.others.list(secretKind, at)).items.filter(
       (each) => each.metadata?.name === loginSecret.name,
     );
-    const seen = all.operator.memory.beginObservation('prod/shop', ground.now).last;
+    const seen = all.operator.memory.beginObservation('prod/shop', env.now).last;
     expect(seen?.login?.version).toBeTruthy();
-    expect(findLeakedSecrets(JSON.stringify([seen, await ground.cluster(), all.operator.events]), found)).toEqual([]);
+    expect(findLeakedSecrets(JSON.stringify([seen, await env.cluster(), all.operator.events]), found)).toEqual([]);
     expect(found[0]?.metadata?.ownerReferences).toMatchObject([{ kind: 'EtcdCluster', name: 'shop' }]);
   });
 
   test('causes no login and no write while it is settled', async () => {
     await all.createSettled();
     const before = [all.logins.tried.length, all.operator.writes.filter((write) => !write.includes('status')).length];
-    for (let n = 0; n < 30; n += 1) await all.pass().then(() => ground.moves());
+    for (let n = 0; n < 30; n += 1) await all.pass().then(() => env.moves());
     expect([all.logins.tried.length, all.operator.writes.filter((write) => !write.includes('status')).length]).toEqual(
       before,
     );
   });
 
   test('keeps authentication off while a Secret of others has the name of that of the operator', async () => {
-    const { metadata } = await ground.others.create(secretKind, { metadata: { ...at, name: 'app' } });
+    const { metadata } = await env.others.create(secretKind, { metadata: { ...at, name: 'app' } });
     const ownerReferences = [{ apiVersion: 'v1', kind: 'Secret', name: 'app', uid: metadata?.uid ?? '' }];
-    await ground.others.create(secretKind, {
+    await env.others.create(secretKind, {
       metadata: { ...loginSecret, ownerReferences },
       data: { password: btoa('of app') },
     });
     await all.create();
-    await reconcileUntil(ground, all, async () => (await all.plan())?.reason === 'PasswordMissing');
-    for (let n = 0; n < 5; n += 1) await all.pass().then(() => ground.moves());
+    await reconcileUntil(env, all, async () => (await all.plan())?.reason === 'PasswordMissing');
+    for (let n = 0; n < 5; n += 1) await all.pass().then(() => env.moves());
     expect((await all.plan())?.action).toContain('delete secret shop-operator-login');
-    expect(await usersIn(ground)).not.toContain(asRoot);
-    expect(await isAuthEnabled(ground)).toBe(false);
-    ground.others.remove(secretKind, loginSecret);
+    expect(await usersIn(env)).not.toContain(asRoot);
+    expect(await isAuthEnabled(env)).toBe(false);
+    env.others.remove(secretKind, loginSecret);
     await all.settle();
     await all.expectLoggedIn();
   });
@@ -85,7 +85,7 @@ describe('a new cluster', () => {
 describe('a running cluster', () => {
   test('with client certificates gets neither the user nor the Secret', async () => {
     await all.createSettled({ tls: clientTLS(true) });
-    expect((await usersIn(ground)).filter((entry) => entry.includes(operatorUser))).toEqual([]);
+    expect((await usersIn(env)).filter((entry) => entry.includes(operatorUser))).toEqual([]);
     expect([await all.secret(), all.logins.tried]).toEqual([undefined, []]);
   });
 
@@ -95,41 +95,41 @@ describe('a running cluster', () => {
       await neverLockedOut();
       expect((await all.pods()).filter(({ inQuorum }) => inQuorum).length).toBeGreaterThanOrEqual(2);
     };
-    await editSpec(ground, { tls: clientTLS(false) });
-    await untilSettled(ground, all);
+    await editSpec(env, { tls: clientTLS(false) });
+    await untilSettled(env, all);
     await all.expectLoggedIn();
     expect(restarts()).toBe(3);
-    await editSpec(ground, { tls: clientTLS(true) });
-    await untilSettled(ground, all);
-    expect([restarts(), await all.secret(), await isAuthEnabled(ground)]).toEqual([6, undefined, true]);
-    expect(await usersIn(ground)).not.toContain(`User ${operatorUser}`);
-    await expectCompleteCluster(ground, 3);
+    await editSpec(env, { tls: clientTLS(true) });
+    await untilSettled(env, all);
+    expect([restarts(), await all.secret(), await isAuthEnabled(env)]).toEqual([6, undefined, true]);
+    expect(await usersIn(env)).not.toContain(`User ${operatorUser}`);
+    await expectCompleteCluster(env, 3);
   });
 
   test('without certificates turns authentication on, and off again', async () => {
     await all.createSettled({ auth: authSpec({ enabled: false }) });
     expect(await all.secret()).toBeUndefined();
     all.check = () => neverLockedOut().then(all.expectServesPasswords);
-    await editSpec(ground, { auth: authSpec() });
-    await untilSettled(ground, all);
+    await editSpec(env, { auth: authSpec() });
+    await untilSettled(env, all);
     await all.expectLoggedIn();
     const before = await all.podUIDs();
-    await editSpec(ground, { auth: authSpec({ enabled: false }) });
-    await untilSettled(ground, all);
-    expect([await isAuthEnabled(ground), await all.secret(), await all.podUIDs()]).toEqual([false, undefined, before]);
-    expect(await usersIn(ground)).not.toContain(`User ${operatorUser}`);
+    await editSpec(env, { auth: authSpec({ enabled: false }) });
+    await untilSettled(env, all);
+    expect([await isAuthEnabled(env), await all.secret(), await all.podUIDs()]).toEqual([false, undefined, before]);
+    expect(await usersIn(env)).not.toContain(`User ${operatorUser}`);
   });
 
   test.each([1, 2, 3, 4, 5, 6, 7, 8, 9, 10])(
     'goes on after the operator stops behind write %d of the change',
     async (n) => {
       await all.createSettled({ tls: clientTLS(true) });
-      await editSpec(ground, { tls: clientTLS(false) });
+      await editSpec(env, { tls: clientTLS(false) });
       all.check = neverLockedOut;
       all.restartOperator(stopAtWrite(n, 'after'));
-      await untilSettled(ground, all);
+      await untilSettled(env, all);
       all.restartOperator();
-      await untilSettled(ground, all);
+      await untilSettled(env, all);
       await all.expectLoggedIn();
     },
   );
@@ -138,28 +138,28 @@ describe('a running cluster', () => {
 test('an upgrade from 3.4 ends although the Secret changes and a Pod is lost on the way', async () => {
   await all.createSettled({ version: '3.4.31' });
   all.check = all.expectServesPasswords;
-  await editSpec(ground, { version: '3.5.35' });
-  await reconcileUntil(ground, all, async () => {
-    const versions = (await ground.cluster()).status?.members?.map(({ version }) => version);
+  await editSpec(env, { version: '3.5.35' });
+  await reconcileUntil(env, all, async () => {
+    const versions = (await env.cluster()).status?.members?.map(({ version }) => version);
     return new Set(versions).size > 1;
   });
-  await putPassword(ground, 'chosen', loginSecret.name);
-  const [{ metadata: { name = '', uid = '' } = {} } = {}] = (await ground.others.list(podKind, at)).items;
-  await ground.others.delete(podKind, { ...at, name }, uid);
+  await putPassword(env, 'chosen', loginSecret.name);
+  const [{ metadata: { name = '', uid = '' } = {} } = {}] = (await env.others.list(podKind, at)).items;
+  await env.others.delete(podKind, { ...at, name }, uid);
   await all.settle();
   await all.expectLoggedIn();
 });
 
 test('a cluster grows while Kubernetes refuses the Secret', async () => {
   await all.createSettled({ tls: clientTLS(true), size: 1 });
-  ground.admit = (_, object) => {
+  env.admit = (_, object) => {
     if (object.metadata.name === loginSecret.name) throw new KubeError('Forbidden', 'exceeded quota');
     return object;
   };
-  await editSpec(ground, { tls: clientTLS(false), size: 3 });
-  await reconcileUntil(ground, all, async () => (await all.pods()).filter(({ inQuorum }) => inQuorum).length === 3);
+  await editSpec(env, { tls: clientTLS(false), size: 3 });
+  await reconcileUntil(env, all, async () => (await all.pods()).filter(({ inQuorum }) => inQuorum).length === 3);
   expect((await all.pods()).filter((pod) => pod.withoutCertificates)).toEqual([]);
-  ground.admit = (_, object) => object;
+  env.admit = (_, object) => object;
   await all.settle();
   await all.expectLoggedIn();
 });
@@ -170,30 +170,30 @@ describe('a user that had the name before', () => {
     const auth = authSpec({ users: app === undefined ? [] : [{ ...app, name: operatorUser }] });
     await all.createSettled({ tls: clientTLS(true), auth });
     const before = await all.podUIDs();
-    await editSpec(ground, { tls: clientTLS(false) });
-    for (let n = 0; n < 10; n += 1) await all.pass().then(() => ground.moves());
+    await editSpec(env, { tls: clientTLS(false) });
+    for (let n = 0; n < 10; n += 1) await all.pass().then(() => env.moves());
     expect(await all.plan()).toMatchObject({
       reason: 'InvalidSpec',
       action: expect.stringContaining('spec.auth.users'),
     });
-    expect([await all.podUIDs(), await passwordOf(ground, operatorUser)]).toEqual([before, 'secret']);
-    expect(await usersIn(ground)).not.toContain(asRoot);
-    await editSpec(ground, { auth: authSpec() });
-    await untilSettled(ground, all);
+    expect([await all.podUIDs(), await passwordOf(env, operatorUser)]).toEqual([before, 'secret']);
+    expect(await usersIn(env)).not.toContain(asRoot);
+    await editSpec(env, { auth: authSpec() });
+    await untilSettled(env, all);
     await all.expectLoggedIn();
   });
 
   test('by hand has the role root only after its password is gone', async () => {
     await all.createSettled({ tls: clientTLS(true) });
-    await addAuthByHand(ground, { kind: 'User', user: operatorUser });
-    await ground.etcd.setPassword(await anyMember(ground), operatorUser, btoa('known'));
+    await addAuthByHand(env, { kind: 'User', user: operatorUser });
+    await env.etcd.setPassword(await anyMember(env), operatorUser, btoa('known'));
     all.restartOperator(async (_, go) => {
       const result = await go();
-      if ((await usersIn(ground)).includes(asRoot)) expect(await passwordOf(ground, operatorUser)).not.toBe('known');
+      if ((await usersIn(env)).includes(asRoot)) expect(await passwordOf(env, operatorUser)).not.toBe('known');
       return result;
     });
-    await editSpec(ground, { tls: clientTLS(false) });
-    await untilSettled(ground, all);
+    await editSpec(env, { tls: clientTLS(false) });
+    await untilSettled(env, all);
     expect(all.operator.errors).toEqual([]);
     await all.expectLoggedIn();
   });

@@ -120,21 +120,21 @@ test('a Pod in memory never ends for a change, even if the replacement has to wa
 });
 
 test.each([1, 3])('a downgrade of %i members, then the rest of the spec: no write is lost', async (size) => {
-  const ground = new TestEnv();
-  await createSettled(ground, { size, version: '3.6.16', storage: { size: '1Gi', medium: 'Memory' } });
-  ground.etcd.tick(3);
-  const names = async () => (await listAll(ground, podKind)).flatMap(({ metadata }) => metadata?.name ?? '').sort();
+  const env = new TestEnv();
+  await createSettled(env, { size, version: '3.6.16', storage: { size: '1Gi', medium: 'Memory' } });
+  env.etcd.tick(3);
+  const names = async () => (await listAll(env, podKind)).flatMap(({ metadata }) => metadata?.name ?? '').sort();
   const before = await names();
-  await editSpec(ground, { version: '3.5.35', pod: { terminationGracePeriodSeconds: 40 } });
-  const operator = new TestOperator(ground);
-  await reconcileUntil(ground, operator, async () => {
-    const { status } = await ground.cluster();
+  await editSpec(env, { version: '3.5.35', pod: { terminationGracePeriodSeconds: 40 } });
+  const operator = new TestOperator(env);
+  await reconcileUntil(env, operator, async () => {
+    const { status } = await env.cluster();
     if (status?.version !== '3.5.35') expect(await names()).toEqual(expect.arrayContaining(before));
     expect(status?.plan?.reason).not.toBe('CancellingDowngrade');
-    return isSettled(ground);
+    return isSettled(env);
   });
-  await expectCompleteCluster(ground, size);
-  expect((await ground.cluster()).status?.version).toBe('3.5.35');
+  await expectCompleteCluster(env, size);
+  expect((await env.cluster()).status?.version).toBe('3.5.35');
   expect((await names()).filter((name) => before.includes(name))).toEqual([]);
   expect(operator.errors).toEqual([]);
 });

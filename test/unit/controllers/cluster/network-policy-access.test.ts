@@ -46,28 +46,28 @@ import {
 const outside = '192.0.2.1';
 
 test.each([{}, { clients: [], metrics: [] }])('the lists %j admit nobody', async (lists) => {
-  const ground = await runningCluster({ networkPolicy: { enabled: true, ...lists } });
+  const env = await runningCluster({ networkPolicy: { enabled: true, ...lists } });
   for (const from of [podIn('prod'), podIn('other'), podIn('operators'), outside])
-    expect(await openPorts(ground, from)).toEqual([]);
+    expect(await openPorts(env, from)).toEqual([]);
 });
 
 test('clients get only the client port, and metrics only the metrics port', async () => {
   const clients = [{ podSelector: { matchLabels: { app: 'web' } } }, { ipBlock: { cidr: '192.0.2.0/24' } }];
   const metrics = [{ namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': 'monitoring' } } }];
-  const ground = await runningCluster({ networkPolicy: { enabled: true, clients, metrics } });
-  expect(await openPorts(ground, podIn('prod', { app: 'web' }))).toEqual([2379]);
-  expect(await openPorts(ground, outside)).toEqual([2379]);
-  expect(await openPorts(ground, podIn('monitoring'))).toEqual([2381]);
-  expect(await openPorts(ground, podIn('other', { app: 'web' }))).toEqual([]);
+  const env = await runningCluster({ networkPolicy: { enabled: true, clients, metrics } });
+  expect(await openPorts(env, podIn('prod', { app: 'web' }))).toEqual([2379]);
+  expect(await openPorts(env, outside)).toEqual([2379]);
+  expect(await openPorts(env, podIn('monitoring'))).toEqual([2381]);
+  expect(await openPorts(env, podIn('other', { app: 'web' }))).toEqual([]);
 });
 
 test('the peer port admits the members and each replica of this operator, and no Pod that only looks like them', async () => {
-  const ground = await runningCluster();
-  const member = await memberOf(ground);
+  const env = await runningCluster();
+  const member = await memberOf(env);
   const ofOperator = operatorPod.metadata.labels;
   const ofMember = { ...member.metadata?.labels };
-  expect(await openPorts(ground, member)).toEqual([2379, 2380]);
-  expect(await openPorts(ground, podIn('operators', { ...ofOperator, 'pod-template-hash': 'b' }))).toEqual([
+  expect(await openPorts(env, member)).toEqual([2379, 2380]);
+  expect(await openPorts(env, podIn('operators', { ...ofOperator, 'pod-template-hash': 'b' }))).toEqual([
     2379, 2380, 2381,
   ]);
   for (const from of [
@@ -76,22 +76,22 @@ test('the peer port admits the members and each replica of this operator, and no
     podIn('prod', ofOperator),
     podIn('operators', { ...ofOperator, 'app.kubernetes.io/instance': 'another' }),
   ])
-    expect(await openPorts(ground, from)).toEqual([]);
+    expect(await openPorts(env, from)).toEqual([]);
 });
 
 test('the feeder ports admit only our own Pods, also if everybody is a client', async () => {
   const everybody = [{ namespaceSelector: {} }];
-  const ground = await createStandby({ networkPolicy: { enabled: true, clients: everybody, metrics: everybody } });
-  await labelOperator(ground);
-  await untilSettled(ground, new TestOperator(ground));
-  const [feeder = {}] = (await listAll(ground, podKind)).filter(isFeederPod);
+  const env = await createStandby({ networkPolicy: { enabled: true, clients: everybody, metrics: everybody } });
+  await labelOperator(env);
+  await untilSettled(env, new TestOperator(env));
+  const [feeder = {}] = (await listAll(env, podKind)).filter(isFeederPod);
   const own = [2379, 2380, 2390, 2391, 2399];
-  expect(await openPorts(ground, feeder)).toEqual(expect.arrayContaining([2379, 2380]));
-  for (const from of [await memberOf(ground), await podFor('restore')])
-    expect(await openPorts(ground, from, feeder)).toEqual(expect.arrayContaining(own));
-  expect(await openPorts(ground, operatorPod, feeder)).toEqual([2379, 2380, 2381, 2390]);
+  expect(await openPorts(env, feeder)).toEqual(expect.arrayContaining([2379, 2380]));
+  for (const from of [await memberOf(env), await podFor('restore')])
+    expect(await openPorts(env, from, feeder)).toEqual(expect.arrayContaining(own));
+  expect(await openPorts(env, operatorPod, feeder)).toEqual([2379, 2380, 2381, 2390]);
   const another = podIn('prod', { ...feeder.metadata?.labels, [labels.cluster]: 'blog', [labels.feeds]: 'blog' });
-  for (const to of [feeder, await memberOf(ground)]) expect(await openPorts(ground, another, to)).toEqual([2379, 2381]);
+  for (const to of [feeder, await memberOf(env)]) expect(await openPorts(env, another, to)).toEqual([2379, 2381]);
 });
 
 async function agentsOf(stored: EtcdCluster): Promise<readonly Pod[]> {
@@ -113,9 +113,9 @@ async function agentsOf(stored: EtcdCluster): Promise<readonly Pod[]> {
 }
 
 test('each agent that connects to members gets only the client port', async () => {
-  const ground = await runningCluster();
-  for (const agent of await agentsOf(await ground.cluster()))
-    expect([agent.metadata?.labels, await openPorts(ground, agent)]).toEqual([agent.metadata?.labels, [2379]]);
+  const env = await runningCluster();
+  for (const agent of await agentsOf(await env.cluster()))
+    expect([agent.metadata?.labels, await openPorts(env, agent)]).toEqual([agent.metadata?.labels, [2379]]);
 });
 
 describe('delegations', () => {
@@ -128,15 +128,15 @@ describe('delegations', () => {
   };
 
   async function withTenant(): Promise<TestEnv> {
-    const ground = await runningCluster(shared);
-    await addUser(ground, 'team-a/app');
-    await untilQuiet(ground, new TestOperator(ground));
-    return ground;
+    const env = await runningCluster(shared);
+    await addUser(env, 'team-a/app');
+    await untilQuiet(env, new TestOperator(env));
+    return env;
   }
 
-  async function admitted(ground: TestEnv): Promise<Record<string, readonly number[]>> {
+  async function admitted(env: TestEnv): Promise<Record<string, readonly number[]>> {
     const names = ['blog', 'team-a', 'team-b', 'other', 'prod'];
-    const rows = await Promise.all(names.map(async (name) => [name, await openPorts(ground, podIn(name))] as const));
+    const rows = await Promise.all(names.map(async (name) => [name, await openPorts(env, podIn(name))] as const));
     return Object.fromEntries(rows.filter(([, ports]) => ports.length > 0));
   }
 
@@ -145,74 +145,74 @@ describe('delegations', () => {
   });
 
   test('a wildcard admits a namespace only while it has an accepted EtcdUser', async () => {
-    const ground = await withTenant();
-    await addUser(ground, 'team-b/greedy', { permissions: [{ access: 'Read', prefix: '/' }] });
-    await addUser(ground, 'other/app');
-    await addUser(ground, 'prod/home', { permissions: [{ access: 'Read', prefix: '/' }] });
-    await untilQuiet(ground, new TestOperator(ground));
-    expect(await admitted(ground)).toEqual({ blog: [2379], 'team-a': [2379] });
-    removeUser(ground, 'team-a/app');
-    await untilQuiet(ground, new TestOperator(ground));
-    expect(await admitted(ground)).toEqual({ blog: [2379] });
+    const env = await withTenant();
+    await addUser(env, 'team-b/greedy', { permissions: [{ access: 'Read', prefix: '/' }] });
+    await addUser(env, 'other/app');
+    await addUser(env, 'prod/home', { permissions: [{ access: 'Read', prefix: '/' }] });
+    await untilQuiet(env, new TestOperator(env));
+    expect(await admitted(env)).toEqual({ blog: [2379], 'team-a': [2379] });
+    removeUser(env, 'team-a/app');
+    await untilQuiet(env, new TestOperator(env));
+    expect(await admitted(env)).toEqual({ blog: [2379] });
   });
 
   test('a tenant changes no plan of the cluster', async () => {
-    const ground = await runningCluster(shared);
-    const { history } = { ...(await ground.cluster()).status };
-    await addUser(ground, 'team-a/app');
-    await untilQuiet(ground, new TestOperator(ground));
-    removeUser(ground, 'team-a/app');
-    await untilQuiet(ground, new TestOperator(ground));
-    expect((await ground.cluster()).status?.history).toEqual(history);
+    const env = await runningCluster(shared);
+    const { history } = { ...(await env.cluster()).status };
+    await addUser(env, 'team-a/app');
+    await untilQuiet(env, new TestOperator(env));
+    removeUser(env, 'team-a/app');
+    await untilQuiet(env, new TestOperator(env));
+    expect((await env.cluster()).status?.history).toEqual(history);
   });
 
   test.each([true, false])(
     'a tenant keeps its access while EtcdUsers cannot be listed (notes: %s)',
     async (hasNotes) => {
-      const ground = await withTenant();
-      ground.kube.forbid('list', 'EtcdUser');
-      ground.others.remove(networkPolicyKind, policyRef);
-      if (!hasNotes) ground.others.remove(configMapKind, grantsRef);
-      await untilQuiet(ground, new TestOperator(ground));
-      expect(await admitted(ground)).toEqual({ blog: [2379], 'team-a': [2379] });
+      const env = await withTenant();
+      env.kube.forbid('list', 'EtcdUser');
+      env.others.remove(networkPolicyKind, policyRef);
+      if (!hasNotes) env.others.remove(configMapKind, grantsRef);
+      await untilQuiet(env, new TestOperator(env));
+      expect(await admitted(env)).toEqual({ blog: [2379], 'team-a': [2379] });
     },
   );
 
   test('a namespace loses its access with its delegation, also while etcd still has the user', async () => {
-    const ground = await withTenant();
-    await editSpec(ground, { auth: { delegations: [] } });
-    await new TestOperator(ground).pass();
-    expect(await admitted(ground)).toEqual({});
+    const env = await withTenant();
+    await editSpec(env, { auth: { delegations: [] } });
+    await new TestOperator(env).pass();
+    expect(await admitted(env)).toEqual({});
   });
 
   test('a paused cluster keeps its policy as it is', async () => {
-    const ground = await withTenant();
-    const { spec } = await ground.others.get(networkPolicyKind, policyRef);
-    await editSpec(ground, { paused: true });
-    await ground.others.patch(networkPolicyKind, policyRef, { spec: { ingress: spec?.ingress?.slice(0, -1) } });
-    await untilQuiet(ground, new TestOperator(ground));
-    expect(await admitted(ground)).toEqual({ blog: [2379] });
+    const env = await withTenant();
+    const { spec } = await env.others.get(networkPolicyKind, policyRef);
+    await editSpec(env, { paused: true });
+    await env.others.patch(networkPolicyKind, policyRef, { spec: { ingress: spec?.ingress?.slice(0, -1) } });
+    await untilQuiet(env, new TestOperator(env));
+    expect(await admitted(env)).toEqual({ blog: [2379] });
   });
 
   test('a refused update for a tenant is a warning, and other tenants still get their users', async () => {
-    const ground = await withTenant();
-    ground.kube.forbid('patch', 'NetworkPolicy');
-    const operator = new TestOperator(ground);
+    const env = await withTenant();
+    env.kube.forbid('patch', 'NetworkPolicy');
+    const operator = new TestOperator(env);
     for (const user of ['team-b/app', 'team-c/app']) {
-      await addUser(ground, user);
-      await untilQuiet(ground, operator);
+      await addUser(env, user);
+      await untilQuiet(env, operator);
     }
-    expect((await warningsOf(ground))[0]?.message).toContain('cannot patch');
-    expect(JSON.stringify(await ground.others.get(configMapKind, grantsRef))).toContain('team-c');
+    expect((await warningsOf(env))[0]?.message).toContain('cannot patch');
+    expect(JSON.stringify(await env.others.get(configMapKind, grantsRef))).toContain('team-c');
   });
 });
 
 test('the sample admits the operator to each port that it uses', async () => {
-  const ground = await runningCluster({});
+  const env = await runningCluster({});
   const documents = parseAllDocuments(readFileSync('manifests/samples/networkpolicy.yaml', 'utf8'));
   const policies = documents.map((each): NetworkPolicy => ({ ...each.toJS(), metadata: at }));
   const from = podIn('etcd-operator-system', operatorPod.metadata.labels);
-  const to = await memberOf(ground);
+  const to = await memberOf(env);
   expect([2379, 2380, 2381].filter((port) => !admits(policies, { from, to, port }))).toEqual([]);
   expect(admits(policies, { from: podIn('etcd-operator-system'), to, port: 2380 })).toBe(false);
 });

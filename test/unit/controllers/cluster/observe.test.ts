@@ -17,19 +17,19 @@ import {
 import { untilSettled } from '../../../support/loop/loop-end.ts';
 import { at, TestEnv, TestOperator, type OperatorOptions } from '../../../support/loop/loop.ts';
 
-let ground: TestEnv;
+let env: TestEnv;
 let name: string;
 
 beforeEach(async () => {
-  ground = new TestEnv();
-  await ground.create(3);
-  await untilSettled(ground, new TestOperator(ground));
-  name = (await ground.cluster()).status?.members?.[0]?.name ?? '';
+  env = new TestEnv();
+  await env.create(3);
+  await untilSettled(env, new TestOperator(env));
+  name = (await env.cluster()).status?.members?.[0]?.name ?? '';
 });
 
 /** A new operator looks once. */
 async function look(): Promise<Observed> {
-  const operator = new TestOperator(ground);
+  const operator = new TestOperator(env);
   await operator.pass();
   const observed = operator.memory.observed('prod/shop');
   if (observed === undefined) throw new Error(`nothing was observed: ${operator.errors.join('; ')}`);
@@ -39,13 +39,13 @@ async function look(): Promise<Observed> {
 const memberOf = (o: Observed) => o.members.find((m) => m.name === name);
 
 async function remove<T extends KubeObject>(kind: Kind<T>): Promise<void> {
-  await ground.others.delete(kind, { ...at, name }, '');
+  await env.others.delete(kind, { ...at, name }, '');
 }
 
-async function costOf(operator: TestOperator): Promise<typeof ground.kube.calls> {
-  const before = { ...ground.kube.calls };
+async function costOf(operator: TestOperator): Promise<typeof env.kube.calls> {
+  const before = { ...env.kube.calls };
   await operator.pass();
-  const after = Object.entries(ground.kube.calls).map(([verb, n]) => [
+  const after = Object.entries(env.kube.calls).map(([verb, n]) => [
     verb,
     n - (Object.entries(before).find(([v]) => v === verb)?.[1] ?? 0),
   ]);
@@ -53,7 +53,7 @@ async function costOf(operator: TestOperator): Promise<typeof ground.kube.calls>
 }
 
 async function settledOperator(traits: OperatorOptions): Promise<TestOperator> {
-  const operator = new TestOperator(ground, undefined, traits);
+  const operator = new TestOperator(env, undefined, traits);
   await operator.pass();
   await operator.pass();
   return operator;
@@ -70,7 +70,7 @@ describe('a settled look', () => {
     const before = specSeen();
     await operator.pass();
     expect(specSeen()).toBe(before);
-    await ground.resize(5);
+    await env.resize(5);
     await operator.pass();
     expect(specSeen()).toMatchObject({ size: 5 });
   });
@@ -81,10 +81,10 @@ describe('a settled look', () => {
 
   test('drops managedFields: they are half of the bytes', async () => {
     const written = { metadata: { managedFields: [{ manager: 'kubelet', operation: 'Update' }] } };
-    await ground.others.patch(podKind, { ...at, name }, written);
-    await ground.others.patch(claimKind, { ...at, name }, written);
-    await ground.others.patch(configMapKind, { ...at, name: ticketName(name) }, written);
-    expect((await ground.others.get(podKind, { ...at, name })).metadata).toMatchObject(written.metadata);
+    await env.others.patch(podKind, { ...at, name }, written);
+    await env.others.patch(claimKind, { ...at, name }, written);
+    await env.others.patch(configMapKind, { ...at, name: ticketName(name) }, written);
+    expect((await env.others.get(podKind, { ...at, name })).metadata).toMatchObject(written.metadata);
     const { reads } = (await settledOperator({ hears: true })).memory.beginObservation('prod/shop', 0);
     expect([reads?.pods, reads?.claims, reads?.tickets].map((objects) => objects?.length)).toEqual([3, 3, 3]);
     expect(JSON.stringify(reads)).not.toContain('managedFields');
@@ -101,9 +101,9 @@ describe('a settled look', () => {
 
 describe('a member', () => {
   test('that has stopped refuses connections, and one that is cut off does not answer. The others report their connections', async () => {
-    const host = ground.kubelet.addressOf(name);
-    ground.etcd.stop(host);
-    ground.etcd.tick();
+    const host = env.kubelet.addressOf(name);
+    env.etcd.stop(host);
+    env.etcd.tick();
     const stopped = await look();
     expect(memberOf(stopped)?.answer).toMatchObject({ reachable: false, refused: true });
     const others = stopped.members.filter((m) => m.name !== name);
@@ -111,8 +111,8 @@ describe('a member', () => {
     expect(others.map((m) => m.answer)).toMatchObject(
       ids.map((id) => ({ reachable: true, activePeers: ids.filter((other) => other !== id) })),
     );
-    await ground.moves();
-    ground.etcd.cutOff(host);
+    await env.moves();
+    env.etcd.cutOff(host);
     const { answer } = memberOf(await look()) ?? {};
     expect(answer).toMatchObject({ reachable: false });
     expect(answer).not.toHaveProperty('refused');
@@ -120,18 +120,18 @@ describe('a member', () => {
 
   test('reports an alarm, and the status has it', async () => {
     const id = memberOf(await look())?.listed?.id ?? '';
-    ground.etcd.raiseAlarm(ground.kubelet.addressOf(name), { memberID: BigInt(`0x${id}`), type: 'NOSPACE' });
-    ground.etcd.raiseAlarm(ground.kubelet.addressOf(name), { type: 'CORRUPT' });
+    env.etcd.raiseAlarm(env.kubelet.addressOf(name), { memberID: BigInt(`0x${id}`), type: 'NOSPACE' });
+    env.etcd.raiseAlarm(env.kubelet.addressOf(name), { type: 'CORRUPT' });
     const alarms = [{ memberID: id, type: 'NOSPACE' }, { type: 'CORRUPT' }];
     expect((await look()).members.map((m) => m.answer)).toMatchObject([1, 2, 3].map(() => ({ alarms })));
-    expect((await ground.cluster()).status?.alarms).toEqual(['CORRUPT', `NOSPACE (${name})`]);
+    expect((await env.cluster()).status?.alarms).toEqual(['CORRUPT', `NOSPACE (${name})`]);
   });
 
   test('has lost its PVC when no PVC has its name', async () => {
     await remove(claimKind);
     expect(memberOf(await look())).toMatchObject({ claim: { deleting: true } });
     await remove(podKind);
-    await ground.kubelet.sync();
+    await env.kubelet.sync();
     const gone = memberOf(await look());
     expect(gone).toMatchObject({ claimGone: true });
     expect(gone).not.toHaveProperty('claim');
@@ -139,7 +139,7 @@ describe('a member', () => {
 
   test('keeps a PVC that has lost its labels', async () => {
     const labels = { metadata: { labels: { 'etcdoperator.dev/cluster': 'taken-off' } } };
-    await ground.others.patch(claimKind, { ...at, name }, labels);
+    await env.others.patch(claimKind, { ...at, name }, labels);
     const kept = memberOf(await look());
     expect(kept).toMatchObject({ claim: { phase: 'Bound' }, latch: { started: expect.any(String) } });
     expect(kept).not.toHaveProperty('claimGone');
@@ -150,13 +150,13 @@ describe('a member', () => {
     ['the label of the member', { 'etcdoperator.dev/member': 'taken-off' }],
     ['a label that Services need', { 'app.kubernetes.io/name': 'postgres' }],
   ])('gets back %s, on its Pod and its PVC, and runs on', async (_, labels) => {
-    const before = await ground.others.get(podKind, { ...at, name });
-    await ground.others.patch(claimKind, { ...at, name }, { metadata: { labels } });
-    await ground.others.patch(podKind, { ...at, name }, { metadata: { labels } });
-    await untilSettled(ground, new TestOperator(ground));
-    const { metadata } = await ground.others.get(podKind, { ...at, name });
+    const before = await env.others.get(podKind, { ...at, name });
+    await env.others.patch(claimKind, { ...at, name }, { metadata: { labels } });
+    await env.others.patch(podKind, { ...at, name }, { metadata: { labels } });
+    await untilSettled(env, new TestOperator(env));
+    const { metadata } = await env.others.get(podKind, { ...at, name });
     expect(metadata).toMatchObject({ uid: before.metadata?.uid, labels: before.metadata?.labels });
-    expect((await ground.others.get(claimKind, { ...at, name })).metadata?.labels).toMatchObject({
+    expect((await env.others.get(claimKind, { ...at, name })).metadata?.labels).toMatchObject({
       'app.kubernetes.io/name': 'etcd',
       'etcdoperator.dev/cluster': 'shop',
       'etcdoperator.dev/member': name,
@@ -165,18 +165,18 @@ describe('a member', () => {
 
   test('has lost its volume when the volume is deleted, which the operator notices when the member stops', async () => {
     const volumeName = memberOf(await look())?.claim?.volumeName ?? '';
-    ground.others.remove(volumeKind, { name: volumeName });
+    env.others.remove(volumeKind, { name: volumeName });
     expect(memberOf(await look())?.claim).not.toHaveProperty('volumeGone');
     await remove(podKind);
-    await ground.kubelet.sync();
+    await env.kubelet.sync();
     expect(memberOf(await look())?.claim).toMatchObject({ volumeGone: true });
   });
 
   test('possibly still has its volume if the operator is not allowed to read volumes', async () => {
-    ground.others.remove(volumeKind, { name: memberOf(await look())?.claim?.volumeName ?? '' });
-    ground.kube.forbid('get', 'PersistentVolume');
+    env.others.remove(volumeKind, { name: memberOf(await look())?.claim?.volumeName ?? '' });
+    env.kube.forbid('get', 'PersistentVolume');
     await remove(podKind);
-    await ground.kubelet.sync();
+    await env.kubelet.sync();
     expect(memberOf(await look())?.claim).not.toHaveProperty('volumeGone');
   });
 });
@@ -187,19 +187,19 @@ describe('its node', () => {
   test('is in the observation', async () => {
     expect((await look()).nodes).toEqual({ 'node-1': { gone: false, ready: true, cordoned: false } });
     const cordon = { metadata: {}, spec: { unschedulable: true } };
-    await ground.others.patch(nodeKind, on, cordon);
+    await env.others.patch(nodeKind, on, cordon);
     expect((await look()).nodes).toMatchObject({ 'node-1': { cordoned: true } });
   });
 
   test('is `gone` when the Node is deleted', async () => {
-    ground.others.remove(nodeKind, on);
+    env.others.remove(nodeKind, on);
     expect((await look()).nodes).toEqual({ 'node-1': { gone: true, ready: false, cordoned: false } });
   });
 
   test('is unknown without the permission to read Nodes, and the cluster is still settled', async () => {
-    ground.kube.forbid('get', 'Node');
+    env.kube.forbid('get', 'Node');
     expect((await look()).nodes).toEqual({});
-    expect((await ground.cluster()).status?.plan?.reason).toBe('Settled');
+    expect((await env.cluster()).status?.plan?.reason).toBe('Settled');
   });
 });
 
@@ -212,20 +212,20 @@ describe('deletion protection', () => {
 
   beforeEach(async () => {
     const wanted = { metadata: {}, spec: { deletionProtection: true } };
-    await ground.others.patch(etcdClusters, at, wanted);
+    await env.others.patch(etcdClusters, at, wanted);
   });
 
   test('is absent without the policy or its binding, and enforced with both', async () => {
     expect((await look()).protection).toBe('absent');
-    await ground.others.create(admissionPolicyKind, policy);
+    await env.others.create(admissionPolicyKind, policy);
     expect((await look()).protection).toBe('absent');
-    await ground.others.create(admissionPolicyBindingKind, binding);
+    await env.others.create(admissionPolicyBindingKind, binding);
     expect((await look()).protection).toBe('enforced');
   });
 
   test('is unknown without the permission to read policies', async () => {
-    ground.kube.forbid('list', 'ValidatingAdmissionPolicy');
-    ground.kube.forbid('list', 'ValidatingAdmissionPolicyBinding');
+    env.kube.forbid('list', 'ValidatingAdmissionPolicy');
+    env.kube.forbid('list', 'ValidatingAdmissionPolicyBinding');
     expect((await look()).protection).toBe('unknown');
   });
 });

@@ -70,24 +70,20 @@ test.each<[string, Observed, string]>([
 });
 
 test('a size that the storage driver refuses can be set back', async () => {
-  const ground = new TestEnv();
+  const env = new TestEnv();
   const grows = { metadata: { name: 'grows' }, provisioner: 'test', allowVolumeExpansion: true };
-  await ground.others.create(storageClassKind, grows);
-  await createSettled(ground, {
+  await env.others.create(storageClassKind, grows);
+  await createSettled(env, {
     size: 1,
     storage: { storageClassName: 'grows', size: '8Gi' },
     rollout: { onlyMember: 'Restart' },
   });
-  ground.driver.manner = { error: 'the size exceeds the limit', infeasible: true };
-  await editSpec(ground, { storage: { size: '160Ti' } });
-  const operator = new TestOperator(ground);
-  await reconcileUntil(
-    ground,
-    operator,
-    async () => (await ground.cluster()).status?.plan?.reason === 'VolumesCannotChange',
-  );
+  env.driver.manner = { error: 'the size exceeds the limit', infeasible: true };
+  await editSpec(env, { storage: { size: '160Ti' } });
+  const operator = new TestOperator(env);
+  await reconcileUntil(env, operator, async () => (await env.cluster()).status?.plan?.reason === 'VolumesCannotChange');
   // The CRD accepts each size from this one on.
-  expect((await ground.cluster()).status?.volumeSize).toBe('8Gi');
-  await editSpec(ground, { storage: { size: '8Gi' } });
-  await untilSettled(ground, operator);
+  expect((await env.cluster()).status?.volumeSize).toBe('8Gi');
+  await editSpec(env, { storage: { size: '8Gi' } });
+  await untilSettled(env, operator);
 });

@@ -10,16 +10,16 @@ import { agentSource } from '../../../support/builders/agents.ts';
 import { untilSettled } from '../../../support/loop/loop-end.ts';
 import { at, TestEnv, TestOperator } from '../../../support/loop/loop.ts';
 
-const inQuorum = async (ground: TestEnv) =>
-  (await ground.others.list(podKind, {})).items.map(
+const inQuorum = async (env: TestEnv) =>
+  (await env.others.list(podKind, {})).items.map(
     (pod) => pod.status?.conditions?.find((c) => c.type === inQuorumGate)?.status,
   );
 
 test('clients keep their members, and a Pod that is deleted comes back', async () => {
-  const ground = new TestEnv();
-  await ground.create(3);
-  await untilSettled(ground, new TestOperator(ground));
-  const { kube, etcd } = ground;
+  const env = new TestEnv();
+  await env.create(3);
+  await untilSettled(env, new TestOperator(env));
+  const { kube, etcd } = env;
   const ports: Ports = {
     sources: {
       feeders: feederClient,
@@ -27,7 +27,7 @@ test('clients keep their members, and a Pod that is deleted comes back', async (
       etcd,
       settings: { ...settings, clusterDomain: 'example.org' },
       agents: agentSource,
-      now: () => ground.now,
+      now: () => env.now,
     },
     actors: { feeders: feederClient, kube, etcd, mayWrite: () => undefined, onStep: () => undefined },
     memory: new ClusterMemory(() => false),
@@ -39,14 +39,14 @@ test('clients keep their members, and a Pod that is deleted comes back', async (
   const passes = async (n: number) => {
     for (let i = 0; i < n; i += 1) {
       await reconcileCluster(ports, `${at.namespace}/${at.name}`);
-      await ground.moves();
+      await env.moves();
     }
   };
   await passes(4);
-  expect(await inQuorum(ground)).toEqual(['True', 'True', 'True']);
-  expect((await ground.cluster()).status).toMatchObject({ size: 3, readyMembers: 3 });
-  const [pod] = (await ground.others.list(podKind, {})).items;
-  ground.others.remove(podKind, { ...at, name: pod?.metadata?.name ?? '' });
+  expect(await inQuorum(env)).toEqual(['True', 'True', 'True']);
+  expect((await env.cluster()).status).toMatchObject({ size: 3, readyMembers: 3 });
+  const [pod] = (await env.others.list(podKind, {})).items;
+  env.others.remove(podKind, { ...at, name: pod?.metadata?.name ?? '' });
   await passes(8);
-  expect(await inQuorum(ground)).toEqual(['True', 'True', 'True']);
+  expect(await inQuorum(env)).toEqual(['True', 'True', 'True']);
 });

@@ -19,20 +19,20 @@ import {
 } from '../../../support/loop/users.ts';
 import { exampleSpec, type SpecChanges } from './desired/example.ts';
 
-let ground: TestEnv;
+let env: TestEnv;
 let operator: TestOperator;
 let both: ReturnType<typeof withCertificates>;
 /** Whether etcd refuses every password. */
 let isRefusing: boolean;
 
 beforeEach(async () => {
-  ground = new TestEnv();
+  env = new TestEnv();
   isRefusing = false;
-  operator = new TestOperator(ground, (write, go) =>
+  operator = new TestOperator(env, (write, go) =>
     isRefusing && write === 'setPassword' ? Promise.reject(etcdRefusal('Refused', 'not today')) : go(),
   );
-  both = withCertificates(operator, new CertificateControllerHarness(ground));
-  await putPassword(ground, 'secret');
+  both = withCertificates(operator, new CertificateControllerHarness(env));
+  await putPassword(env, 'secret');
 });
 
 /** By user, the name of the Secret. */
@@ -52,24 +52,24 @@ const oddFirst = logins([
 
 async function create(changes: SpecChanges): Promise<void> {
   const spec = exampleSpec({ size: 1, ...isolatingSettings(), ...changes });
-  await ground.others.create(etcdClusters, { metadata: { ...at }, spec });
+  await env.others.create(etcdClusters, { metadata: { ...at }, spec });
 }
 
 async function running(changes: SpecChanges): Promise<void> {
   await create(changes);
-  await untilSettled(ground, both);
+  await untilSettled(env, both);
 }
 
-const statusNow = async () => (await ground.cluster()).status;
+const statusNow = async () => (await env.cluster()).status;
 const planNow = async () => (await statusNow())?.plan;
 const isOpen = async () => (await statusNow())?.conditions?.find(({ type }) => type === 'Available')?.status === 'True';
 const untilOpenAndStalled = () =>
-  reconcileUntil(ground, both, async () => (await isOpen()) && (await planNow())?.reason === 'PasswordMissing');
+  reconcileUntil(env, both, async () => (await isOpen()) && (await planNow())?.reason === 'PasswordMissing');
 
 async function passes(count: number): Promise<void> {
   for (let n = 0; n < count; n += 1) {
     await both.pass();
-    await ground.moves();
+    await env.moves();
   }
 }
 
@@ -77,25 +77,25 @@ const timesSet = () => operator.writes.filter((write) => write === 'setPassword'
 
 describe('a password that cannot be used', () => {
   test.each<[string, () => Promise<void>, string, string?]>([
-    ['73 bytes', () => putPassword(ground, 'x'.repeat(73), 'other'), '72 bytes'],
-    ['37 letters of two bytes', () => putPassword(ground, 'ä'.repeat(37), 'other'), '72 bytes'],
-    ['72 bytes and a line break', () => putPassword(ground, `${'x'.repeat(72)}\n`, 'other'), 'line break'],
-    ['empty', () => putPassword(ground, '', 'other'), 'is empty'],
-    ['only a line break', () => putPassword(ground, '\n', 'other'), 'is empty'],
-    ['no UTF-8', () => putSecret(ground, 'other', { password: '/zE=' }), 'UTF-8'],
-    ['under another key', () => putSecret(ground, 'other', { pass: 'eA==' }), 'has no key password'],
+    ['73 bytes', () => putPassword(env, 'x'.repeat(73), 'other'), '72 bytes'],
+    ['37 letters of two bytes', () => putPassword(env, 'ä'.repeat(37), 'other'), '72 bytes'],
+    ['72 bytes and a line break', () => putPassword(env, `${'x'.repeat(72)}\n`, 'other'), 'line break'],
+    ['empty', () => putPassword(env, '', 'other'), 'is empty'],
+    ['only a line break', () => putPassword(env, '\n', 'other'), 'is empty'],
+    ['no UTF-8', () => putSecret(env, 'other', { password: '/zE=' }), 'UTF-8'],
+    ['under another key', () => putSecret(env, 'other', { pass: 'eA==' }), 'has no key password'],
     ['in no Secret', () => Promise.resolve(), 'does not exist'],
-    ['refused by etcd itself', () => putPassword(ground, 'x'.repeat(73), 'other'), 'bcrypt', '3.4.31'],
+    ['refused by etcd itself', () => putPassword(env, 'x'.repeat(73), 'other'), 'bcrypt', '3.4.31'],
   ])('%s: it is named, the others get theirs, and the new cluster opens', async (_, put, cause, version = '3.6.16') => {
     await put();
     await create({ version, auth: oddFirst });
     await untilOpenAndStalled();
     expect((await planNow())?.message).toMatch(new RegExp(`^User odd .*Secret other.*${cause}`));
-    expect([await isAuthEnabled(ground), await passwordOf(ground, 'app')]).toEqual([true, 'secret']);
-    expect(await passwordOf(ground, 'odd')).toBeUndefined();
-    await putPassword(ground, 'x'.repeat(72), 'other');
-    await untilSettled(ground, both);
-    expect(await passwordOf(ground, 'odd')).toBe('x'.repeat(72));
+    expect([await isAuthEnabled(env), await passwordOf(env, 'app')]).toEqual([true, 'secret']);
+    expect(await passwordOf(env, 'odd')).toBeUndefined();
+    await putPassword(env, 'x'.repeat(72), 'other');
+    await untilSettled(env, both);
+    expect(await passwordOf(env, 'odd')).toBe('x'.repeat(72));
   });
 
   test('each of several is named with its Secret', async () => {
@@ -114,38 +114,38 @@ describe('a password that cannot be used', () => {
   });
 
   test('leaves the old password, and other users follow their Secrets', async () => {
-    await putPassword(ground, 'old', 'other');
+    await putPassword(env, 'old', 'other');
     await running({ auth: oddFirst });
-    await putPassword(ground, 'x'.repeat(80), 'other');
-    await putPassword(ground, 'new');
+    await putPassword(env, 'x'.repeat(80), 'other');
+    await putPassword(env, 'new');
     await untilOpenAndStalled();
     expect((await planNow())?.message).toContain('keeps its old password');
-    expect([await passwordOf(ground, 'odd'), await passwordOf(ground, 'app')]).toEqual(['old', 'new']);
+    expect([await passwordOf(env, 'odd'), await passwordOf(env, 'app')]).toEqual(['old', 'new']);
   });
 
   test('keeps authentication off where applications work without it', async () => {
     await running({});
-    await editSpec(ground, { auth: oddFirst });
+    await editSpec(env, { auth: oddFirst });
     await untilOpenAndStalled();
     await passes(3);
-    expect([await isAuthEnabled(ground), await passwordOf(ground, 'app')]).toEqual([false, 'secret']);
+    expect([await isAuthEnabled(env), await passwordOf(env, 'app')]).toEqual([false, 'secret']);
   });
 
   test('after a refusal of etcd is tried less and less often, and stays in the status meanwhile', async () => {
     await running({ auth: authSpec() });
     isRefusing = true;
-    await putPassword(ground, 'new');
+    await putPassword(env, 'new');
     await untilOpenAndStalled();
     const before = timesSet();
-    const start = ground.now;
-    while (ground.now < start + 100_000) {
+    const start = env.now;
+    while (env.now < start + 100_000) {
       await passes(1);
       expect(JSON.stringify(await planNow())).toContain('not today');
     }
     expect(timesSet() - before).toBeLessThanOrEqual(4);
     isRefusing = false;
-    while (ground.now < start + 300_000) await passes(1);
-    expect([await passwordOf(ground, 'app'), (await planNow())?.kind]).toEqual(['new', 'Settled']);
+    while (env.now < start + 300_000) await passes(1);
+    expect([await passwordOf(env, 'app'), (await planNow())?.kind]).toEqual(['new', 'Settled']);
   });
 });
 
@@ -153,16 +153,16 @@ const warnings = async () => (await planNow())?.also?.map(({ reason, message }) 
 
 describe('a password is all bytes of its Secret', () => {
   test.each(['\uFEFFsecret', ' secret ', 'two\nlines', 'pässwörd'])('%j', async (password) => {
-    await putPassword(ground, password);
+    await putPassword(env, password);
     await running({ auth: authSpec() });
-    expect([await passwordOf(ground, 'app'), await warnings()]).toEqual([password, []]);
+    expect([await passwordOf(env, 'app'), await warnings()]).toEqual([password, []]);
   });
 
   test.each(['secret\n', 'secret\r\n'])('%j, and the status points out the line break', async (password) => {
     await running({ auth: authSpec() });
-    await putPassword(ground, password);
+    await putPassword(env, password);
     await passes(3);
-    expect(await passwordOf(ground, 'app')).toBe(password);
+    expect(await passwordOf(env, 'app')).toBe(password);
     expect(await warnings()).toEqual([expect.stringMatching(/^PasswordLineBreak: .*app.*login.*leave it out/)]);
     expect((await planNow())?.kind).toBe('Settled');
   });
@@ -172,37 +172,37 @@ describe('after an upgrade from 0.1.0, which left out a final line break', () =>
   /** That version has set `secret` for a Secret with this content, and has noted the version of the Secret. */
   async function upgraded(content: string): Promise<void> {
     await running({ auth: authSpec() });
-    await putPassword(ground, content);
+    await putPassword(env, content);
     const place = { ...at, name: 'shop-auth' };
-    const { clusterID, made } = JSON.parse((await ground.others.get(configMapKind, place)).data?.['notes'] ?? '');
-    const passwords = { app: await versionOf(ground, 'login') };
+    const { clusterID, made } = JSON.parse((await env.others.get(configMapKind, place)).data?.['notes'] ?? '');
+    const passwords = { app: await versionOf(env, 'login') };
     const data = { notes: JSON.stringify({ clusterID, made, passwords }) };
-    await ground.others.patch(configMapKind, place, { metadata: {}, data });
+    await env.others.patch(configMapKind, place, { metadata: {}, data });
     await passes(3);
   }
 
   test('the application keeps its login, also after a write to the Secret, until the line break is gone once', async () => {
     await upgraded('secret\n');
     expect(await warnings()).toEqual([expect.stringMatching(/^PasswordLineBreak: .*app.*login.*send it/)]);
-    await putSecret(ground, 'login', { other: 'eA==' });
+    await putSecret(env, 'login', { other: 'eA==' });
     await passes(3);
-    expect(await passwordOf(ground, 'app')).toBe('secret');
+    expect(await passwordOf(env, 'app')).toBe('secret');
     for (const [content, password] of [
       ['rotated\n', 'rotated'],
       ['plain', 'plain'],
       ['exact\n', 'exact\n'],
     ] as const) {
-      await putPassword(ground, content);
+      await putPassword(env, content);
       await passes(3);
-      expect(await passwordOf(ground, 'app')).toBe(password);
+      expect(await passwordOf(env, 'app')).toBe(password);
     }
   });
 
   test('other users get all bytes from then on', async () => {
     await upgraded('secret');
-    await putPassword(ground, 'exact\n');
+    await putPassword(env, 'exact\n');
     await passes(3);
-    expect(await passwordOf(ground, 'app')).toBe('exact\n');
+    expect(await passwordOf(env, 'app')).toBe('exact\n');
   });
 });
 
@@ -213,14 +213,14 @@ describe('names', () => {
     const roles = names.map((name) => ({ name }));
     const users = names.map((name) => ({ name, roles: [name], certificate: false }));
     await running({ auth: authSpec({ roles, users }) });
-    expect(await usersIn(ground)).toEqual(expect.arrayContaining(names.map((name) => `UserRole ${name} ${name}`)));
+    expect(await usersIn(env)).toEqual(expect.arrayContaining(names.map((name) => `UserRole ${name} ${name}`)));
     expect(timesSet()).toBe(0);
-    await editSpec(ground, { auth: logins(names.map((name) => [name, 'login'])) });
-    await untilSettled(ground, both);
-    for (const name of names) expect(await passwordOf(ground, name)).toBe('secret');
-    await editSpec(ground, { auth: authSpec({ roles: [], users: [] }) });
-    await untilSettled(ground, both);
-    expect(await usersIn(ground)).toEqual(['Enabled']);
+    await editSpec(env, { auth: logins(names.map((name) => [name, 'login'])) });
+    await untilSettled(env, both);
+    for (const name of names) expect(await passwordOf(env, name)).toBe('secret');
+    await editSpec(env, { auth: authSpec({ roles: [], users: [] }) });
+    await untilSettled(env, both);
+    expect(await usersIn(env)).toEqual(['Enabled']);
   });
 
   test('a name is neither a command nor a control character in the status and the Events', async () => {

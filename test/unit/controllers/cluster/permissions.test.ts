@@ -10,33 +10,33 @@ import { expectCompleteCluster, untilSettled, reconcileUntil } from '../../../su
 import { at, TestEnv, TestOperator } from '../../../support/loop/loop.ts';
 import { volumesOf } from '../../../support/loop/volumes-of.ts';
 
-const statusOf = async (ground: TestEnv) => (await ground.cluster()).status;
+const statusOf = async (env: TestEnv) => (await env.cluster()).status;
 
-async function conditionsOf(ground: TestEnv): Promise<Record<string, string>> {
-  const found = (await statusOf(ground))?.conditions ?? [];
+async function conditionsOf(env: TestEnv): Promise<Record<string, string>> {
+  const found = (await statusOf(env))?.conditions ?? [];
   return Object.fromEntries(found.map(({ type, status, reason }) => [type, `${status} ${reason}`]));
 }
 
 async function settledAt(size: number): Promise<TestEnv> {
-  const ground = new TestEnv();
-  await ground.create(size);
-  await untilSettled(ground, new TestOperator(ground));
-  return ground;
+  const env = new TestEnv();
+  await env.create(size);
+  await untilSettled(env, new TestOperator(env));
+  return env;
 }
 
 test('without the permission to list EtcdOperations, or without their CRD, the operator still repairs members', async () => {
-  const ground = await settledAt(3);
-  ground.kube.forbid('list', 'EtcdOperation');
-  await ground.deletePods();
-  const operator = new TestOperator(ground);
-  await untilSettled(ground, operator);
-  ground.kube.permit();
-  await ground.deletePods();
+  const env = await settledAt(3);
+  env.kube.forbid('list', 'EtcdOperation');
+  await env.deletePods();
+  const operator = new TestOperator(env);
+  await untilSettled(env, operator);
+  env.kube.permit();
+  await env.deletePods();
   for (let i = 0; i < 3; i += 1)
-    ground.kube.fail({ error: new KubeError('NotFound', 'no such kind'), verb: 'list', kind: 'EtcdOperation' });
-  await untilSettled(ground, operator);
+    env.kube.fail({ error: new KubeError('NotFound', 'no such kind'), verb: 'list', kind: 'EtcdOperation' });
+  await untilSettled(env, operator);
   expect(operator.errors).toEqual([]);
-  await expectCompleteCluster(ground, 3);
+  await expectCompleteCluster(env, 3);
 });
 
 describe('without a permission to read', () => {
@@ -49,14 +49,14 @@ describe('without a permission to read', () => {
   ];
 
   test.each(needed)('%s %s, the status keeps the last state and says what is missing', async (verb, kind) => {
-    const ground = await settledAt(3);
-    const before = await statusOf(ground);
-    ground.kube.forbid(verb, kind);
-    await ground.deletePods();
-    const operator = new TestOperator(ground);
+    const env = await settledAt(3);
+    const before = await statusOf(env);
+    env.kube.forbid(verb, kind);
+    await env.deletePods();
+    const operator = new TestOperator(env);
     await operator.pass();
-    await ground.moves();
-    expect(await conditionsOf(ground)).toEqual({
+    await env.moves();
+    expect(await conditionsOf(env)).toEqual({
       Ready: 'False MissingPermission',
       Reconciling: 'False MissingPermission',
       Stalled: 'True MissingPermission',
@@ -64,7 +64,7 @@ describe('without a permission to read', () => {
       UpToDate: 'Unknown MissingPermission',
       Degraded: 'Unknown MissingPermission',
     });
-    const { phase, plan, members, history } = (await statusOf(ground)) ?? {};
+    const { phase, plan, members, history } = (await statusOf(env)) ?? {};
     expect([phase, plan]).toMatchObject([
       'ActionNeeded',
       {
@@ -78,103 +78,103 @@ describe('without a permission to read', () => {
     expect(history?.[0]).toMatchObject({ reason: 'Settled' });
     expect(operator.errors).toMatchObject([{ code: 'Forbidden' }]);
     expect(operator.writes).toEqual(['apply EtcdCluster/status']);
-    const written = await ground.cluster();
+    const written = await env.cluster();
     await operator.pass();
-    expect((await ground.cluster()).metadata?.resourceVersion).toBe(written.metadata?.resourceVersion);
-    ground.kube.permit();
-    await untilSettled(ground, operator);
-    await expectCompleteCluster(ground, 3);
+    expect((await env.cluster()).metadata?.resourceVersion).toBe(written.metadata?.resourceVersion);
+    env.kube.permit();
+    await untilSettled(env, operator);
+    await expectCompleteCluster(env, 3);
   });
 
   test('Stalled has all missing permissions, always in the same order', async () => {
-    const ground = await settledAt(1);
-    for (const [verb, kind] of needed) ground.kube.forbid(verb, kind);
-    await new TestOperator(ground).pass();
-    const stalled = (await statusOf(ground))?.conditions?.find(({ type }) => type === 'Stalled');
+    const env = await settledAt(1);
+    for (const [verb, kind] of needed) env.kube.forbid(verb, kind);
+    await new TestOperator(env).pass();
+    const stalled = (await statusOf(env))?.conditions?.find(({ type }) => type === 'Stalled');
     const missing = [...(stalled?.message ?? '').matchAll(/cannot (\w+) resource "(\w+)"/g)];
     expect(missing.map(([, verb, kind]) => [verb, kind])).toEqual(needed);
   });
 
   test('a PVC by its name, the operator does not take a missing PVC for lost', async () => {
-    const ground = await settledAt(3);
-    ground.kube.forbid('get', 'PersistentVolumeClaim');
-    const name = (await statusOf(ground))?.members?.[0]?.name ?? '';
-    const operator = new TestOperator(ground);
+    const env = await settledAt(3);
+    env.kube.forbid('get', 'PersistentVolumeClaim');
+    const name = (await statusOf(env))?.members?.[0]?.name ?? '';
+    const operator = new TestOperator(env);
     await operator.pass();
-    expect(await conditionsOf(ground)).toMatchObject({ Ready: 'True Settled' });
+    expect(await conditionsOf(env)).toMatchObject({ Ready: 'True Settled' });
     const labels = { metadata: { labels: { 'etcdoperator.dev/cluster': 'taken-off' } } };
-    await ground.others.patch(claimKind, { ...at, name }, labels);
+    await env.others.patch(claimKind, { ...at, name }, labels);
     await operator.pass();
-    expect(await conditionsOf(ground)).toMatchObject({ Stalled: 'True MissingPermission' });
+    expect(await conditionsOf(env)).toMatchObject({ Stalled: 'True MissingPermission' });
   });
 
   test('the EtcdCluster, the operator reports that in the log, the metric and /readyz', async () => {
-    const ground = await settledAt(1);
-    ground.kube.forbid('get', 'EtcdCluster');
-    const operator = new TestOperator(ground);
+    const env = await settledAt(1);
+    env.kube.forbid('get', 'EtcdCluster');
+    const operator = new TestOperator(env);
     await operator.pass();
     expect(operator.errors).toMatchObject([{ code: 'Forbidden' }]);
     expect(operator.accessDenied).toContain('cannot get resource "EtcdCluster"');
     expect(operator.writes).toEqual([]);
-    ground.kube.permit();
+    env.kube.permit();
     await operator.pass();
     expect(operator.accessDenied).toBeUndefined();
   });
 
   test('and with another error at the same time, the operator only tries again', async () => {
-    const ground = await settledAt(1);
-    ground.kube.forbid('list', 'Pod');
-    ground.kube.fail({ verb: 'list', kind: 'ConfigMap', error: new Error('connection reset') });
-    const operator = new TestOperator(ground);
+    const env = await settledAt(1);
+    env.kube.forbid('list', 'Pod');
+    env.kube.fail({ verb: 'list', kind: 'ConfigMap', error: new Error('connection reset') });
+    const operator = new TestOperator(env);
     await operator.pass();
     expect(operator.errors).toMatchObject([{ message: 'connection reset' }]);
-    expect(await conditionsOf(ground)).toMatchObject({ Ready: 'True Settled' });
+    expect(await conditionsOf(env)).toMatchObject({ Ready: 'True Settled' });
   });
 });
 
 describe('without a permission to read classes', () => {
   const onClass = async (allowVolumeExpansion: boolean, updatePolicy: 'InPlace' | 'Replace') => {
-    const ground = new TestEnv();
-    await ground.others.create(storageClassKind, {
+    const env = new TestEnv();
+    await env.others.create(storageClassKind, {
       metadata: { name: 'some' },
       provisioner: 'test',
       allowVolumeExpansion,
     });
-    await createSettled(ground, { size: 3, storage: { storageClassName: 'some' } });
-    ground.kube.forbid('get', 'StorageClass');
-    await editSpec(ground, { storage: { size: '16Gi', updatePolicy } });
-    return ground;
+    await createSettled(env, { size: 3, storage: { storageClassName: 'some' } });
+    env.kube.forbid('get', 'StorageClass');
+    await editSpec(env, { storage: { size: '16Gi', updatePolicy } });
+    return env;
   };
-  const capacities = async (ground: TestEnv) => (await volumesOf(ground)).map(({ capacity }) => capacity);
+  const capacities = async (env: TestEnv) => (await volumesOf(env)).map(({ capacity }) => capacity);
 
   test('volumes still grow', async () => {
-    const ground = await onClass(true, 'InPlace');
-    await untilSettled(ground, new TestOperator(ground));
-    await expectCompleteCluster(ground, 3);
-    expect(await capacities(ground)).toEqual(['16Gi', '16Gi', '16Gi']);
+    const env = await onClass(true, 'InPlace');
+    await untilSettled(env, new TestOperator(env));
+    await expectCompleteCluster(env, 3);
+    expect(await capacities(env)).toEqual(['16Gi', '16Gi', '16Gi']);
   });
 
   test('the status has the refusal and what to do, and the operator continues after that', async () => {
-    const ground = await onClass(false, 'InPlace');
-    const operator = new TestOperator(ground);
-    await reconcileUntil(ground, operator, async () => (await conditionsOf(ground))['Degraded'] === 'True Forbidden');
-    const { plan, conditions } = (await statusOf(ground)) ?? {};
+    const env = await onClass(false, 'InPlace');
+    const operator = new TestOperator(env);
+    await reconcileUntil(env, operator, async () => (await conditionsOf(env))['Degraded'] === 'True Forbidden');
+    const { plan, conditions } = (await statusOf(env)) ?? {};
     expect(`${plan?.message ?? ''} ${plan?.action ?? ''}`).toContain('storage.updatePolicy: Replace');
     const degraded = conditions?.find(({ type }) => type === 'Degraded');
     expect(degraded?.message).toContain('the storageclass that provisions the pvc must support resize');
-    await editSpec(ground, { storage: { updatePolicy: 'Replace' } });
-    await untilSettled(ground, operator);
-    await expectCompleteCluster(ground, 3);
-    expect(await capacities(ground)).toEqual(['16Gi', '16Gi', '16Gi']);
+    await editSpec(env, { storage: { updatePolicy: 'Replace' } });
+    await untilSettled(env, operator);
+    await expectCompleteCluster(env, 3);
+    expect(await capacities(env)).toEqual(['16Gi', '16Gi', '16Gi']);
   });
 
   test('another change continues in spite of the refusal', async () => {
-    const ground = await onClass(false, 'InPlace');
-    await editSpec(ground, { etcd: { snapshotCount: 5_000 } });
-    const operator = new TestOperator(ground);
-    await reconcileUntil(ground, operator, async () => {
-      const { readyMembers } = (await statusOf(ground)) ?? {};
-      return readyMembers === 3 && (await conditionsOf(ground))['UpToDate'] === 'False EarlierVolume';
+    const env = await onClass(false, 'InPlace');
+    await editSpec(env, { etcd: { snapshotCount: 5_000 } });
+    const operator = new TestOperator(env);
+    await reconcileUntil(env, operator, async () => {
+      const { readyMembers } = (await statusOf(env)) ?? {};
+      return readyMembers === 3 && (await conditionsOf(env))['UpToDate'] === 'False EarlierVolume';
     });
   });
 });
@@ -186,21 +186,21 @@ describe('without a permission to write', () => {
     /** The size before the change. Zero: the operator creates the cluster without the permission. */
     readonly before: number;
     readonly size: number;
-    readonly change?: (ground: TestEnv) => Promise<void>;
+    readonly change?: (env: TestEnv) => Promise<void>;
   }
 
-  const spoil = async (ground: TestEnv): Promise<void> => {
+  const spoil = async (env: TestEnv): Promise<void> => {
     const spoilt = { metadata: {}, spec: { publishNotReadyAddresses: false } };
-    await ground.others.patch(serviceKind, { ...at, name: 'shop-peers' }, spoilt);
+    await env.others.patch(serviceKind, { ...at, name: 'shop-peers' }, spoilt);
   };
-  const letGo = async (ground: TestEnv): Promise<void> => {
+  const letGo = async (env: TestEnv): Promise<void> => {
     const retention = { metadata: {}, spec: { storage: { retention: { whenDeleted: 'Delete' } } } };
-    await ground.others.patch(etcdClusters, at, retention);
+    await env.others.patch(etcdClusters, at, retention);
   };
 
-  const change = async (ground: TestEnv): Promise<void> => {
+  const change = async (env: TestEnv): Promise<void> => {
     const patch = { metadata: {}, spec: { etcd: { snapshotCount: 20_000 } } };
-    await ground.others.patch(etcdClusters, at, patch);
+    await env.others.patch(etcdClusters, at, patch);
   };
 
   const born = { before: 0, size: 1 };
@@ -227,36 +227,36 @@ describe('without a permission to write', () => {
   test.each(stories)(
     '$verb $kind, Degraded says so until the permission is granted',
     async ({ verb, kind, before, size, change }) => {
-      const ground = before === 0 ? new TestEnv() : await settledAt(before);
-      ground.kube.forbid(verb, kind);
-      if (before === 0) await ground.create(size);
-      else if (before !== size) await ground.resize(size);
-      await change?.(ground);
-      const operator = new TestOperator(ground);
-      const words = `User "etcd-operator" cannot ${verb} resource "${kind}"`;
-      await reconcileUntil(ground, operator, async () => (await conditionsOf(ground))['Degraded'] === 'True Forbidden');
-      const degraded = (await statusOf(ground))?.conditions?.find(({ type }) => type === 'Degraded');
-      expect(degraded?.message).toContain(words);
-      expect((await conditionsOf(ground))['Ready']).toMatch(/^False /);
-      expect(operator.errors.map((error) => error.message).filter((message) => !message.includes(words))).toEqual([]);
-      ground.kube.permit();
-      await untilSettled(ground, operator);
-      await expectCompleteCluster(ground, size);
-      expect((await conditionsOf(ground))['Degraded']).toBe('False AllHealthy');
+      const env = before === 0 ? new TestEnv() : await settledAt(before);
+      env.kube.forbid(verb, kind);
+      if (before === 0) await env.create(size);
+      else if (before !== size) await env.resize(size);
+      await change?.(env);
+      const operator = new TestOperator(env);
+      const text = `User "etcd-operator" cannot ${verb} resource "${kind}"`;
+      await reconcileUntil(env, operator, async () => (await conditionsOf(env))['Degraded'] === 'True Forbidden');
+      const degraded = (await statusOf(env))?.conditions?.find(({ type }) => type === 'Degraded');
+      expect(degraded?.message).toContain(text);
+      expect((await conditionsOf(env))['Ready']).toMatch(/^False /);
+      expect(operator.errors.map((error) => error.message).filter((message) => !message.includes(text))).toEqual([]);
+      env.kube.permit();
+      await untilSettled(env, operator);
+      await expectCompleteCluster(env, size);
+      expect((await conditionsOf(env))['Degraded']).toBe('False AllHealthy');
     },
   );
 
   test('the status, the operator reports that elsewhere, and makes no other write', async () => {
-    const ground = await settledAt(1);
-    ground.kube.forbid('apply', 'EtcdCluster/status');
-    await ground.resize(3);
-    const operator = new TestOperator(ground);
+    const env = await settledAt(1);
+    env.kube.forbid('apply', 'EtcdCluster/status');
+    await env.resize(3);
+    const operator = new TestOperator(env);
     for (let i = 0; i < 3; i += 1) await operator.pass();
     expect(operator.accessDenied).toContain('cannot apply resource "EtcdCluster/status"');
     expect(new Set(operator.writes)).toEqual(new Set(['apply EtcdCluster/status']));
-    ground.kube.permit();
-    await untilSettled(ground, operator);
-    await expectCompleteCluster(ground, 3);
+    env.kube.permit();
+    await untilSettled(env, operator);
+    await expectCompleteCluster(env, 3);
     expect(operator.accessDenied).toBeUndefined();
   });
 });

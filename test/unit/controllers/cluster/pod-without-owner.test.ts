@@ -8,15 +8,15 @@ import { member, members, observed, pod, voter } from '../../../support/builders
 import { summarizeVerdict } from '../../../support/rule-table.ts';
 
 test('the Pod gets its owner back, without a restart', async () => {
-  const ground = new TestEnv();
-  await ground.create(1);
-  const operator = new TestOperator(ground);
-  await untilSettled(ground, operator);
-  const ours = async () => (await ground.others.list(podKind, { namespace: at.namespace })).items[0]?.metadata ?? {};
+  const env = new TestEnv();
+  await env.create(1);
+  const operator = new TestOperator(env);
+  await untilSettled(env, operator);
+  const ours = async () => (await env.others.list(podKind, { namespace: at.namespace })).items[0]?.metadata ?? {};
   const { name = '', uid, ownerReferences } = await ours();
-  await ground.others.patch(podKind, { ...at, name }, { metadata: { ownerReferences: [] } });
+  await env.others.patch(podKind, { ...at, name }, { metadata: { ownerReferences: [] } });
   expect((await ours()).ownerReferences ?? []).toEqual([]);
-  await untilSettled(ground, operator);
+  await untilSettled(env, operator);
   expect(await ours()).toMatchObject({ name, uid, ownerReferences });
 });
 

@@ -9,9 +9,9 @@ import { expectCompleteCluster, untilSettled, reconcileUntil } from '../../../su
 import { at, TestEnv, TestOperator, type WriteInterceptor } from '../../../support/loop/loop.ts';
 import { now, observed, withSpec } from '../../../support/builders/observed.ts';
 
-const statusOf = async (ground: TestEnv) => (await ground.cluster()).status;
-const condition = async (ground: TestEnv, type: string) =>
-  (await statusOf(ground))?.conditions?.find((each) => each.type === type);
+const statusOf = async (env: TestEnv) => (await env.cluster()).status;
+const condition = async (env: TestEnv, type: string) =>
+  (await statusOf(env))?.conditions?.find((each) => each.type === type);
 
 /** The next `times` writes of this kind fail. */
 function failing(write: string, error: Error, times = Infinity): WriteInterceptor {
@@ -25,101 +25,101 @@ function failing(write: string, error: Error, times = Infinity): WriteIntercepto
 
 describe('a conflict', () => {
   test('at the write of the status ends the pass before any other write', async () => {
-    const ground = new TestEnv();
-    await ground.create(1);
+    const env = new TestEnv();
+    await env.create(1);
     const conflict = new KubeError('Conflict', 'the object has been modified');
-    const operator = new TestOperator(ground, failing('apply EtcdCluster/status', conflict, 1));
+    const operator = new TestOperator(env, failing('apply EtcdCluster/status', conflict, 1));
     await operator.pass();
-    expect([operator.writes, ground.kube.writes, operator.errors]).toEqual([['apply EtcdCluster/status'], [], []]);
-    await untilSettled(ground, operator);
-    await expectCompleteCluster(ground, 1);
+    expect([operator.writes, env.kube.writes, operator.errors]).toEqual([['apply EtcdCluster/status'], [], []]);
+    await untilSettled(env, operator);
+    await expectCompleteCluster(env, 1);
   });
 });
 
 describe('a refusal', () => {
   test('of etcd that ends by itself is in `plan.next`, and the operator tries again', async () => {
-    const ground = new TestEnv();
-    await ground.create(1);
-    await untilSettled(ground, new TestOperator(ground));
-    await ground.resize(3);
+    const env = new TestEnv();
+    await env.create(1);
+    await untilSettled(env, new TestOperator(env));
+    await env.resize(3);
     const refusal = new EtcdError('UnhealthyCluster', 'etcdserver: unhealthy cluster');
-    const operator = new TestOperator(ground, failing('addLearner', refusal, 4));
-    await reconcileUntil(ground, operator, async () => {
-      const { reason, next } = (await statusOf(ground))?.plan ?? {};
+    const operator = new TestOperator(env, failing('addLearner', refusal, 4));
+    await reconcileUntil(env, operator, async () => {
+      const { reason, next } = (await statusOf(env))?.plan ?? {};
       return reason === 'AddingLearner' && next?.includes('etcdserver: unhealthy cluster') === true;
     });
-    expect(await condition(ground, 'Degraded')).toMatchObject({ status: 'False' });
-    await untilSettled(ground, operator);
-    await expectCompleteCluster(ground, 3);
+    expect(await condition(env, 'Degraded')).toMatchObject({ status: 'False' });
+    await untilSettled(env, operator);
+    await expectCompleteCluster(env, 3);
   });
 
   test('of Kubernetes that does not end by itself is in Degraded, and the queue backs off', async () => {
-    const ground = new TestEnv();
-    await ground.create(1);
+    const env = new TestEnv();
+    await env.create(1);
     const forbidden = new KubeError('Forbidden', 'create Pod: pods is forbidden: exceeded quota');
-    const operator = new TestOperator(ground, failing('create Pod', forbidden, 5));
-    await reconcileUntil(ground, operator, async () => (await condition(ground, 'Degraded'))?.reason === 'Forbidden');
-    expect(await condition(ground, 'Degraded')).toMatchObject({
+    const operator = new TestOperator(env, failing('create Pod', forbidden, 5));
+    await reconcileUntil(env, operator, async () => (await condition(env, 'Degraded'))?.reason === 'Forbidden');
+    expect(await condition(env, 'Degraded')).toMatchObject({
       status: 'True',
       message: expect.stringContaining('exceeded quota'),
     });
     expect(operator.errors).toContain(forbidden);
-    await untilSettled(ground, operator);
-    expect(await condition(ground, 'Degraded')).toMatchObject({ status: 'False' });
+    await untilSettled(env, operator);
+    expect(await condition(env, 'Degraded')).toMatchObject({ status: 'False' });
   });
 
   test('to connect to Kubernetes ends the pass, and changes nothing', async () => {
-    const ground = new TestEnv();
-    await ground.create(1);
-    ground.kube.fail({ error: new KubeError('Unavailable', 'connection refused'), verb: 'list' });
-    const operator = new TestOperator(ground);
+    const env = new TestEnv();
+    await env.create(1);
+    env.kube.fail({ error: new KubeError('Unavailable', 'connection refused'), verb: 'list' });
+    const operator = new TestOperator(env);
     await operator.pass();
-    expect([operator.errors.map(String), ground.kube.writes]).toEqual([['KubeError: connection refused'], []]);
+    expect([operator.errors.map(String), env.kube.writes]).toEqual([['KubeError: connection refused'], []]);
   });
 });
 
 test('before a step that cannot be undone, the operator reads consistent lists', async () => {
-  const ground = new TestEnv();
-  const list = ground.kube.list.bind(ground.kube);
+  const env = new TestEnv();
+  const list = env.kube.list.bind(env.kube);
   let lists: string[] = [];
-  ground.kube.list = (kind, options) => {
+  env.kube.list = (kind, options) => {
     if (kind === claimKind) lists.push(options.cached === true ? 'cached' : 'consistent');
     return list(kind, options);
   };
-  const operator = new TestOperator(ground);
+  const operator = new TestOperator(env);
   const read: Record<string, string | undefined> = {};
   const passUntil = async (size: number) => {
-    await reconcileUntil(ground, operator, async () => {
-      const { step, members = [], plan: decided } = (await statusOf(ground)) ?? {};
+    await reconcileUntil(env, operator, async () => {
+      const { step, members = [], plan: decided } = (await statusOf(env)) ?? {};
       if (step !== undefined) read[step.kind] = lists.at(-1);
       lists = [];
       return decided?.reason === 'Settled' && members.length === size;
     });
   };
-  await ground.create(3);
+  await env.create(3);
   await passUntil(3);
-  await ground.resize(1);
+  await env.resize(1);
   await passUntil(1);
   expect(read).toMatchObject({ DeletePod: 'consistent', DeleteClaim: 'consistent', SetInQuorum: 'cached' });
 });
 
 describe('the memory', () => {
   test('is never the base of an act: before a step the operator reads everything again', async () => {
-    const ground = new TestEnv();
-    const operator = new TestOperator(ground, (_, go) => go(), { hears: true });
-    await ground.create(1);
-    await untilSettled(ground, operator);
+    const env = new TestEnv();
+    const operator = new TestOperator(env, (_, go) => go(), { hears: true });
+    await env.create(1);
+    await untilSettled(env, operator);
     for (let i = 0; i < 3; i += 1) await operator.pass();
     // The cluster is paused, and the operator has missed the change: by its memory it would act.
     const patch = { metadata: {}, spec: { paused: true } };
-    await ground.others.patch(etcdClusters, at, patch);
-    await ground.hasChanged();
-    const host = ground.kubelet.addressOf((await statusOf(ground))?.leader ?? '');
-    await ground.etcd.addLearner({ host, serverName: host }, 'http://shop-zzzzz.prod.svc.cluster.local:2380');
+    await env.others.patch(etcdClusters, at, patch);
+    await env.hasChanged();
+    const host = env.kubelet.addressOf((await statusOf(env))?.leader ?? '');
+    await env.etcd.addLearner({ host, serverName: host }, 'http://shop-zzzzz.prod.svc.cluster.local:2380');
     const before = operator.writes.length;
     await operator.pass();
     expect(operator.writes.slice(before)).toEqual(['apply EtcdCluster/status']);
-    expect((await statusOf(ground))?.plan).toMatchObject({ reason: 'Paused' });
+    expect((await statusOf(env))?.plan).toMatchObject({ reason: 'Paused' });
   });
 
   const look = { observed: observed(), reads: halfOf(), asked: [] };
@@ -196,25 +196,25 @@ function halfOf() {
 }
 
 test('a cluster that does not exist is no error', async () => {
-  const ground = new TestEnv();
-  const operator = new TestOperator(ground);
+  const env = new TestEnv();
+  const operator = new TestOperator(env);
   await operator.pass();
   expect([operator.errors, operator.writes]).toEqual([[], []]);
 });
 
 test('for a cluster that is being deleted the operator creates nothing', async () => {
-  const ground = new TestEnv();
-  const operator = new TestOperator(ground);
-  await ground.create(1);
-  await untilSettled(ground, operator);
+  const env = new TestEnv();
+  const operator = new TestOperator(env);
+  await env.create(1);
+  await untilSettled(env, operator);
   const keep = { metadata: { finalizers: ['example.com/keep'] } };
-  await ground.others.patch(etcdClusters, at, keep);
-  await ground.others.delete(etcdClusters, at, '');
-  await ground.deletePods();
+  await env.others.patch(etcdClusters, at, keep);
+  await env.others.delete(etcdClusters, at, '');
+  await env.deletePods();
   for (let i = 0; i < 4; i += 1) {
     await operator.pass();
-    await ground.moves();
+    await env.moves();
   }
-  expect((await ground.others.list(podKind, {})).items).toEqual([]);
-  expect((await statusOf(ground))?.plan).toMatchObject({ kind: 'Wait', reason: 'Deleting' });
+  expect((await env.others.list(podKind, {})).items).toEqual([]);
+  expect((await statusOf(env))?.plan).toMatchObject({ kind: 'Wait', reason: 'Deleting' });
 });

@@ -18,17 +18,17 @@ const key = `${at.namespace}/${at.name}`;
 class Watched {
   readonly memory = new ClusterMemory(() => false);
   readonly errors: unknown[] = [];
-  readonly #ground: TestEnv;
+  readonly #env: TestEnv;
   readonly #etcd: Etcd;
 
-  constructor(ground: TestEnv, etcd: Etcd = ground.etcd) {
-    this.#ground = ground;
+  constructor(env: TestEnv, etcd: Etcd = env.etcd) {
+    this.#env = env;
     this.#etcd = etcd;
   }
 
   async pass(): Promise<number | undefined> {
     let next: number | undefined;
-    const { kube } = this.#ground;
+    const { kube } = this.#env;
     const ports: Ports = {
       sources: {
         feeders: feederClient,
@@ -36,7 +36,7 @@ class Watched {
         etcd: this.#etcd,
         settings,
         agents: agentSource,
-        now: () => this.#ground.now,
+        now: () => this.#env.now,
       },
       actors: { feeders: feederClient, kube, etcd: this.#etcd, mayWrite: () => undefined, onStep: () => undefined },
       memory: this.memory,
@@ -50,35 +50,35 @@ class Watched {
   }
 }
 
-const status = async (ground: TestEnv) => (await ground.cluster()).status;
+const status = async (env: TestEnv) => (await env.cluster()).status;
 
 async function settledAt(size: number): Promise<TestEnv> {
-  const ground = new TestEnv();
-  await ground.create(size);
-  await untilSettled(ground, new TestOperator(ground));
-  return ground;
+  const env = new TestEnv();
+  await env.create(size);
+  await untilSettled(env, new TestOperator(env));
+  return env;
 }
 
-async function onePodGone(ground: TestEnv): Promise<string> {
-  const [pod] = (await ground.others.list(podKind, {})).items;
+async function onePodGone(env: TestEnv): Promise<string> {
+  const [pod] = (await env.others.list(podKind, {})).items;
   const name = pod?.metadata?.name ?? '';
-  ground.others.remove(podKind, { ...at, name });
+  env.others.remove(podKind, { ...at, name });
   return name;
 }
 
 describe('a Pod that Kubernetes refuses', () => {
   test('because of an exceeded quota: the cluster is Degraded until it ends, and the status does not change meanwhile', async () => {
-    const ground = await settledAt(1);
-    await onePodGone(ground);
-    const operator = new Watched(ground);
-    const words = 'pods "x" is forbidden: exceeded quota';
+    const env = await settledAt(1);
+    await onePodGone(env);
+    const operator = new Watched(env);
+    const text = 'pods "x" is forbidden: exceeded quota';
     const seen: unknown[] = [];
-    const version = async () => (await ground.cluster()).metadata?.resourceVersion;
+    const version = async () => (await env.cluster()).metadata?.resourceVersion;
     let written: string | undefined;
     for (let i = 0; i < 8; i += 1) {
-      ground.kube.fail({ verb: 'create', kind: 'Pod', error: new KubeError('Forbidden', words) });
+      env.kube.fail({ verb: 'create', kind: 'Pod', error: new KubeError('Forbidden', text) });
       await operator.pass();
-      seen.push((await status(ground))?.conditions?.find((c) => c.type === 'Degraded')?.reason);
+      seen.push((await status(env))?.conditions?.find((c) => c.type === 'Degraded')?.reason);
       if (i === 2) written = await version();
     }
     expect(seen.slice(1)).toEqual(Array.from({ length: 7 }, () => 'Forbidden'));
@@ -86,69 +86,69 @@ describe('a Pod that Kubernetes refuses', () => {
     expect(operator.errors).toHaveLength(8);
     await operator.pass();
     await operator.pass();
-    const degraded = (await status(ground))?.conditions?.find((c) => c.type === 'Degraded');
+    const degraded = (await status(env))?.conditions?.find((c) => c.type === 'Degraded');
     expect(degraded?.reason).not.toBe('Forbidden');
   });
 
   test('because a webhook is down: the status says so', async () => {
-    const ground = await settledAt(1);
-    await onePodGone(ground);
-    const operator = new Watched(ground);
+    const env = await settledAt(1);
+    await onePodGone(env);
+    const operator = new Watched(env);
     for (let i = 0; i < 2; i += 1) {
       const error = new KubeError('Unavailable', 'create Pod: failed calling webhook "policy"');
-      ground.kube.fail({ verb: 'create', kind: 'Pod', error });
+      env.kube.fail({ verb: 'create', kind: 'Pod', error });
       await operator.pass();
     }
-    expect((await status(ground))?.plan?.next).toContain('failed calling webhook "policy"');
+    expect((await status(env))?.plan?.next).toContain('failed calling webhook "policy"');
   });
 });
 
 test('if another Pod has the name of a member, the operator soon tries only every 5 s to create it, and the status says why', async () => {
-  const ground = await settledAt(1);
-  const [pod] = (await ground.others.list(podKind, {})).items;
+  const env = await settledAt(1);
+  const [pod] = (await env.others.list(podKind, {})).items;
   const name = pod?.metadata?.name ?? '';
   const foreign = { ownerReferences: [], labels: { [labels.cluster]: 'another' } };
-  await ground.others.patch(podKind, { ...at, name }, { metadata: foreign });
-  const operator = new Watched(ground);
+  await env.others.patch(podKind, { ...at, name }, { metadata: foreign });
+  const operator = new Watched(env);
   const waits: (number | undefined)[] = [];
   for (let i = 0; i < 60; i += 1) {
     waits.push(await operator.pass());
-    ground.now += 2_000;
+    env.now += 2_000;
   }
   expect(waits.at(0)).toBe(200);
   expect(waits.at(-1)).toBe(5_000);
-  expect((await status(ground))?.plan?.next).toMatch(/already exists/i);
+  expect((await status(env))?.plan?.next).toMatch(/already exists/i);
 });
 
 test('the status shows the fault of a rule that throws', async () => {
-  const ground = await settledAt(1);
-  const name = await onePodGone(ground);
+  const env = await settledAt(1);
+  const name = await onePodGone(env);
   const annotations = { [notes.version]: '9.9.9' };
-  await ground.others.patch(claimKind, { ...at, name }, { metadata: { annotations } });
-  const operator = new Watched(ground);
+  await env.others.patch(claimKind, { ...at, name }, { metadata: { annotations } });
+  const operator = new Watched(env);
   await operator.pass();
-  expect((await status(ground))?.plan).toMatchObject({ kind: 'Stalled', reason: 'Bug' });
-  expect((await status(ground))?.plan?.message).toContain('9.9.9');
+  expect((await status(env))?.plan).toMatchObject({ kind: 'Stalled', reason: 'Bug' });
+  expect((await status(env))?.plan?.message).toContain('9.9.9');
   expect(operator.errors).toHaveLength(1);
 });
 
 test('after a refusal of etcd the operator first tries again at once, and later more rarely', async () => {
-  const ground = await settledAt(1);
-  await ground.resize(3);
+  const env = await settledAt(1);
+  await env.resize(3);
   const refuse = () => Promise.reject(new EtcdError('UnhealthyCluster', 'unhealthy cluster'));
-  const etcd = new Proxy(ground.etcd, {
+  const etcd = new Proxy(env.etcd, {
     get: (target, name) => {
       if (name === 'addLearner') return refuse;
       const value: unknown = Reflect.get(target, name, target);
       return typeof value === 'function' ? value.bind(target) : value;
     },
   });
-  const operator = new Watched(ground, etcd);
+  const operator = new Watched(env, etcd);
   const waits: (number | undefined)[] = [];
   for (let i = 0; i < 80; i += 1) {
     const wait = await operator.pass();
-    if ((await status(ground))?.plan?.reason === 'AddingLearner') waits.push(wait);
-    await ground.moves();
+    if ((await status(env))?.plan?.reason === 'AddingLearner') waits.push(wait);
+    await env.moves();
   }
   expect(waits.slice(0, 2)).toEqual([200, 200]);
   expect(waits.at(-1)).toBe(5_000);

@@ -83,10 +83,10 @@ test('a cluster of another replica costs no request, and has its pass as soon as
 });
 
 test('the metrics of clusters, histories and users go with the share, and come back with it', async () => {
-  const { ground } = await historyJustEnabled();
+  const { env } = await historyJustEnabled();
   const user: object = { metadata: { namespace: 'prod', name: 'app' }, spec: { cluster: { name: 'shop' } } };
-  await ground.others.create(etcdUsers, user);
-  await using one = await replica(ground.kube);
+  await env.others.create(etcdUsers, user);
+  await using one = await replica(env.kube);
   const kinds = async () => {
     const text = (await one.series()).join();
     return ['cluster_status', 'cluster_history', 'user_ready'].filter((name) => text.includes(name));

@@ -18,72 +18,72 @@ const secure = tlsSpec('Require', 'Require');
 const plain = tlsSpec('Disabled', 'Disabled');
 
 const argumentsOf = (pod: Pod): readonly string[] => pod.spec?.containers[0]?.args ?? [];
-const podsOf = async (ground: TestEnv): Promise<readonly Pod[]> => (await ground.others.list(podKind, at)).items;
+const podsOf = async (env: TestEnv): Promise<readonly Pod[]> => (await env.others.list(podKind, at)).items;
 
 /** How each member listens: for its peers, and for clients. */
-const listening = async (ground: TestEnv): Promise<readonly string[]> =>
-  (await podsOf(ground)).map((pod) =>
+const listening = async (env: TestEnv): Promise<readonly string[]> =>
+  (await podsOf(env)).map((pod) =>
     ['peer', 'client']
       .map((side) => argumentsOf(pod).find((each) => each.startsWith(`--listen-${side}-urls=`)) ?? '')
       .map((each) => [...each.matchAll(/https?/g)].join('+'))
       .join(' '),
   );
 
-const secretOf = (ground: TestEnv, name: string): Promise<Secret> =>
-  ground.others.get(secretKind, { ...at, name: `shop-${name}` });
+const secretOf = (env: TestEnv, name: string): Promise<Secret> =>
+  env.others.get(secretKind, { ...at, name: `shop-${name}` });
 const fieldOf = ({ data }: Secret, field: string): string => Buffer.from(data?.[field] ?? '', 'base64').toString();
 
 describe('a new cluster with TLS', () => {
   test('speaks only https from its first moment', async () => {
-    const ground = new TestEnv();
-    await ground.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 3, tls: secure }) });
-    const certificates = new CertificateControllerHarness(ground);
-    await untilSettled(ground, withCertificates(new TestOperator(ground), certificates));
-    await expectCompleteCluster(ground, 3);
+    const env = new TestEnv();
+    await env.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 3, tls: secure }) });
+    const certificates = new CertificateControllerHarness(env);
+    await untilSettled(env, withCertificates(new TestOperator(env), certificates));
+    await expectCompleteCluster(env, 3);
     expect(certificates.errors).toEqual([]);
-    expect(await listening(ground)).toEqual(Array(3).fill('https https'));
-    const { status } = await ground.cluster();
+    expect(await listening(env)).toEqual(Array(3).fill('https https'));
+    const { status } = await env.cluster();
     expect(status?.endpoint).toBe('https://shop-client.prod.svc.cluster.local:2379');
     expect(status?.tls).toEqual({ peerMode: 'Require', clientMode: 'Require', clientSecret: 'shop-client-tls' });
     expect(status?.certificateExpiryTime).toMatch(/^2026-04-01T/);
   });
 
   test('waits until its certificates exist', async () => {
-    const ground = new TestEnv();
-    await ground.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 3, tls: secure }) });
-    const operator = new TestOperator(ground);
+    const env = new TestEnv();
+    await env.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 3, tls: secure }) });
+    const operator = new TestOperator(env);
     for (let n = 0; n < 5; n += 1) await operator.pass();
-    expect((await ground.cluster()).status?.plan?.reason).toBe('WaitingForCertificates');
-    expect(await podsOf(ground)).toEqual([]);
+    expect((await env.cluster()).status?.plan?.reason).toBe('WaitingForCertificates');
+    expect(await podsOf(env)).toEqual([]);
   });
 });
 
 test('the CA lives as long as the PVCs', async () => {
-  const ground = new TestEnv();
-  await ground.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 3, tls: secure }) });
-  const certificates = new CertificateControllerHarness(ground);
-  await untilSettled(ground, withCertificates(new TestOperator(ground), certificates));
+  const env = new TestEnv();
+  await env.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 3, tls: secure }) });
+  const certificates = new CertificateControllerHarness(env);
+  await untilSettled(env, withCertificates(new TestOperator(env), certificates));
   await certificates.pass();
-  const owners = (await secretOf(ground, 'peer-ca')).metadata?.ownerReferences ?? [];
-  const kept = (await ground.others.list(claimKind, at)).items.map(({ metadata }) => metadata?.uid);
-  const expected = new Set([...kept, (await ground.cluster()).metadata?.uid]);
+  const owners = (await secretOf(env, 'peer-ca')).metadata?.ownerReferences ?? [];
+  const kept = (await env.others.list(claimKind, at)).items.map(({ metadata }) => metadata?.uid);
+  const expected = new Set([...kept, (await env.cluster()).metadata?.uid]);
   expect(new Set(owners.map(({ uid }) => uid))).toEqual(expected);
-  expect((await secretOf(ground, 'peer-tls')).metadata?.ownerReferences).toHaveLength(1);
+  expect((await secretOf(env, 'peer-tls')).metadata?.ownerReferences).toHaveLength(1);
 });
 
 test('certificates name what clients connect to, and belong to their CA', async () => {
-  const ground = new TestEnv();
-  await ground.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 1, tls: secure }) });
-  await untilSettled(ground, withCertificates(new TestOperator(ground), new CertificateControllerHarness(ground)));
-  const server = new X509Certificate(fieldOf(await secretOf(ground, 'server-tls'), 'tls.crt'));
-  const [pod] = await podsOf(ground);
+  const env = new TestEnv();
+  await env.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 1, tls: secure }) });
+  await untilSettled(env, withCertificates(new TestOperator(env), new CertificateControllerHarness(env)));
+  const server = new X509Certificate(fieldOf(await secretOf(env, 'server-tls'), 'tls.crt'));
+  const [pod] = await podsOf(env);
   for (const name of [
     'shop-client.prod.svc',
     'localhost',
     `${pod?.metadata?.name ?? ''}.shop-peers.prod.svc.cluster.local`,
   ])
     expect(server.checkHost(name)).toBeDefined();
-  const client = await secretOf(ground, 'client-tls');
+  const client = await secretOf(env, 'client-tls');
   const [authority] = fieldOf(client, 'ca.crt').split(/(?<=END CERTIFICATE-----\n)/);
   expect(server.checkIssued(new X509Certificate(authority ?? ''))).toBe(true);
   expect(pod?.metadata?.annotations?.[annotations.clientAuthorities]).toBe(fieldOf(client, 'ca.crt'));
@@ -91,19 +91,19 @@ test('certificates name what clients connect to, and belong to their CA', async 
 
 describe('a running cluster', () => {
   test.each([3, 1])('of %i goes to https and back, and its members always reach each other', async (size) => {
-    const ground = new TestEnv();
-    await ground.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size }) });
-    const operator = withCertificates(new TestOperator(ground), new CertificateControllerHarness(ground));
-    await untilSettled(ground, operator);
-    const careful = { ...operator, pass: () => operator.pass().then(() => expectConnected(ground)), isStopped: false };
-    await editSpec(ground, { tls: secure });
-    await untilSettled(ground, careful);
-    expect(await listening(ground)).toEqual(Array(size).fill('https https'));
-    await expectCompleteCluster(ground, size);
-    await editSpec(ground, { tls: plain });
-    await untilSettled(ground, careful);
-    expect(await listening(ground)).toEqual(Array(size).fill('http http'));
-    await expectCompleteCluster(ground, size);
+    const env = new TestEnv();
+    await env.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size }) });
+    const operator = withCertificates(new TestOperator(env), new CertificateControllerHarness(env));
+    await untilSettled(env, operator);
+    const careful = { ...operator, pass: () => operator.pass().then(() => expectConnected(env)), isStopped: false };
+    await editSpec(env, { tls: secure });
+    await untilSettled(env, careful);
+    expect(await listening(env)).toEqual(Array(size).fill('https https'));
+    await expectCompleteCluster(env, size);
+    await editSpec(env, { tls: plain });
+    await untilSettled(env, careful);
+    expect(await listening(env)).toEqual(Array(size).fill('http http'));
+    await expectCompleteCluster(env, size);
   });
 });
 
@@ -111,110 +111,110 @@ describe('all Pods are lost in the middle of a change', () => {
   test.each([1, 2, 3, 4, 5, 6])(
     'after restart %i: the members find each other, and the change continues',
     async (n) => {
-      const ground = new TestEnv();
-      await ground.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 3 }) });
-      const operator = new TestOperator(ground);
-      const both = withCertificates(operator, new CertificateControllerHarness(ground));
-      await untilSettled(ground, both);
-      await editSpec(ground, { tls: secure });
+      const env = new TestEnv();
+      await env.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 3 }) });
+      const operator = new TestOperator(env);
+      const both = withCertificates(operator, new CertificateControllerHarness(env));
+      await untilSettled(env, both);
+      await editSpec(env, { tls: secure });
       const evicted = () => operator.writes.filter((write) => write.startsWith('evict')).length;
-      while (evicted() < n && (await ground.cluster()).status?.tls?.peerMode !== 'Require') {
+      while (evicted() < n && (await env.cluster()).status?.tls?.peerMode !== 'Require') {
         await both.pass();
-        await ground.moves();
+        await env.moves();
       }
-      await ground.deletePods();
-      await untilSettled(ground, both);
-      expect(await listening(ground)).toEqual(Array(3).fill('https https'));
-      await expectCompleteCluster(ground, 3);
+      await env.deletePods();
+      await untilSettled(env, both);
+      expect(await listening(env)).toEqual(Array(3).fill('https https'));
+      await expectCompleteCluster(env, 3);
     },
   );
 });
 
 test('a hibernated cluster wakes as it was, and follows then', async () => {
-  const ground = new TestEnv();
-  await ground.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 3 }) });
-  const operator = withCertificates(new TestOperator(ground), new CertificateControllerHarness(ground));
-  await untilSettled(ground, operator);
-  await editSpec(ground, { size: 0 });
+  const env = new TestEnv();
+  await env.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 3 }) });
+  const operator = withCertificates(new TestOperator(env), new CertificateControllerHarness(env));
+  await untilSettled(env, operator);
+  await editSpec(env, { size: 0 });
   for (let n = 0; n < 10; n += 1) {
     await operator.pass();
-    await ground.moves();
+    await env.moves();
   }
-  await editSpec(ground, { tls: secure });
-  await editSpec(ground, { size: 3 });
-  await untilSettled(ground, operator);
-  expect(await listening(ground)).toEqual(Array(3).fill('https https'));
-  await expectCompleteCluster(ground, 3);
+  await editSpec(env, { tls: secure });
+  await editSpec(env, { size: 3 });
+  await untilSettled(env, operator);
+  expect(await listening(env)).toEqual(Array(3).fill('https https'));
+  await expectCompleteCluster(env, 3);
 });
 
 test('a CA that was lost is replaced, and each member always trusts the certificates of the others', async () => {
-  const ground = new TestEnv();
-  await ground.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 3, tls: secure }) });
-  const operator = withCertificates(new TestOperator(ground), new CertificateControllerHarness(ground));
-  await untilSettled(ground, operator);
-  const before = fieldOf(await secretOf(ground, 'peer-tls'), 'tls.crt');
-  for (const name of ['peer-ca', 'client-ca']) ground.others.remove(secretKind, { ...at, name: `shop-${name}` });
-  const careful = { ...operator, pass: () => operator.pass().then(() => expectTrust(ground)), isStopped: false };
+  const env = new TestEnv();
+  await env.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 3, tls: secure }) });
+  const operator = withCertificates(new TestOperator(env), new CertificateControllerHarness(env));
+  await untilSettled(env, operator);
+  const before = fieldOf(await secretOf(env, 'peer-tls'), 'tls.crt');
+  for (const name of ['peer-ca', 'client-ca']) env.others.remove(secretKind, { ...at, name: `shop-${name}` });
+  const careful = { ...operator, pass: () => operator.pass().then(() => expectTrust(env)), isStopped: false };
   for (let n = 0; n < 5; n += 1) await careful.pass();
-  await untilSettled(ground, careful);
-  ground.now += 11 * 60_000;
+  await untilSettled(env, careful);
+  env.now += 11 * 60_000;
   for (let n = 0; n < 5; n += 1) await careful.pass();
-  expect(fieldOf(await secretOf(ground, 'peer-tls'), 'tls.crt')).not.toBe(before);
-  await expectCompleteCluster(ground, 3);
+  expect(fieldOf(await secretOf(env, 'peer-tls'), 'tls.crt')).not.toBe(before);
+  await expectCompleteCluster(env, 3);
 });
 
 /** The cluster and the operation both say what applications must do. */
-async function expectAnnounced(ground: TestEnv): Promise<void> {
-  const notice = (await ground.cluster()).status?.plan?.also?.find(({ reason }) => reason === 'CAReloadDue');
+async function expectAnnounced(env: TestEnv): Promise<void> {
+  const notice = (await env.cluster()).status?.plan?.also?.find(({ reason }) => reason === 'CAReloadDue');
   expect(notice?.action).toContain('ca.crt');
-  expect((await operationOf(ground, 'now'))?.status?.conditions).toContainEqual(
+  expect((await operationOf(env, 'now'))?.status?.conditions).toContainEqual(
     expect.objectContaining({ reason: 'CAReloadDue', message: expect.stringContaining(notice?.action ?? '') }),
   );
 }
 
 test('an EtcdOperation gives the cluster new CAs', async () => {
-  const ground = new TestEnv();
-  await ground.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 3, tls: secure }) });
-  const members = new TestOperator(ground);
-  const certificates = new CertificateControllerHarness(ground);
+  const env = new TestEnv();
+  await env.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 3, tls: secure }) });
+  const members = new TestOperator(env);
+  const certificates = new CertificateControllerHarness(env);
   const operator = withCertificates(members, certificates);
-  await untilSettled(ground, operator);
-  const issuer = async () => new X509Certificate(fieldOf(await secretOf(ground, 'server-tls'), 'tls.crt')).issuer;
+  await untilSettled(env, operator);
+  const issuer = async () => new X509Certificate(fieldOf(await secretOf(env, 'server-tls'), 'tls.crt')).issuer;
   const before = await issuer();
-  await createOperation(ground, 'now', { type: 'RotateCertificates' });
-  const operations = new OperationControllerHarness(ground);
+  await createOperation(env, 'now', { type: 'RotateCertificates' });
+  const operations = new OperationControllerHarness(env);
   const all = {
     isStopped: false,
     async pass(): Promise<void> {
       await operator.pass();
       await operations.pass();
-      await expectTrust(ground);
+      await expectTrust(env);
     },
   };
   const restarts = () => members.writes.filter((write) => write.startsWith('evict')).length;
-  await reconcileUntil(ground, all, async () => restarts() === 3);
-  await expectAnnounced(ground);
-  await untilSettled(ground, all);
+  await reconcileUntil(env, all, async () => restarts() === 3);
+  await expectAnnounced(env);
+  await untilSettled(env, all);
   expect(await issuer()).toBe(before);
-  ground.now += 11 * 60_000;
-  await reconcileUntil(ground, all, async () => (await issuer()) !== before);
-  await untilSettled(ground, all);
+  env.now += 11 * 60_000;
+  await reconcileUntil(env, all, async () => (await issuer()) !== before);
+  await untilSettled(env, all);
   certificates.shown = before;
-  ground.now += 11 * 60_000;
+  env.now += 11 * 60_000;
   await all.pass();
-  expect(fieldOf(await secretOf(ground, 'client-ca'), 'former.crt')).not.toBe('');
-  await untilSettled(ground, all);
-  expect(await isDone(ground, 'now')).toBe(false);
+  expect(fieldOf(await secretOf(env, 'client-ca'), 'former.crt')).not.toBe('');
+  await untilSettled(env, all);
+  expect(await isDone(env, 'now')).toBe(false);
   certificates.shown = await issuer();
-  await reconcileUntil(ground, all, () => isDone(ground, 'now'));
-  for (const { metadata } of await podsOf(ground)) {
+  await reconcileUntil(env, all, () => isDone(env, 'now'));
+  for (const { metadata } of await podsOf(env)) {
     const { [annotations.peerAuthorities]: peer = '', [annotations.clientAuthorities]: client = '' } =
       metadata?.annotations ?? {};
     expect(splitPEMCertificates(peer + client)).toHaveLength(2);
   }
   expect(restarts()).toBe(6);
   expect(operations.errors).toEqual([]);
-  await expectCompleteCluster(ground, 3);
+  await expectCompleteCluster(env, 3);
 });
 
 describe('somebody writes another CA into the Secret of a CA', () => {
@@ -223,38 +223,38 @@ describe('somebody writes another CA into the Secret of a CA', () => {
   test.each(['peer-ca', 'client-ca'])(
     'the new %s issues certificates when every member trusts it, and not before',
     async (name) => {
-      const ground = new TestEnv();
-      await ground.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 3, tls: secure }) });
-      const certificates = new CertificateControllerHarness(ground);
-      const operator = withCertificates(new TestOperator(ground), certificates);
-      await untilSettled(ground, operator);
+      const env = new TestEnv();
+      await env.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 3, tls: secure }) });
+      const certificates = new CertificateControllerHarness(env);
+      const operator = withCertificates(new TestOperator(env), certificates);
+      await untilSettled(env, operator);
       const theirs = await issueAuthority('company', lifetime);
-      const before = fieldOf(await secretOf(ground, name), 'tls.crt');
+      const before = fieldOf(await secretOf(env, name), 'tls.crt');
       const data = encodeSecretData({ 'tls.crt': theirs.certificate, 'tls.key': theirs.key, 'former.crt': before });
-      await ground.others.patch(secretKind, { ...at, name: `shop-${name}` }, { data });
-      const careful = { ...operator, pass: () => operator.pass().then(() => expectTrust(ground)), isStopped: false };
+      await env.others.patch(secretKind, { ...at, name: `shop-${name}` }, { data });
+      const careful = { ...operator, pass: () => operator.pass().then(() => expectTrust(env)), isStopped: false };
       for (let n = 0; n < 5; n += 1) await careful.pass();
-      await untilSettled(ground, careful);
-      ground.now += 11 * 60_000;
+      await untilSettled(env, careful);
+      env.now += 11 * 60_000;
       for (let n = 0; n < 5; n += 1) await careful.pass();
-      const leaf = await secretOf(ground, name === 'peer-ca' ? 'peer-tls' : 'client-tls');
+      const leaf = await secretOf(env, name === 'peer-ca' ? 'peer-tls' : 'client-tls');
       expect(new X509Certificate(fieldOf(leaf, 'tls.crt')).issuer).toBe('CN=company');
       const told = certificates.events.filter(({ message }) => message.includes(`shop-${name}`));
       expect(told.map(({ message }) => message)).toMatchSnapshot();
-      await expectCompleteCluster(ground, 3);
+      await expectCompleteCluster(env, 3);
     },
   );
 });
 
 /** Each member accepts the others, the operator and applications. */
-async function expectTrust(ground: TestEnv): Promise<void> {
+async function expectTrust(env: TestEnv): Promise<void> {
   for (const [name, authorities] of [
     ['peer-tls', annotations.peerAuthorities],
     ['operator-tls', annotations.clientAuthorities],
     ['client-tls', annotations.clientAuthorities],
   ] as const) {
-    const leaf = new X509Certificate(fieldOf(await secretOf(ground, name), 'tls.crt'));
-    for (const { metadata } of await podsOf(ground)) {
+    const leaf = new X509Certificate(fieldOf(await secretOf(env, name), 'tls.crt'));
+    for (const { metadata } of await podsOf(env)) {
       const trusted = splitPEMCertificates(metadata?.annotations?.[authorities] ?? '');
       expect(trusted.some((authority) => leaf.checkIssued(new X509Certificate(authority)))).toBe(true);
     }
@@ -262,10 +262,10 @@ async function expectTrust(ground: TestEnv): Promise<void> {
 }
 
 /** At most one member listens elsewhere than the others look for it, and no member with https has a peer without a certificate. */
-async function expectConnected(ground: TestEnv): Promise<void> {
-  const running = (await podsOf(ground)).filter(({ status }) => status?.phase === 'Running');
+async function expectConnected(env: TestEnv): Promise<void> {
+  const running = (await podsOf(env)).filter(({ status }) => status?.phase === 'Running');
   const host = running.find((pod) => pod.status?.podIP !== undefined)?.status?.podIP ?? '';
-  const listed = await ground.etcd.members({ host, serverName: host }).catch(() => []);
+  const listed = await env.etcd.members({ host, serverName: host }).catch(() => []);
   const listensTo = (pod: Pod) =>
     argumentsOf(pod).some((each) => each.startsWith('--listen-peer-urls=https')) ? 'https:' : 'http:';
   const elsewhere = running.filter((pod) => {

@@ -9,12 +9,12 @@ import { TestEnv } from '../../../support/loop/loop.ts';
 import { settings } from './desired/example.ts';
 
 test('it asks no member for a hash, also where an alarm calls for a comparison', async () => {
-  const ground = new TestEnv();
-  await createSettled(ground, { size: 3 });
-  const [member] = await membersOf(ground);
-  const { kube, etcd, feeders, kubelet } = ground;
+  const env = new TestEnv();
+  await createSettled(env, { size: 3 });
+  const [member] = await membersOf(env);
+  const { kube, etcd, feeders, kubelet } = env;
   etcd.raiseAlarm(kubelet.addressOf(member?.name ?? ''), { type: 'CORRUPT' });
-  const sources = { kube, etcd, feeders, settings, agents: agentSource, now: () => ground.now };
+  const sources = { kube, etcd, feeders, settings, agents: agentSource, now: () => env.now };
   const observed = await observeWithoutReconciling(sources, new ClusterMemory(() => true), 'prod/shop');
   expect(Object.values(observed?.comparison?.hashes ?? {})).toEqual(['', '', '']);
 });

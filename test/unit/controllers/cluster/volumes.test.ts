@@ -140,7 +140,7 @@ describe('the restart for a larger quota', () => {
     const o = observed(wantsSize('16Gi'), one);
     expect(summarizeVerdict(rolloutRule, o)).toMatchObject({
       reason: 'RestartingMember',
-      steps: [`EvictPod ${nameOf('b')}`],
+      steps: [`DryRunPod ${nameOf('b')}`, `EvictPod ${nameOf('b')}`],
     });
   });
 

@@ -18,26 +18,26 @@ import {
 } from '../../../support/loop/history.ts';
 import { destination, SnapshotControllerHarness } from '../../../support/loop/snapshots.ts';
 
-const count = async (ground: HistoryTestEnv): Promise<number> => (await ground.bases()).length;
+const count = async (env: HistoryTestEnv): Promise<number> => (await env.bases()).length;
 
-const replaying = (ground: HistoryTestEnv, transactions: number, bytes = 1): RecorderReport => ({
-  newestBase: { manifest: manifestOf('first', ground.begin), time: rfc3339(ground.begin), transactions, bytes },
+const replaying = (env: HistoryTestEnv, transactions: number, bytes = 1): RecorderReport => ({
+  newestBase: { manifest: manifestOf('first', env.begin), time: rfc3339(env.begin), transactions, bytes },
 });
 
 const asking = (since: number): RecorderReport => ({ needsBaseSince: rfc3339(since), newestBase: undefined });
 
 test('the first base follows the start of the recorder', async () => {
-  const { ground, histories } = await historyJustEnabled();
+  const { env, histories } = await historyJustEnabled();
   await histories.pass();
   await histories.pass();
-  expect(await count(ground)).toBe(0);
-  await ground.recorderReports({ ...asking(ground.now), from: undefined, until: undefined });
+  expect(await count(env)).toBe(0);
+  await env.recorderReports({ ...asking(env.now), from: undefined, until: undefined });
   await histories.pass();
-  expect(await ground.bases()).toMatchObject([{ spec: { clusterName: 'shop', deletionPolicy: 'Delete' } }]);
-  expect((await ground.bases())[0]?.metadata?.ownerReferences).toBeUndefined();
+  expect(await env.bases()).toMatchObject([{ spec: { clusterName: 'shop', deletionPolicy: 'Delete' } }]);
+  expect((await env.bases())[0]?.metadata?.ownerReferences).toBeUndefined();
 });
 
-test.each<[string, number, (ground: HistoryTestEnv) => RecorderReport, number]>([
+test.each<[string, number, (env: HistoryTestEnv) => RecorderReport, number]>([
   ['none while all is well', 23 * hour, () => ({}), 0],
   ['one after a day', day + 1_000, () => ({}), 1],
   ['one for a new part', minute, (g) => asking(g.now), 1],
@@ -47,27 +47,27 @@ test.each<[string, number, (ground: HistoryTestEnv) => RecorderReport, number]>(
   ['one if transactions and bytes add up to a long replay', hour, (g) => replaying(g, 1_400_000, 2e9), 1],
   ['one for a replay of large values', hour, (g) => replaying(g, 10_000, 4e9), 1],
 ])('%s, also with another operator, and while the recorder has not found it yet', async (_, ms, said, wanted) => {
-  const { ground, histories } = await historyRecording();
-  ground.now += ms;
-  await ground.recorderReports(said(ground));
-  await Promise.all([histories.pass(), new HistoryControllerHarness(ground).pass()]);
+  const { env, histories } = await historyRecording();
+  env.now += ms;
+  await env.recorderReports(said(env));
+  await Promise.all([histories.pass(), new HistoryControllerHarness(env).pass()]);
   await histories.pass();
-  await ground.completeSnapshots();
-  await new HistoryControllerHarness(ground).pass();
-  expect([await count(ground), histories.errors]).toEqual([wanted, []]);
+  await env.completeSnapshots();
+  await new HistoryControllerHarness(env).pass();
+  expect([await count(env), histories.errors]).toEqual([wanted, []]);
 });
 
 test.each([
   ['is not saved again for a replay that is short beside its size', 2_000_000, []],
   ['gets more time for its snapshot', 20_000_000, ['4h']],
 ])('a large database %s', async (_, transactions, timeouts) => {
-  const { ground, histories } = await historyRecording();
-  const { members = [] } = (await ground.others.get(etcdClusters, at)).status ?? {};
-  await ground.patchClusterStatus({ members: members.map((member) => ({ ...member, dbSize: '7Gi' })) });
-  ground.now += hour;
-  await ground.recorderReports(replaying(ground, transactions));
+  const { env, histories } = await historyRecording();
+  const { members = [] } = (await env.others.get(etcdClusters, at)).status ?? {};
+  await env.patchClusterStatus({ members: members.map((member) => ({ ...member, dbSize: '7Gi' })) });
+  env.now += hour;
+  await env.recorderReports(replaying(env, transactions));
   await histories.pass();
-  expect((await ground.bases()).map(({ spec }) => spec.timeout)).toEqual(timeouts);
+  expect((await env.bases()).map(({ spec }) => spec.timeout)).toEqual(timeouts);
 });
 
 test.each([
@@ -75,68 +75,68 @@ test.each([
   ['plain segments do not', [], 100_000, 0],
   ['nor do the few segments of an idle cluster', ['age1key'], 100, 0],
 ])('%s', async (_, recipients, transactions, wanted) => {
-  const { ground, histories } = await historyJustEnabled();
-  await ground.edit({ backup: { history: { interval: '1s' }, encryption: { recipients } } });
+  const { env, histories } = await historyJustEnabled();
+  await env.edit({ backup: { history: { interval: '1s' }, encryption: { recipients } } });
   await histories.pass();
-  ground.now += 23 * hour;
-  await ground.recorderReports(replaying(ground, transactions));
+  env.now += 23 * hour;
+  await env.recorderReports(replaying(env, transactions));
   await histories.pass();
-  expect(await count(ground)).toBe(wanted);
+  expect(await count(env)).toBe(wanted);
 });
 
 test('a snapshot follows at once when a member had other data', async () => {
-  const { ground, histories } = await historyRecording();
-  ground.now += hour;
+  const { env, histories } = await historyRecording();
+  env.now += hour;
   const member = { name: 'shop-b', id: '2a', equalRevision: '7' };
-  await ground.patchClusterStatus({ integrity: { divergent: [{ ...member, time: rfc3339(ground.now) }] } });
+  await env.patchClusterStatus({ integrity: { divergent: [{ ...member, time: rfc3339(env.now) }] } });
   await histories.pass();
-  expect(await count(ground)).toBe(1);
-  await ground.completeSnapshots();
-  ground.now += hour;
+  expect(await count(env)).toBe(1);
+  await env.completeSnapshots();
+  env.now += hour;
   await histories.pass();
-  expect(await count(ground)).toBe(1);
+  expect(await count(env)).toBe(1);
 });
 
 test('after a restore, the first base waits for the new recorder', async () => {
-  const { ground, histories } = await historyRecording();
-  const before = await count(ground);
-  ground.now += hour;
-  await ground.patchClusterStatus({ clusterID: 'beef' });
+  const { env, histories } = await historyRecording();
+  const before = await count(env);
+  env.now += hour;
+  await env.patchClusterStatus({ clusterID: 'beef' });
   await histories.pass();
-  expect(await count(ground)).toBe(before);
+  expect(await count(env)).toBe(before);
 });
 
 test('a recorder that never starts leaves a snapshot for each day', async () => {
-  const { ground, histories } = await historyJustEnabled();
+  const { env, histories } = await historyJustEnabled();
   for (let hours = 0; hours < 60; hours += 1) {
     await histories.pass();
-    await ground.completeSnapshots();
-    ground.now += hour;
+    await env.completeSnapshots();
+    env.now += hour;
   }
-  expect(await count(ground)).toBe(3);
+  expect(await count(env)).toBe(3);
 });
 
 test('snapshots that the recorder never finds become rare', async () => {
-  const { ground, histories } = await historyRecording();
-  const said = asking(ground.now);
+  const { env, histories } = await historyRecording();
+  const said = asking(env.now);
   for (let minutes = 0; minutes < 120; minutes += 1) {
-    await ground.recorderReports(said);
+    await env.recorderReports(said);
     await histories.pass();
-    await ground.completeSnapshots();
-    ground.now += minute;
+    await env.completeSnapshots();
+    env.now += minute;
   }
-  expect(await count(ground)).toBe(5);
+  expect(await count(env)).toBe(5);
 });
 
 test('a base that has failed gets a successor, and then goes', async () => {
-  const { ground, histories } = await historyRecording();
-  await ground.recorderReports(asking(ground.now));
+  const { env, histories } = await historyRecording();
+  await env.recorderReports(asking(env.now));
   await histories.pass();
-  ground.now += hour;
-  await ground.completeSnapshots({ result: 'Failed' });
+  env.now += hour;
+  await env.completeSnapshots({ result: 'Failed' });
   await histories.pass();
   await histories.pass();
-  expect((await ground.bases()).map(({ status }) => status?.result)).toEqual([undefined]);
+  expect((await env.bases()).map(({ status }) => status?.result)).toEqual([undefined]);
 });
 
 test.each<[string, object, number]>([
@@ -149,43 +149,43 @@ test.each<[string, object, number]>([
   ['counts while it runs', { result: null, incompleteLocation: { destination, manifest: 'prod/shop/a' } }, 0],
   ['does not count while it waits', { result: null }, 1],
 ])('the snapshot of a person %s', async (_, status, wanted) => {
-  const { ground, histories } = await historyRecording();
-  await ground.recorderReports(asking(ground.now));
-  await ground.create();
-  await ground.completeSnapshots(status);
+  const { env, histories } = await historyRecording();
+  await env.recorderReports(asking(env.now));
+  await env.create();
+  await env.completeSnapshots(status);
   await histories.pass();
-  expect(await count(ground)).toBe(wanted);
+  expect(await count(env)).toBe(wanted);
 });
 
 test.each([
   [['age1offline'], 1],
   [['age1offline', 'age1online'], 0],
 ])('beside a daily snapshot for %j, the operator takes %i bases', async (recipients, wanted) => {
-  const { ground, histories } = await historyRecording();
-  await ground.edit({ backup: { encryption: { recipients: ['age1online'] } } });
+  const { env, histories } = await historyRecording();
+  await env.edit({ backup: { encryption: { recipients: ['age1online'] } } });
   await histories.pass();
-  ground.now += day + minute;
-  await ground.recorderReports();
-  await ground.create({ encryption: { recipients } });
-  await ground.completeSnapshots();
+  env.now += day + minute;
+  await env.recorderReports();
+  await env.create({ encryption: { recipients } });
+  await env.completeSnapshots();
   await histories.pass();
-  expect(await count(ground)).toBe(wanted);
+  expect(await count(env)).toBe(wanted);
 });
 
 test('a snapshot whose data has left the store is not Ready until the data is back', async () => {
-  const { ground, histories } = await historyRecording();
-  const snapshots = new SnapshotControllerHarness(ground);
-  await ground.create();
-  await ground.completeSnapshots({
+  const { env, histories } = await historyRecording();
+  const snapshots = new SnapshotControllerHarness(env);
+  await env.create();
+  await env.completeSnapshots({
     observedGeneration: 1,
     conditions: [condition('Ready', 'True', 'SnapshotComplete')],
   });
   const readyWith = async (ids: readonly string[], afterMs: number) => {
-    ground.now += afterMs;
-    await ground.recorderReports({ storedSnapshots: { time: rfc3339(ground.now), ids } });
+    env.now += afterMs;
+    await env.recorderReports({ storedSnapshots: { time: rfc3339(env.now), ids } });
     await histories.pass();
     await snapshots.pass();
-    const { status } = await ground.others.get(etcdSnapshots, { ...at, name: 'first' });
+    const { status } = await env.others.get(etcdSnapshots, { ...at, name: 'first' });
     const ready = status?.conditions?.find(({ type }) => type === 'Ready');
     return `${status?.result} ${ready?.status} ${ready?.reason}`;
   };
@@ -198,53 +198,52 @@ test('a snapshot whose data has left the store is not Ready until the data is ba
 describe('deletion', () => {
   /** Bases of five days in a row. The recorder needs those from the second day on, and the status says so. */
   async function afterDays() {
-    const { ground, histories } = await historyRecording();
+    const { env, histories } = await historyRecording();
     const manifests: string[] = [];
     for (let days = 0; days < 5; days += 1) {
-      ground.now += day + minute;
-      await ground.recorderReports();
+      env.now += day + minute;
+      await env.recorderReports();
       await histories.pass();
-      manifests.push(await ground.completeSnapshots());
+      manifests.push(await env.completeSnapshots());
     }
     const [oldest = '', oldestBase = ''] = manifests;
-    await ground.recorderReports({ oldestBase });
-    await ground.patchClusterStatus({ backup: { oldestBase } });
+    await env.recorderReports({ oldestBase });
+    await env.patchClusterStatus({ backup: { oldestBase } });
     const passes = async (): Promise<number> => {
       for (let times = 0; times < 4; times += 1) await histories.pass();
-      return count(ground);
+      return count(env);
     };
-    return { ground, passes, oldest, manifests };
+    return { env, passes, oldest, manifests };
   }
 
   test('the operator never deletes the base of the oldest moment', async () => {
-    const { ground, passes, manifests } = await afterDays();
+    const { env, passes, manifests } = await afterDays();
     await passes();
-    expect((await ground.bases()).map(({ status }) => status?.location?.manifest)).toEqual(manifests.slice(1));
+    expect((await env.bases()).map(({ status }) => status?.location?.manifest)).toEqual(manifests.slice(1));
   });
 
   type Days = Awaited<ReturnType<typeof afterDays>>;
-  const firstName = async ({ ground }: Days) => ({ ...at, name: (await ground.bases())[0]?.metadata?.name ?? '' });
+  const firstName = async ({ env }: Days) => ({ ...at, name: (await env.bases())[0]?.metadata?.name ?? '' });
 
   test.each<[string, (days: Days) => Promise<unknown>]>([
-    ['the recorder names it', ({ ground, oldest }) => ground.recorderReports({ oldestBase: oldest })],
-    ['the status names it', ({ ground, oldest }) => ground.patchClusterStatus({ backup: { oldestBase: oldest } })],
-    ['the recorder names none', ({ ground }) => ground.recorderReports({ oldestBase: undefined })],
-    ['the recorder has an earlier keep', ({ ground }) => ground.edit({ backup: { history: { keep: '80h' } } })],
+    ['the recorder names it', ({ env, oldest }) => env.recorderReports({ oldestBase: oldest })],
+    ['the status names it', ({ env, oldest }) => env.patchClusterStatus({ backup: { oldestBase: oldest } })],
+    ['the recorder names none', ({ env }) => env.recorderReports({ oldestBase: undefined })],
+    ['the recorder has an earlier keep', ({ env }) => env.edit({ backup: { history: { keep: '80h' } } })],
     [
       'the newest stored write is not `keep` later',
-      ({ ground, manifests }) =>
-        ground.recorderReports({ oldestBase: manifests[1], until: rfc3339(ground.begin + 2 * day) }),
+      ({ env, manifests }) => env.recorderReports({ oldestBase: manifests[1], until: rfc3339(env.begin + 2 * day) }),
     ],
     [
       'it has the label keep',
       async (days) =>
-        days.ground.others.patch(etcdSnapshots, await firstName(days), { metadata: { labels: { [labels.keep]: '' } } }),
+        days.env.others.patch(etcdSnapshots, await firstName(days), { metadata: { labels: { [labels.keep]: '' } } }),
     ],
     [
       'it is of a deleted cluster with the same name',
       async (days) => {
         const patch = { metadata: {}, status: { clusterID: 'beef' } };
-        await days.ground.others.patch(etcdSnapshots, await firstName(days), patch, 'status');
+        await days.env.others.patch(etcdSnapshots, await firstName(days), patch, 'status');
       },
     ],
   ])('a base stays while %s', async (_, change) => {

@@ -33,21 +33,21 @@ function start({ kube }: HistoryTestEnv) {
 }
 
 test('a cluster without the field gets no pass, and one with it has metrics until the field goes', async () => {
-  const { ground } = await historyJustEnabled();
-  await ground.others.create(etcdClusters, { metadata: { namespace: 'a', name: 'plain' }, spec: exampleSpec() });
-  const { event, asked, metrics } = start(ground);
+  const { env } = await historyJustEnabled();
+  await env.others.create(etcdClusters, { metadata: { namespace: 'a', name: 'plain' }, spec: exampleSpec() });
+  const { event, asked, metrics } = start(env);
   await event('AgentNotStarted');
   const series = 'etcd_operator_cluster_history_interval_seconds{namespace="prod",name="shop"} 2';
   expect(await metrics()).toContain(series);
-  await Promise.all([event('HistoryStopped'), ground.edit({ backup: { history: null } })]);
+  await Promise.all([event('HistoryStopped'), env.edit({ backup: { history: null } })]);
   expect(await metrics()).not.toContain(series);
-  await Promise.all([event('AgentNotStarted'), ground.edit({ backup: { history } })]);
+  await Promise.all([event('AgentNotStarted'), env.edit({ backup: { history } })]);
   expect([...asked]).toEqual(['prod']);
 });
 
 test('the recorder also goes if the field was removed while no operator ran', async () => {
-  const { ground } = await historyRecording();
-  await ground.edit({ backup: { history: null } });
-  await start(ground).event('HistoryStopped');
-  expect(await ground.recorder()).toBeUndefined();
+  const { env } = await historyRecording();
+  await env.edit({ backup: { history: null } });
+  await start(env).event('HistoryStopped');
+  expect(await env.recorder()).toBeUndefined();
 });

@@ -11,25 +11,25 @@ test.each([
   ['cafe/beef/next', replacedBy],
   ['abc/beef/next', undefined],
 ])('the recorder of a paused cluster with the annotation %s stores %j', async (note, stored) => {
-  const { ground, histories } = await historyRecording();
-  await ground.edit({ paused: true });
-  await ground.others.patch(etcdClusters, at, { metadata: { annotations: { [annotations.replacedBy]: note } } });
+  const { env, histories } = await historyRecording();
+  await env.edit({ paused: true });
+  await env.others.patch(etcdClusters, at, { metadata: { annotations: { [annotations.replacedBy]: note } } });
   await histories.pass();
-  await ground.setRecorderStatus(running);
+  await env.setRecorderStatus(running);
   await histories.pass();
-  expect(taskOf(await ground.recorder()).replacedBy).toEqual(stored);
+  expect(taskOf(await env.recorder()).replacedBy).toEqual(stored);
 });
 
 test('the note has the takeover at once, and for as long as the store has it', async () => {
-  const { ground, histories } = await historyRecording();
-  const noted = async () => [await ground.verdict(), (await ground.note())?.replacedBy];
-  await ground.recorderReports({ replacedBy });
+  const { env, histories } = await historyRecording();
+  const noted = async () => [await env.verdict(), (await env.note())?.replacedBy];
+  await env.recorderReports({ replacedBy });
   await histories.pass();
   expect(await noted()).toEqual(['False Replaced', 'cafe/beef/next']);
-  await ground.recorderReports({ completeTime: undefined, trouble: { reason: 'StoreUnreachable', message: 'Away.' } });
-  await new HistoryControllerHarness(ground).pass();
+  await env.recorderReports({ completeTime: undefined, trouble: { reason: 'StoreUnreachable', message: 'Away.' } });
+  await new HistoryControllerHarness(env).pass();
   expect(await noted()).toEqual(['False Replaced', 'cafe/beef/next']);
-  await ground.recorderReports();
+  await env.recorderReports();
   await histories.pass();
   expect(await noted()).toEqual(['True HistoryOnTime', undefined]);
 });

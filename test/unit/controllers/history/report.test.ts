@@ -17,21 +17,21 @@ import {
 } from '../../../support/loop/history.ts';
 import { terminatedContainer } from '../../../support/loop/snapshots.ts';
 
-const stuck = (ground: HistoryTestEnv, reason?: RecorderErrorReason): Promise<void> =>
-  ground.recorderReports({
-    completeTime: rfc3339(ground.begin),
+const stuck = (env: HistoryTestEnv, reason?: RecorderErrorReason): Promise<void> =>
+  env.recorderReports({
+    completeTime: rfc3339(env.begin),
     trouble: reason && { reason, message: 'Its own words.' },
   });
 
-const refuse = (ground: HistoryTestEnv, kind: string): void =>
-  ground.kube.fail({ kind, verb: 'create', error: new KubeError('Forbidden', 'exceeded quota') });
+const refuse = (env: HistoryTestEnv, kind: string): void =>
+  env.kube.fail({ kind, verb: 'create', error: new KubeError('Forbidden', 'exceeded quota') });
 
-const gone = (ground: HistoryTestEnv): void => ground.others.remove(podKind, { ...at, name: 'shop-recorder' });
+const gone = (env: HistoryTestEnv): void => env.others.remove(podKind, { ...at, name: 'shop-recorder' });
 
 describe('a minute later, the history is', () => {
   const pending = { type: 'PodScheduled', status: 'False', message: '0/3 nodes are available' };
 
-  test.each<[string, string, (ground: HistoryTestEnv) => Promise<unknown>]>([
+  test.each<[string, string, (env: HistoryTestEnv) => Promise<unknown>]>([
     ['True HistoryOnTime', 'newest writes', (g) => g.recorderReports()],
     [
       'True HistoryOnTime',
@@ -91,134 +91,128 @@ describe('a minute later, the history is', () => {
     ],
     ['Unknown HistoryUnknown', 'cannot read the log', async (g) => g.kube.forbid('log', 'Pod')],
   ])('%s, with "%s"', async (verdict, words, change) => {
-    const { ground, histories } = await historyRecording();
-    ground.now += minute;
-    await change(ground);
+    const { env, histories } = await historyRecording();
+    env.now += minute;
+    await change(env);
     await histories.pass();
-    const message = (await ground.note())?.verdict.message ?? '';
-    expect([await ground.verdict(), message, histories.errors]).toEqual([verdict, expect.stringContaining(words), []]);
+    const message = (await env.note())?.verdict.message ?? '';
+    expect([await env.verdict(), message, histories.errors]).toEqual([verdict, expect.stringContaining(words), []]);
     expect(message.length).toBeLessThanOrEqual(200);
   });
 });
 
 test('a recorder that falls silent is late, whatever it said last', async () => {
-  const { ground, histories } = await historyRecording();
-  ground.now += 33_000;
+  const { env, histories } = await historyRecording();
+  env.now += 33_000;
   await histories.pass();
-  expect([await ground.verdict(), histories.events.map(({ type }) => type)]).toEqual([
-    'False HistoryLate',
-    ['Warning'],
-  ]);
+  expect([await env.verdict(), histories.events.map(({ type }) => type)]).toEqual(['False HistoryLate', ['Warning']]);
   expect(histories.figures.get('prod/shop')?.delayMs).toBe(33_000);
 });
 
 test('a new Pod within seconds changes nothing in the status', async () => {
-  const { ground, histories } = await historyRecording();
-  ground.now += 50_000;
-  await ground.recorderReports();
+  const { env, histories } = await historyRecording();
+  env.now += 50_000;
+  await env.recorderReports();
   await histories.pass();
-  const before = await ground.note();
-  gone(ground);
+  const before = await env.note();
+  gone(env);
   await histories.pass();
-  ground.now += 5_000;
-  await ground.recorderReports({ completeTime: undefined, from: undefined, until: undefined });
+  env.now += 5_000;
+  await env.recorderReports({ completeTime: undefined, from: undefined, until: undefined });
   await histories.pass();
-  expect([await ground.note(), histories.events]).toEqual([before, []]);
+  expect([await env.note(), histories.events]).toEqual([before, []]);
 });
 
 test('the note tells of a recorder with the image of an earlier operator until its Pod is gone', async () => {
-  const { ground, histories } = await historyRecording();
+  const { env, histories } = await historyRecording();
   const metadata = { namespace: 'operators', name: 'op' };
-  ground.others.remove(podKind, metadata);
-  await ground.others.create(podKind, { metadata, spec: { containers: [{ name: 'operator', image: 'operator:2' }] } });
+  env.others.remove(podKind, metadata);
+  await env.others.create(podKind, { metadata, spec: { containers: [{ name: 'operator', image: 'operator:2' }] } });
   await histories.pass();
   await histories.pass();
-  expect([await ground.recorder(), (await ground.note())?.hasOutdatedRecorder]).toEqual([undefined, true]);
-  gone(ground);
+  expect([await env.recorder(), (await env.note())?.hasOutdatedRecorder]).toEqual([undefined, true]);
+  gone(env);
   await histories.pass();
-  expect((await ground.note())?.hasOutdatedRecorder).toBe(false);
+  expect((await env.note())?.hasOutdatedRecorder).toBe(false);
 });
 
 test('a new history causes no Warning', async () => {
-  const { ground, histories } = await historyJustEnabled();
+  const { env, histories } = await historyJustEnabled();
   await histories.pass();
-  await ground.recorderReports({ from: undefined, until: undefined, needsBaseSince: rfc3339(ground.now) });
+  await env.recorderReports({ from: undefined, until: undefined, needsBaseSince: rfc3339(env.now) });
   await histories.pass();
-  await ground.recorderReports();
+  await env.recorderReports();
   await histories.pass();
   const told = histories.events.map(({ type, reason }) => `${type} ${reason}`);
   expect(told).toEqual(['Normal AgentNotStarted', 'Normal NoBase', 'Normal HistoryOnTime']);
 });
 
 test('the range is written once a minute, and the metrics have each line', async () => {
-  const { ground, histories } = await historyRecording();
+  const { env, histories } = await historyRecording();
   for (let lines = 0; lines < 37; lines += 1) {
-    ground.now += 5_000;
-    await ground.recorderReports({ completeTime: rfc3339(ground.now - 2_000) });
+    env.now += 5_000;
+    await env.recorderReports({ completeTime: rfc3339(env.now - 2_000) });
     await histories.pass();
   }
-  expect([histories.writes.length, (await ground.note())?.backup.until]).toEqual([3, '2026-01-01T00:03:00Z']);
-  expect(histories.figures.get('prod/shop')).toMatchObject({ until: ground.now, delayMs: 2_000, bytes: 2048 });
+  expect([histories.writes.length, (await env.note())?.backup.until]).toEqual([3, '2026-01-01T00:03:00Z']);
+  expect(histories.figures.get('prod/shop')).toMatchObject({ until: env.now, delayMs: 2_000, bytes: 2048 });
 });
 
 test('each time in the status can be restored', async () => {
-  const { ground, histories } = await historyRecording();
-  ground.now += minute;
+  const { env, histories } = await historyRecording();
+  env.now += minute;
   const time = (seconds: string): string => `2026-01-01T00:00:${seconds}Z`;
   const span = { from: time('10.900'), until: time('20.100') };
   const range = { from: time('01.100'), until: time('59.900') };
-  await ground.recorderReports({ ...range, interruptions: [{ ...span, cause: 'Compacted' }], late: [span] });
+  await env.recorderReports({ ...range, interruptions: [{ ...span, cause: 'Compacted' }], late: [span] });
   await histories.pass();
   const wider = { from: time('10'), until: time('21') };
   const backup = { from: time('02'), until: time('59'), interruptions: [wider], lateSpans: [wider] };
-  expect((await ground.note())?.backup).toMatchObject(backup);
+  expect((await env.note())?.backup).toMatchObject(backup);
 });
 
 test('an interruption is named at once, with one Event', async () => {
-  const { ground, histories } = await historyRecording();
-  const interruption = { from: rfc3339(ground.now), cause: 'Compacted' } as const;
-  await ground.recorderReports({ interruptions: [interruption] });
+  const { env, histories } = await historyRecording();
+  const interruption = { from: rfc3339(env.now), cause: 'Compacted' } as const;
+  await env.recorderReports({ interruptions: [interruption] });
   await histories.pass();
-  expect((await ground.note())?.backup.interruptions).toEqual([interruption]);
-  await ground.recorderReports({ interruptions: [{ ...interruption, until: rfc3339(ground.now + 1_000) }] });
+  expect((await env.note())?.backup.interruptions).toEqual([interruption]);
+  await env.recorderReports({ interruptions: [{ ...interruption, until: rfc3339(env.now + 1_000) }] });
   await histories.pass();
   expect(histories.events).toMatchObject([{ type: 'Warning', reason: 'HistoryInterrupted' }]);
 });
 
 test('a hibernation does not make a late history good', async () => {
-  const { ground, histories } = await historyRecording();
-  ground.now += minute;
+  const { env, histories } = await historyRecording();
+  env.now += minute;
   await histories.pass();
-  await ground.edit({ size: 0 });
-  await ground.patchClusterStatus({ conditions: [condition('Available', 'False', 'Hibernated')] });
+  await env.edit({ size: 0 });
+  await env.patchClusterStatus({ conditions: [condition('Available', 'False', 'Hibernated')] });
   await histories.pass();
   await histories.pass();
-  expect([await ground.verdict(), histories.figures.get('prod/shop')?.delayMs]).toEqual([
-    'False Hibernated',
-    undefined,
-  ]);
+  expect([await env.verdict(), histories.figures.get('prod/shop')?.delayMs]).toEqual(['False Hibernated', undefined]);
 });
 
 test.each(['', '[]', '{"at":1,"backup":{"interruptions":7},"verdict":{}}'])(
   'the note %j is written again, with the range of the status',
   async (text) => {
-    const { ground } = await historyRecording();
-    const before = (await ground.note())?.backup;
-    await ground.others.patch(configMapKind, { ...at, name: 'shop-history' }, { data: { 'history.json': text } });
-    gone(ground);
-    await new HistoryControllerHarness(ground).pass();
-    expect((await ground.note())?.backup).toEqual(before);
+    const { env } = await historyRecording();
+    const before = (await env.note())?.backup;
+    await env.others.patch(configMapKind, { ...at, name: 'shop-history' }, { data: { 'history.json': text } });
+    gone(env);
+    await new HistoryControllerHarness(env).pass();
+    expect((await env.note())?.backup).toEqual(before);
   },
 );
 
 test('a ConfigMap of somebody else with the name of the note stays as it is', async () => {
-  const { ground, histories } = await historyJustEnabled();
-  const theirs = await ground.others.create(configMapKind, {
+  const { env, histories } = await historyJustEnabled();
+  const theirs = await env.others.create(configMapKind, {
     metadata: { ...at, name: 'shop-history' },
     data: { a: 'b' },
   });
   await histories.pass();
-  expect(await ground.others.get(configMapKind, { ...at, name: 'shop-history' })).toEqual(theirs);
+  expect(await env.others.get(configMapKind, { ...at, name: 'shop-history' })).toEqual(theirs);
   expect(histories.errors).toHaveLength(1);
 });
 
@@ -229,14 +223,14 @@ describe('a recorder with a wrong clock', () => {
     ['ahead', 60 * minute],
     ['behind', -60 * minute],
   ])('that is %s makes BackedUp False, and adds no time to the range', async (word, skew) => {
-    const { ground, histories } = await historyRecording();
-    const { until = '' } = (await ground.note())?.backup ?? {};
+    const { env, histories } = await historyRecording();
+    const { until = '' } = (await env.note())?.backup ?? {};
     for (let times = 0; times < 14; times += 1) {
-      ground.now += 5_000;
-      await ground.recorderReports(saying(ground.now + skew));
+      env.now += 5_000;
+      await env.recorderReports(saying(env.now + skew));
       await histories.pass();
     }
-    const note = await ground.note();
+    const note = await env.note();
     expect(note?.verdict).toMatchObject({
       status: 'False',
       reason: 'ClockSkew',
@@ -247,22 +241,22 @@ describe('a recorder with a wrong clock', () => {
   });
 
   test('of earlier, whose time the history still has, is reported too', async () => {
-    const { ground, histories } = await historyRecording();
-    await ground.recorderReports({ completeTime: rfc3339(ground.now + 60 * minute) });
+    const { env, histories } = await historyRecording();
+    await env.recorderReports({ completeTime: rfc3339(env.now + 60 * minute) });
     await histories.pass();
-    expect(await ground.verdict()).toBe('False ClockSkew');
+    expect(await env.verdict()).toBe('False ClockSkew');
   });
 });
 
 test('the status says which times need a newer version, at once', async () => {
-  const { ground, histories } = await historyRecording();
-  const newerVersions = [{ from: rfc3339(ground.begin - minute), until: rfc3339(ground.begin), version: '3.6' }];
-  await ground.recorderReports({ newerVersions });
+  const { env, histories } = await historyRecording();
+  const newerVersions = [{ from: rfc3339(env.begin - minute), until: rfc3339(env.begin), version: '3.6' }];
+  await env.recorderReports({ newerVersions });
   await histories.pass();
-  expect((await ground.note())?.backup.newerVersions).toEqual(newerVersions);
+  expect((await env.note())?.backup.newerVersions).toEqual(newerVersions);
 });
 
-test.each<[string, number, (ground: HistoryTestEnv) => RecorderReport, number]>([
+test.each<[string, number, (env: HistoryTestEnv) => RecorderReport, number]>([
   ['all snapshots are gone', hour, () => ({ from: undefined, until: undefined }), 1],
   ['the first snapshot is gone', hour, (g) => ({ from: rfc3339(g.now - minute) }), 1],
   ['old writes have expired', 100 * hour, (g) => ({ from: rfc3339(g.now - 73 * hour) }), 0],
@@ -273,12 +267,12 @@ test.each<[string, number, (ground: HistoryTestEnv) => RecorderReport, number]>(
     0,
   ],
 ])('the range gets shorter because %s', async (_, ms, said, warnings) => {
-  const { ground, histories } = await historyRecording();
-  ground.now += ms;
-  await ground.recorderReports();
+  const { env, histories } = await historyRecording();
+  env.now += ms;
+  await env.recorderReports();
   await histories.pass();
-  ground.now += minute;
-  await ground.recorderReports(said(ground));
+  env.now += minute;
+  await env.recorderReports(said(env));
   await histories.pass();
   expect(histories.events.filter(({ reason }) => reason === 'HistoryShortened')).toHaveLength(warnings);
 });

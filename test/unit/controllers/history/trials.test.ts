@@ -22,35 +22,35 @@ const encrypted = { backup: { encryption: { recipients: ['age1x'] } } };
 
 /** A history of an hour, and a schedule that has not run yet. */
 async function scheduled(template: object = {}) {
-  const { ground, histories } = await historyRecording();
+  const { env, histories } = await historyRecording();
   const { clusterName, ...how } = snapshotSpec({ verify: 'Restore', ...template });
   const usual = { suspend: false, immediate: false, startingDeadline: '10m', failedHistoryLimit: 3 };
   const spec = { clusterName, schedule: '@daily', ...usual, template: { spec: how } };
-  await ground.others.create(etcdSnapshotSchedules, { metadata: nightly, spec });
-  const all = async () => (await ground.others.list(podKind, { labels: { [labels.name]: 'etcd-trial' } })).items;
+  await env.others.create(etcdSnapshotSchedules, { metadata: nightly, spec });
+  const all = async () => (await env.others.list(podKind, { labels: { [labels.name]: 'etcd-trial' } })).items;
   const world = {
-    ground,
+    env,
     histories,
     trials: async () => (await all()).filter(({ metadata }) => metadata?.deletionTimestamp === undefined),
-    trial: async () => (await ground.note())?.backup.trial,
+    trial: async () => (await env.note())?.backup.trial,
     events: () => histories.events.filter(({ reason }) => reason.startsWith('HistoryTrial')),
-    edit: (changes: object) => ground.others.patch(etcdSnapshotSchedules, nightly, { spec: changes }),
+    edit: (changes: object) => env.others.patch(etcdSnapshotSchedules, nightly, { spec: changes }),
     /** Two passes, so that a result is noted and its Pod deleted. */
     after: async (ms: number): Promise<void> => {
-      ground.now += ms;
-      await ground.recorderReports();
+      env.now += ms;
+      await env.recorderReports();
       await histories.pass();
       await histories.pass();
     },
-    runs: async (more: object = { lastSuccessfulTime: rfc3339(ground.now + hour) }): Promise<void> => {
-      const patch = { metadata: {}, status: { lastScheduleTime: rfc3339(ground.now + hour), ...more } };
-      await ground.others.patch(etcdSnapshotSchedules, nightly, patch, 'status');
+    runs: async (more: object = { lastSuccessfulTime: rfc3339(env.now + hour) }): Promise<void> => {
+      const patch = { metadata: {}, status: { lastScheduleTime: rfc3339(env.now + hour), ...more } };
+      await env.others.patch(etcdSnapshotSchedules, nightly, patch, 'status');
       await world.after(hour);
     },
     async podIs(status: Pod['status']): Promise<void> {
       const [pod] = await world.trials();
       const patch = { metadata: {}, status };
-      await ground.others.patch(podKind, { ...at, name: pod?.metadata?.name ?? '' }, patch, 'status');
+      await env.others.patch(podKind, { ...at, name: pod?.metadata?.name ?? '' }, patch, 'status');
       await world.after(1000);
     },
     answers: (answer: AgentAnswer) =>
@@ -69,7 +69,7 @@ const replayed = (more: object = { comparedRevision: '80' }): AgentAnswer => ({
 const different = failedAnswer('VerificationFailed', 'The hash is 1 instead of 2.');
 
 test('a run starts one Pod, which replays three hours with the etcd of the members and is no recorder', async () => {
-  const { ground, runs, trials, after } = await scheduled();
+  const { env, runs, trials, after } = await scheduled();
   await after(minute);
   expect(await trials()).toEqual([]);
   await runs();
@@ -85,7 +85,7 @@ test('a run starts one Pod, which replays three hours with the etcd of the membe
     cluster: at,
     replay: { trialMs: 3 * hour },
   });
-  expect([more, (await ground.recorders()).length]).toEqual([[], 1]);
+  expect([more, (await env.recorders()).length]).toEqual([[], 1]);
 });
 
 describe('no trial', () => {
@@ -110,11 +110,11 @@ describe('no trial', () => {
 });
 
 test('the result is told once, its Pod is deleted, and the next trial waits for the next run', async () => {
-  const { ground, histories, runs, answers, after, trial, trials, events } = await scheduled();
+  const { env, histories, runs, answers, after, trial, trials, events } = await scheduled();
   await runs();
   await answers(replayed());
-  const time = rfc3339(ground.now);
-  const workedAt = ground.now;
+  const time = rfc3339(env.now);
+  const workedAt = env.now;
   await after(hour);
   expect(await trial()).toMatchObject({
     result: 'Succeeded',
@@ -138,17 +138,17 @@ test('a trial that compared no hash does not claim one', async () => {
 });
 
 test('other data shows in status, Event and metric until the next run, and no snapshot or condition changes', async () => {
-  const { ground, histories, runs, answers, after, trial, trials, events } = await scheduled();
+  const { env, histories, runs, answers, after, trial, trials, events } = await scheduled();
   await runs();
   await answers(replayed());
-  const lastSuccessTime = rfc3339(ground.now);
+  const lastSuccessTime = rfc3339(env.now);
   await runs();
   await answers(different);
   await after(hour);
   expect(await trial()).toMatchObject({ result: 'Failed', reason: 'VerificationFailed', lastSuccessTime });
   expect(events().at(-1)).toMatchObject({ type: 'Warning', message: expect.stringContaining('1 instead of 2') });
   expect(histories.figures.get('prod/shop')).toMatchObject({ trialFailed: 1 });
-  expect([await trials(), await ground.verdict()]).toEqual([[], 'True HistoryOnTime']);
+  expect([await trials(), await env.verdict()]).toEqual([[], 'True HistoryOnTime']);
   expect(histories.writes.filter((write) => JSON.stringify(write).includes('EtcdSnapshot'))).toEqual([]);
 });
 
@@ -177,16 +177,16 @@ describe('another failure is named, and the operator tries again by itself', () 
   });
 
   test('a quota', async () => {
-    const { ground, runs, trial } = await scheduled();
-    ground.kube.fail({ kind: 'Pod', verb: 'create', error: new KubeError('Forbidden', 'exceeded quota') });
+    const { env, runs, trial } = await scheduled();
+    env.kube.fail({ kind: 'Pod', verb: 'create', error: new KubeError('Forbidden', 'exceeded quota') });
     await runs();
     expect(await trial()).toMatchObject({ reason: 'AgentNotStarted', message: expect.stringContaining('quota') });
   });
 });
 
 test('an encrypted history names the field that is missing, and the edit starts the trial at once', async () => {
-  const { ground, runs, edit, after, trial, trials } = await scheduled();
-  await ground.edit(encrypted);
+  const { env, runs, edit, after, trial, trials } = await scheduled();
+  await env.edit(encrypted);
   await runs();
   const message = expect.stringContaining('template.spec.decryptionSecret of EtcdSnapshotSchedule nightly');
   expect([await trial(), await trials()]).toMatchObject([{ reason: 'CannotVerify', message }, []]);
@@ -196,24 +196,24 @@ test('an encrypted history names the field that is missing, and the edit starts 
 });
 
 test('a Pod that somebody deletes is no failure, and another one follows', async () => {
-  const { ground, runs, after, trial, trials } = await scheduled();
+  const { env, runs, after, trial, trials } = await scheduled();
   await runs();
   const { name = '', uid = '' } = (await trials())[0]?.metadata ?? {};
-  await ground.others.patch(podKind, { ...at, name }, { spec: { nodeName: 'node-1' } });
-  await ground.others.delete(podKind, { ...at, name }, uid);
+  await env.others.patch(podKind, { ...at, name }, { spec: { nodeName: 'node-1' } });
+  await env.others.delete(podKind, { ...at, name }, uid);
   const stopped = { metadata: {}, status: { containerStatuses: [terminatedContainer({ exitCode: 143 })] } };
-  await ground.others.patch(podKind, { ...at, name }, stopped, 'status');
+  await env.others.patch(podKind, { ...at, name }, stopped, 'status');
   await after(1000);
-  ground.others.remove(podKind, { ...at, name });
+  env.others.remove(podKind, { ...at, name });
   await after(1000);
   expect([await trial(), (await trials()).length]).toEqual([undefined, 1]);
 });
 
 test('a new operator goes on with the trial of the last one', async () => {
-  const { ground, runs, trials } = await scheduled();
+  const { env, runs, trials } = await scheduled();
   await runs();
   const before = await trials();
-  await new HistoryControllerHarness(ground).pass();
+  await new HistoryControllerHarness(env).pass();
   expect(await trials()).toEqual(before);
 });
 
@@ -227,7 +227,7 @@ test('without the schedule, or without the history, no Pod and no failure stays'
   expect([await first.trial(), await first.trials()]).toEqual([undefined, []]);
   const second = await scheduled();
   await second.runs();
-  await second.ground.edit({ backup: { history: null } });
+  await second.env.edit({ backup: { history: null } });
   await second.histories.pass();
   expect(await second.trials()).toEqual([]);
 });

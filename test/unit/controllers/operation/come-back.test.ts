@@ -21,18 +21,18 @@ const now = { ...at, name: 'now' };
 
 /** The operator has seen the operation, and then it is lost. */
 async function lost(type: 'Restart' | 'Restore') {
-  const ground = new TestEnv();
-  await addOperatorPod(ground);
-  await addSnapshot(ground);
-  await createSettled(ground, { size: 3 });
-  const clusterID = (await ground.cluster()).status?.clusterID ?? '';
+  const env = new TestEnv();
+  await addOperatorPod(env);
+  await addSnapshot(env);
+  await createSettled(env, { size: 3 });
+  const clusterID = (await env.cluster()).status?.clusterID ?? '';
   const spec: Partial<EtcdOperationSpec> = type === 'Restore' ? { type, clusterID, restore: fromSnapshot } : { type };
-  await createOperation(ground, now.name, spec);
-  await new OperationControllerHarness(ground).pass();
-  const saved = await ground.others.get(etcdOperations, now);
-  ground.others.remove(etcdOperations, now);
-  ground.now += 1_000;
-  return { ground, saved };
+  await createOperation(env, now.name, spec);
+  await new OperationControllerHarness(env).pass();
+  const saved = await env.others.get(etcdOperations, now);
+  env.others.remove(etcdOperations, now);
+  env.now += 1_000;
+  return { env, saved };
 }
 
 test.each<['Restart' | 'Restore', string, (saved: EtcdOperation) => EtcdOperation]>([
@@ -41,24 +41,24 @@ test.each<['Restart' | 'Restore', string, (saved: EtcdOperation) => EtcdOperatio
   ['Restart', 'Velero, from the time of version 0.1.0', (saved) => velero(withoutOriginAnnotation(saved))],
   ['Restore', 'kubectl apply, from the time of version 0.1.0', (saved) => kubectlApply(withoutOriginAnnotation(saved))],
 ])('a %s changes nothing after %s, also before it is refused', async (type, _, tool) => {
-  const { ground, saved } = await lost(type);
-  const objects = async () => [await uidsOf(ground, podKind), await uidsOf(ground, claimKind)];
+  const { env, saved } = await lost(type);
+  const objects = async () => [await uidsOf(env, podKind), await uidsOf(env, claimKind)];
   const before = await objects();
-  await ground.others.create(etcdOperations, tool(saved));
-  const operator = new TestOperator(ground);
+  await env.others.create(etcdOperations, tool(saved));
+  const operator = new TestOperator(env);
   for (let pass = 0; pass < 5; pass += 1) {
     await operator.pass();
-    await ground.moves();
+    await env.moves();
   }
-  await new OperationControllerHarness(ground).pass();
-  expect([await objects(), (await operationOf(ground, now.name))?.status?.result]).toEqual([before, 'Refused']);
+  await new OperationControllerHarness(env).pass();
+  expect([await objects(), (await operationOf(env, now.name))?.status?.result]).toEqual([before, 'Refused']);
 });
 
 test('it runs under another name, also if the role of the operator does not allow the note', async () => {
-  const { ground, saved } = await lost('Restart');
-  ground.kube.forbid('patch', 'EtcdOperation');
-  await ground.others.create(etcdOperations, plainTool(saved, { name: 'again' }));
-  const operations = new OperationControllerHarness(ground);
-  await reconcileUntil(ground, withOperations(new TestOperator(ground), operations), () => isDone(ground, 'again'));
+  const { env, saved } = await lost('Restart');
+  env.kube.forbid('patch', 'EtcdOperation');
+  await env.others.create(etcdOperations, plainTool(saved, { name: 'again' }));
+  const operations = new OperationControllerHarness(env);
+  await reconcileUntil(env, withOperations(new TestOperator(env), operations), () => isDone(env, 'again'));
   expect(operations.errors).toEqual([]);
 });

@@ -20,12 +20,12 @@ const at = { namespace: 'prod', name: 'back' };
 
 /** The controller keeps nothing, so each pass is that of a new operator. */
 class Asked extends ControllerHarness {
-  readonly ground: HistoryTestEnv;
+  readonly env: HistoryTestEnv;
 
-  constructor(ground: HistoryTestEnv) {
-    const sources = { kube: ground.kube, agents: agentSource, now: () => ground.now };
-    super(ground, (ports, key) => runReconcile(operationController, { ...ports, sources }, key));
-    this.ground = ground;
+  constructor(env: HistoryTestEnv) {
+    const sources = { kube: env.kube, agents: agentSource, now: () => env.now };
+    super(env, (ports, key) => runReconcile(operationController, { ...ports, sources }, key));
+    this.env = env;
   }
 
   /** Resolves to the result or to whether a person must act, and the reason. */
@@ -36,12 +36,12 @@ class Asked extends ControllerHarness {
   }
 
   async status() {
-    return (await this.ground.others.get(etcdOperations, at)).status;
+    return (await this.env.others.get(etcdOperations, at)).status;
   }
 
   /** Those that are not being deleted. */
   async agents(): Promise<readonly Pod[]> {
-    const { items } = await this.ground.others.list(podKind, { labels: { [labels.operation]: at.name } });
+    const { items } = await this.env.others.list(podKind, { labels: { [labels.operation]: at.name } });
     return items.filter(({ metadata }) => metadata?.deletionTimestamp === undefined);
   }
 
@@ -52,24 +52,24 @@ class Asked extends ControllerHarness {
   async agentIs(state: object): Promise<void> {
     const pod = { ...at, name: (await this.agents())[0]?.metadata?.name ?? '' };
     const patch = { metadata: {}, status: { containerStatuses: [{ name: agentContainer, state }] } };
-    await this.ground.others.patch(podKind, pod, { spec: { nodeName: 'node-1' } });
-    await this.ground.others.patch(podKind, pod, patch, 'status');
+    await this.env.others.patch(podKind, pod, { spec: { nodeName: 'node-1' } });
+    await this.env.others.patch(podKind, pod, patch, 'status');
   }
 
   /** Without an answer, the agent was killed. */
   async agentEnds(answer?: AgentAnswer): Promise<string> {
     const end = answer === undefined ? { exitCode: 137, reason: 'Error' } : { message: JSON.stringify(answer) };
-    await this.agentIs({ terminated: { exitCode: 0, finishedAt: rfc3339(this.ground.now), ...end } });
+    await this.agentIs({ terminated: { exitCode: 0, finishedAt: rfc3339(this.env.now), ...end } });
     return this.pass();
   }
 }
 
 async function ask(task: Partial<EtcdOperationSpec>): Promise<Asked> {
-  const { ground } = await historyJustEnabled();
-  await ground.patchClusterStatus({ size: 3, readyMembers: 3, quota: '1.5Gi' });
+  const { env } = await historyJustEnabled();
+  await env.patchClusterStatus({ size: 3, readyMembers: 3, quota: '1.5Gi' });
   const spec = { clusterName: 'shop', type: 'RestoreKeys', ignoreWindow: false, ...task } as const;
-  await ground.others.create(etcdOperations, { metadata: at, spec });
-  return new Asked(ground);
+  await env.others.create(etcdOperations, { metadata: at, spec });
+  return new Asked(env);
 }
 
 const restoring = (more: Partial<RestoreKeys> = {}, clusterID = 'cafe') =>
@@ -94,7 +94,7 @@ test.each(['ends', 'is on a dead node'])(
   'an operation that is applied again begins only when the writing agent of the deleted one %s',
   async (how) => {
     const asked = await restoring({ previewRevision: 70 });
-    const { others } = asked.ground;
+    const { others } = asked.env;
     await asked.pass();
     await asked.agentIs({ running: {} });
     const { spec } = await others.get(etcdOperations, at);
@@ -104,7 +104,7 @@ test.each(['ends', 'is on a dead node'])(
     await asked.pass();
     expect(await asked.agents()).toEqual([]);
     if (how === 'ends') others.remove(podKind, { ...at, name });
-    else asked.ground.now += 600_000;
+    else asked.env.now += 600_000;
     await asked.pass();
     expect(await asked.agents()).toHaveLength(1);
   },
@@ -120,7 +120,7 @@ test('a dry run never gets an agent that writes, and warns of a prefix without a
 
 test('a list needs no member, and no certificate', async () => {
   const asked = await ask({ type: 'ListChanges', listChanges: { key: '/shop/a', revision: 70 } });
-  await asked.ground.patchClusterStatus({ readyMembers: 0 });
+  await asked.env.patchClusterStatus({ readyMembers: 0 });
   await asked.pass();
   expect(await asked.tasks()).toMatchObject([{ kind: 'ListChanges', key: '/shop/a', revision: 70 }]);
   expect((await asked.agents())[0]?.spec?.volumes?.map(({ name }) => name)).toEqual(['store']);
@@ -147,7 +147,7 @@ describe('an agent that fails', () => {
     const tasks = await asked.tasks();
     const [first] = await asked.agents();
     expect(await asked.agentEnds(answer)).toBe(says);
-    asked.ground.now += 30_000;
+    asked.env.now += 30_000;
     await asked.pass();
     expect(await asked.tasks()).toEqual(tasks);
     expect((await asked.agents())[0]?.metadata?.name).not.toBe(first?.metadata?.name);
@@ -156,7 +156,7 @@ describe('an agent that fails', () => {
   test('again after an hour is retried only after minutes', async () => {
     const asked = await restoring({ previewRevision: 70 });
     const agentAfter = async (ms: number) => {
-      asked.ground.now += ms;
+      asked.env.now += ms;
       await asked.pass();
       return (await asked.agents())[0]?.metadata?.uid;
     };
@@ -171,7 +171,7 @@ describe('an agent that fails', () => {
   test('with a wrong key for ten minutes ends a preview', async () => {
     const asked = await restoring({ decryptionSecret: 'identity' });
     await asked.pass();
-    asked.ground.now += 600_000;
+    asked.env.now += 600_000;
     expect(await asked.agentEnds(failedAnswer('DecryptionFailed'))).toBe('Refused DecryptionFailed');
   });
 
@@ -194,7 +194,7 @@ test.each<[string, () => Promise<Asked>, object, string]>([
   ['a hibernated cluster', restoring, { size: 0 }, 'Open ClusterHibernated'],
 ])('no agent starts for %s', async (_, create, spec, says) => {
   const asked = await create();
-  await asked.ground.edit(spec);
+  await asked.env.edit(spec);
   expect([await asked.pass(), await asked.agents()]).toEqual([says, []]);
 });
 
@@ -206,7 +206,7 @@ test.each([
   async (_, status, says) => {
     const asked = await restoring({ previewRevision: 70 });
     await asked.pass();
-    await asked.ground.patchClusterStatus(status);
+    await asked.env.patchClusterStatus(status);
     expect([await asked.pass(), await asked.agents()]).toEqual([says, []]);
     expect((await asked.status())?.message).not.toContain('nothing');
   },
@@ -214,18 +214,18 @@ test.each([
 
 test('while Kubernetes refuses the Pod, the status stays as it is, and no Event repeats', async () => {
   const asked = await restoring();
-  asked.ground.kube.forbid('create', 'Pod');
+  asked.env.kube.forbid('create', 'Pod');
   await asked.pass();
-  const before = [await asked.ground.others.get(etcdOperations, at), asked.events.length];
+  const before = [await asked.env.others.get(etcdOperations, at), asked.events.length];
   await asked.pass();
-  expect([await asked.ground.others.get(etcdOperations, at), asked.events.length]).toEqual(before);
+  expect([await asked.env.others.get(etcdOperations, at), asked.events.length]).toEqual(before);
 });
 
 test('the status names a Pod that Kubernetes refuses, and one that does not start', async () => {
   const asked = await restoring();
-  asked.ground.kube.forbid('create', 'Pod');
+  asked.env.kube.forbid('create', 'Pod');
   expect(await asked.pass()).toBe('Open AgentNotStarted');
-  asked.ground.kube.permit();
+  asked.env.kube.permit();
   expect(await asked.pass()).toBe('Open ReadingHistory');
   await asked.agentIs({ waiting: { reason: 'ErrImagePull' } });
   expect(await asked.pass()).toBe('Open AgentNotStarted');
@@ -238,8 +238,8 @@ test('the status has the amounts in the log of the agent, without an Event, and 
   const pod = { ...at, name: (await asked.agents())[0]?.metadata?.name ?? '' };
   const events = asked.events.length;
   for (const done of [100, 200]) {
-    asked.ground.now += 10_000;
-    asked.ground.others.writeLog(pod, agentContainer, `${JSON.stringify({ done, total: 500, unit: 'Keys' })}\n`);
+    asked.env.now += 10_000;
+    asked.env.others.writeLog(pod, agentContainer, `${JSON.stringify({ done, total: 500, unit: 'Keys' })}\n`);
     await asked.pass();
   }
   expect((await asked.status())?.progress).toMatchObject({ done: 200, total: 500, secondsLeft: 30 });
@@ -255,10 +255,10 @@ test.each([
   const asked = await restoring({ previewRevision: 70 });
   await asked.pass();
   await asked.agentIs({ terminated });
-  asked.ground.now += 86_400_000;
+  asked.env.now += 86_400_000;
   expect(await asked.pass()).toBe('Stalled OutOfMemory');
   expect((await asked.status())?.message).toContain('backup.agent.resources');
-  await asked.ground.edit({ backup: { agent: { resources: { limits: { memory: '1Gi' } } } } });
+  await asked.env.edit({ backup: { agent: { resources: { limits: { memory: '1Gi' } } } } });
   expect(await asked.pass()).toBe('Open RestoringKeys');
 });
 
@@ -271,7 +271,7 @@ test.each<[string, number, object, string, number]>([
   const asked = await restoring({ previewRevision: 70 });
   await asked.pass();
   await asked.agentIs({ running: {} });
-  const lastTransitionTime = rfc3339(asked.ground.now - ms);
+  const lastTransitionTime = rfc3339(asked.env.now - ms);
   const lost = {
     type: 'Available',
     status: 'False',
@@ -280,7 +280,7 @@ test.each<[string, number, object, string, number]>([
     observedGeneration: 1,
     lastTransitionTime,
   } as const;
-  await asked.ground.patchClusterStatus({ readyMembers: 0, conditions: [lost], ...status });
+  await asked.env.patchClusterStatus({ readyMembers: 0, conditions: [lost], ...status });
   expect([await asked.pass(), (await asked.agents()).length]).toEqual([says, agents]);
 });
 
@@ -290,8 +290,8 @@ test.each([
   ['7.3Gi', { requests: { 'ephemeral-storage': '20Gi' } }, '20Gi'],
 ])('with a database of %s and the resources %j, the agent requests room: %s', async (dbSize, resources, room) => {
   const asked = await restoring();
-  await asked.ground.patchClusterStatus({ dbSize });
-  await asked.ground.edit({ backup: { agent: { resources } } });
+  await asked.env.patchClusterStatus({ dbSize });
+  await asked.env.edit({ backup: { agent: { resources } } });
   await asked.pass();
   expect((await asked.agents())[0]?.spec?.containers[0]?.resources?.requests?.['ephemeral-storage']).toBe(room);
 });

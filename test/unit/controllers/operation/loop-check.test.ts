@@ -26,7 +26,7 @@ import {
 const isAgent = ({ metadata }: Pod): boolean => metadata?.labels?.['app.kubernetes.io/name'] === 'etcd-check';
 
 class Tested {
-  readonly ground = new TestEnv();
+  readonly env = new TestEnv();
   readonly evicted: string[] = [];
   /** How each agent ends, after its minute. Undefined: it goes on. */
   end: ContainerState | undefined = answers({ ok: true, measured: goodMeasurements });
@@ -36,21 +36,21 @@ class Tested {
 
   static async asked(check?: object): Promise<Tested> {
     const tested = new Tested();
-    const { ground } = tested;
-    await createSettled(ground, { size: 3 });
+    const { env } = tested;
+    await createSettled(env, { size: 3 });
     // The fake kubelet runs only members.
-    await ground.others.create(nodeKind, { metadata: { name: 'other' } });
-    await ground.kubelet.loseNode('other');
+    await env.others.create(nodeKind, { metadata: { name: 'other' } });
+    await env.kubelet.loseNode('other');
     const containers = [{ name: 'operator', image: 'example.com/etcd-operator:1' }];
-    await ground.others.create(podKind, {
+    await env.others.create(podKind, {
       metadata: { namespace: 'operators', name: 'op' },
       spec: { containers, nodeName: 'other' },
     });
-    ground.admit = (kind, object) =>
+    env.admit = (kind, object) =>
       kind.kind === 'Pod' && isAgent(Object(object))
         ? { ...object, spec: { ...Object(object).spec, nodeName: 'other' } }
         : object;
-    await createOperation(ground, 'test', {
+    await createOperation(env, 'test', {
       type: 'CheckPerformance',
       ...(check && { check: { writesPerSecond: 150, duration: '1m', ...check } }),
     });
@@ -64,8 +64,8 @@ class Tested {
         if (write === 'evict Pod') this.evicted.push(write);
         return answer;
       });
-    const operations = new OperationControllerHarness(this.ground, noting);
-    const whole = withOperations(new TestOperator(this.ground, noting), operations);
+    const operations = new OperationControllerHarness(this.env, noting);
+    const whole = withOperations(new TestOperator(this.env, noting), operations);
     return { pass: () => whole.pass(), isStopped: () => whole.isStopped || operations.errors.length > 0 };
   }
 
@@ -85,43 +85,43 @@ class Tested {
   }
 
   async #run(agent: Pod): Promise<void> {
-    const { ground } = this;
+    const { env } = this;
     const { name = '', uid = '', deletionTimestamp } = agent.metadata ?? {};
-    if (deletionTimestamp !== undefined) return ground.others.remove(podKind, { ...at, name });
-    expect((await ground.cluster()).status?.check).toBeDefined();
-    const began = this.#began.get(uid) ?? ground.now;
+    if (deletionTimestamp !== undefined) return env.others.remove(podKind, { ...at, name });
+    expect((await env.cluster()).status?.check).toBeDefined();
+    const began = this.#began.get(uid) ?? env.now;
     this.#began.set(uid, began);
-    const elapsedMs = ground.now - began;
+    const elapsedMs = env.now - began;
     const state = (elapsedMs >= 60_000 && this.end) || runs;
     const patch = { metadata: {}, status: withContainerStates(agent, 'Running', { agent: state }).status };
-    await ground.others.patch(podKind, { ...at, name }, patch, 'status');
-    ground.others.writeLog(
+    await env.others.patch(podKind, { ...at, name }, patch, 'status');
+    env.others.writeLog(
       { ...at, name },
       'agent',
       `${JSON.stringify({ check: { elapsedMs: elapsedMs + 1, acknowledged: 1 } })}\n`,
     );
     if (state === runs)
-      await ground.etcd.write(this.#member(), `${checkKeyPrefix}${(this.#written += 1)}`).catch(() => undefined);
+      await env.etcd.write(this.#member(), `${checkKeyPrefix}${(this.#written += 1)}`).catch(() => undefined);
   }
 
   #member() {
-    const [host = ''] = this.ground.etcd.truth().serving;
+    const [host = ''] = this.env.etcd.truth().serving;
     return { host, serverName: host };
   }
 
-  agents = async () => (await listAll(this.ground, podKind)).filter(isAgent);
-  keys = async () => this.ground.etcd.countCheckKeys(this.#member());
-  status = async (name = 'test') => (await operationOf(this.ground, name))?.status;
+  agents = async () => (await listAll(this.env, podKind)).filter(isAgent);
+  keys = async () => this.env.etcd.countCheckKeys(this.#member());
+  status = async (name = 'test') => (await operationOf(this.env, name))?.status;
   untilWriting = () =>
-    reconcileUntil(this.ground, this, async () => (await this.status())?.check?.writingTime !== undefined);
+    reconcileUntil(this.env, this, async () => (await this.status())?.check?.writingTime !== undefined);
   untilEnd = (name = 'test') =>
-    reconcileUntil(this.ground, this, async () => (await this.status(name))?.result !== undefined);
+    reconcileUntil(this.env, this, async () => (await this.status(name))?.result !== undefined);
 
   async expectClean(): Promise<void> {
     expect(await this.keys()).toBe(0);
-    expect((await this.ground.cluster()).status?.check).toBeUndefined();
-    await untilSettled(this.ground, this);
-    await expectCompleteCluster(this.ground, 3);
+    expect((await this.env.cluster()).status?.check).toBeUndefined();
+    await untilSettled(this.env, this);
+    await expectCompleteCluster(this.env, 3);
   }
 }
 
@@ -184,22 +184,22 @@ test.each([
   ['a LimitRange', '500m', '100m'],
 ])('if %s refuses half a core, the agent requests what it can get', async (_, refused, cpu) => {
   const tested = await Tested.asked();
-  const { ground } = tested;
-  const { admit } = ground;
+  const { env } = tested;
+  const { admit } = env;
   const cpuOf = (pod: Pod | undefined) => pod?.spec?.containers[0]?.resources?.requests?.['cpu'];
-  ground.admit = (kind, object) => {
+  env.admit = (kind, object) => {
     if (isAgent(Object(object)) && cpuOf(Object(object)) === refused)
       throw new KubeError('Invalid', 'must be less than or equal to cpu limit of 200m');
     return admit(kind, object);
   };
-  await reconcileUntil(ground, tested, async () => (await tested.agents()).length > 0);
+  await reconcileUntil(env, tested, async () => (await tested.agents()).length > 0);
   expect((await tested.agents()).map(cpuOf)).toEqual([cpu]);
 });
 
 test('a fault that the operator has not seen end in time does not count, and the result names it', async () => {
   const tested = await Tested.asked({ faults: ['StopLeader'] });
-  await reconcileUntil(tested.ground, tested, () => Promise.resolve(tested.evicted.length > 0));
-  tested.ground.now += 60_000;
+  await reconcileUntil(tested.env, tested, () => Promise.resolve(tested.evicted.length > 0));
+  tested.env.now += 60_000;
   await tested.untilEnd();
   expect((await tested.status())?.check).toMatchObject({
     verdict: 'Unclear',
@@ -213,13 +213,13 @@ test.each([
 ])('after %j, the status says what the keys wait for', async (stop, resume, reason) => {
   const tested = await Tested.asked();
   await tested.untilWriting();
-  await editSpec(tested.ground, stop);
+  await editSpec(tested.env, stop);
   await tested.pass();
   for (const { metadata } of await tested.agents())
-    tested.ground.others.remove(podKind, { ...at, name: metadata?.name ?? '' });
-  await reconcileUntil(tested.ground, tested, async () => (await tested.status())?.check?.verdict !== undefined);
+    tested.env.others.remove(podKind, { ...at, name: metadata?.name ?? '' });
+  await reconcileUntil(tested.env, tested, async () => (await tested.status())?.check?.verdict !== undefined);
   expect((await tested.status())?.conditions?.[0]?.reason).toBe(reason);
-  await editSpec(tested.ground, resume);
+  await editSpec(tested.env, resume);
   await tested.untilEnd();
   await tested.expectClean();
 });
@@ -228,7 +228,7 @@ test('an agent that is deleted does not come again', async () => {
   const tested = await Tested.asked();
   await tested.untilWriting();
   for (const { metadata } of await tested.agents())
-    tested.ground.others.remove(podKind, { ...at, name: metadata?.name ?? '' });
+    tested.env.others.remove(podKind, { ...at, name: metadata?.name ?? '' });
   await tested.untilEnd();
   expect((await tested.status())?.check?.verdict).toBe('Unclear');
   await tested.expectClean();
@@ -237,19 +237,19 @@ test('an agent that is deleted does not come again', async () => {
 test('the keys of a deleted operation go when its agent has ended, and not before', async () => {
   const tested = await Tested.asked();
   await tested.untilWriting();
-  const { ground } = tested;
-  await ground.others.delete(
+  const { env } = tested;
+  await env.others.delete(
     etcdOperations,
     { ...at, name: 'test' },
-    (await operationOf(ground, 'test'))?.metadata?.uid ?? '',
+    (await operationOf(env, 'test'))?.metadata?.uid ?? '',
   );
-  await reconcileUntil(ground, tested, async () => (await ground.cluster()).status?.check === undefined);
+  await reconcileUntil(env, tested, async () => (await env.cluster()).status?.check === undefined);
   await tested.expectClean();
 });
 
 test('a second test waits for the first', async () => {
   const tested = await Tested.asked();
-  await createOperation(tested.ground, 'second', { type: 'CheckPerformance' });
+  await createOperation(tested.env, 'second', { type: 'CheckPerformance' });
   await tested.untilEnd();
   expect((await tested.status('second'))?.check).toBeUndefined();
   await tested.untilEnd('second');

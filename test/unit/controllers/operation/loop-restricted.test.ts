@@ -19,57 +19,57 @@ const destination = { type: 'Azure', azure: { serviceURL: 'https://foreign.test'
 const fromLocation: Restore = { source: 'Location', location: { destination, manifest: 'a/b/c.json' } };
 
 async function running() {
-  const ground = new TestEnv();
-  const operator = new TestOperator(ground);
-  const operations = new OperationControllerHarness(ground);
-  await addOperatorPod(ground);
-  await ground.create(1);
-  await untilSettled(ground, operator);
-  const { clusterID = '' } = (await ground.cluster()).status ?? {};
+  const env = new TestEnv();
+  const operator = new TestOperator(env);
+  const operations = new OperationControllerHarness(env);
+  await addOperatorPod(env);
+  await env.create(1);
+  await untilSettled(env, operator);
+  const { clusterID = '' } = (await env.cluster()).status ?? {};
   return {
-    ground,
+    env,
     operator,
     operations,
     restrict: (restrictDestination: boolean) =>
-      ground.others.patch(etcdClusters, at, { spec: { backup: { restrictDestination } } }),
-    restore: (restore: Restore) => createOperation(ground, 'back', { type: 'Restore', clusterID, restore }),
+      env.others.patch(etcdClusters, at, { spec: { backup: { restrictDestination } } }),
+    restore: (restore: Restore) => createOperation(env, 'back', { type: 'Restore', clusterID, restore }),
     podUIDs: async () =>
-      (await ground.others.list(podKind, { namespace: at.namespace })).items.map(({ metadata }) => metadata?.uid),
+      (await env.others.list(podKind, { namespace: at.namespace })).items.map(({ metadata }) => metadata?.uid),
     reasonOf: async (wanted: string) =>
-      (await operationOf(ground, 'back'))?.status?.conditions?.find(({ type }) => type === wanted)?.reason,
+      (await operationOf(env, 'back'))?.status?.conditions?.find(({ type }) => type === wanted)?.reason,
   };
 }
 
 test('the restriction restarts no member, and a restore from a foreign location never begins', async () => {
-  const { ground, operator, operations, restrict, restore, podUIDs, reasonOf } = await running();
+  const { env, operator, operations, restrict, restore, podUIDs, reasonOf } = await running();
   const before = await podUIDs();
   await restrict(true);
   await restore(fromLocation);
   // The controller of clusters does not wait until an operation is accepted.
   for (const _ of [1, 2, 3, 4]) await operator.pass();
-  expect([(await ground.cluster()).status?.restore, await podUIDs()]).toEqual([undefined, before]);
+  expect([(await env.cluster()).status?.restore, await podUIDs()]).toEqual([undefined, before]);
   await operations.pass();
-  const { result } = (await operationOf(ground, 'back'))?.status ?? {};
+  const { result } = (await operationOf(env, 'back'))?.status ?? {};
   expect([result, await reasonOf('Stalled')]).toEqual(['Refused', 'DestinationRestricted']);
 }, 120_000);
 
 test('the snapshot of another cluster in a foreign store waits until the restriction is lifted', async () => {
-  const { ground, operator, operations, restrict, restore, podUIDs, reasonOf } = await running();
+  const { env, operator, operations, restrict, restore, podUIDs, reasonOf } = await running();
   const before = await podUIDs();
   const all = withOperations(operator, operations);
-  await addSnapshot(ground, fromSnapshot.snapshotName, {}, 'other');
+  await addSnapshot(env, fromSnapshot.snapshotName, {}, 'other');
   await restrict(true);
   await restore(fromSnapshot);
   for (const _ of [1, 2, 3, 4]) await all.pass();
   expect([await reasonOf('Stalled'), await podUIDs()]).toEqual(['DestinationRestricted', before]);
   await restrict(false);
-  await reconcileUntil(ground, all, () => isDone(ground, 'back'));
+  await reconcileUntil(env, all, () => isDone(env, 'back'));
 }, 120_000);
 
 test('without the restriction, the restore works, has one Warning, and keeps its condition', async () => {
-  const { ground, operator, operations, restore, reasonOf } = await running();
+  const { env, operator, operations, restore, reasonOf } = await running();
   await restore(fromLocation);
-  await reconcileUntil(ground, withOperations(operator, operations), () => isDone(ground, 'back'));
+  await reconcileUntil(env, withOperations(operator, operations), () => isDone(env, 'back'));
   await operations.pass();
   const warnings = operations.events.filter(({ type }) => type === 'Warning').map(({ reason }) => reason);
   expect([warnings, await reasonOf('ForeignEndpoint')]).toEqual([['ForeignEndpoint'], 'ForeignEndpoint']);

@@ -17,56 +17,54 @@ const refusal = new KubeError(
 );
 
 test('a cluster is Deleting after one refusal, and the operator creates no Pod again', async () => {
-  const ground = new TestEnv();
-  await ground.others.create(namespaceKind, { metadata: { name: at.namespace, finalizers: ['kubernetes'] } });
-  await createSettled(ground, { size: 3 });
-  ground.others.deleteBy(namespaceKind, { name: at.namespace }, 'Background');
-  for (const { name } of (await ground.cluster()).status?.members ?? []) ground.others.remove(podKind, { ...at, name });
-  const operator = new TestOperator(ground, (write, go) =>
-    write.startsWith('create') ? Promise.reject(refusal) : go(),
-  );
+  const env = new TestEnv();
+  await env.others.create(namespaceKind, { metadata: { name: at.namespace, finalizers: ['kubernetes'] } });
+  await createSettled(env, { size: 3 });
+  env.others.deleteBy(namespaceKind, { name: at.namespace }, 'Background');
+  for (const { name } of (await env.cluster()).status?.members ?? []) env.others.remove(podKind, { ...at, name });
+  const operator = new TestOperator(env, (write, go) => (write.startsWith('create') ? Promise.reject(refusal) : go()));
   for (let pass = 0; pass < 5; pass += 1) {
     await operator.pass();
-    ground.now += 30_000;
+    env.now += 30_000;
   }
   expect(operator.errors).toHaveLength(1);
-  const { status } = await ground.cluster();
+  const { status } = await env.cluster();
   expect(status).toMatchObject({ phase: 'Deleting', plan: { kind: 'Wait', reason: 'NamespaceDeleting' } });
 });
 
 test('a cluster whose members go away with the namespace needs no person', async () => {
-  const ground = new TestEnv();
-  await ground.others.create(namespaceKind, { metadata: { name: at.namespace, finalizers: ['kubernetes'] } });
-  await createSettled(ground, { size: 3 });
-  ground.others.deleteBy(namespaceKind, { name: at.namespace }, 'Background');
-  for (const { name } of (await ground.cluster()).status?.members ?? []) {
-    ground.others.deleteBy(claimKind, { ...at, name }, 'Background');
-    ground.others.deleteBy(podKind, { ...at, name }, 'Background');
+  const env = new TestEnv();
+  await env.others.create(namespaceKind, { metadata: { name: at.namespace, finalizers: ['kubernetes'] } });
+  await createSettled(env, { size: 3 });
+  env.others.deleteBy(namespaceKind, { name: at.namespace }, 'Background');
+  for (const { name } of (await env.cluster()).status?.members ?? []) {
+    env.others.deleteBy(claimKind, { ...at, name }, 'Background');
+    env.others.deleteBy(podKind, { ...at, name }, 'Background');
   }
-  const operator = new TestOperator(ground);
+  const operator = new TestOperator(env);
   await operator.pass();
-  expect([(await ground.cluster()).status?.plan?.reason, operator.writes]).toEqual([
+  expect([(await env.cluster()).status?.plan?.reason, operator.writes]).toEqual([
     'NamespaceDeleting',
     ['apply EtcdCluster/status'],
   ]);
 });
 
 test('a snapshot gets no Pod, and does not hold up the namespace', async () => {
-  const ground = new SnapshotTestEnv();
-  const operator = new SnapshotControllerHarness(ground);
-  await ground.createSurroundings();
-  await ground.createCluster();
-  await ground.create({ deletionPolicy: 'Delete' });
+  const env = new SnapshotTestEnv();
+  const operator = new SnapshotControllerHarness(env);
+  await env.createSurroundings();
+  await env.createCluster();
+  await env.create({ deletionPolicy: 'Delete' });
   await operator.pass();
-  ground.others.deleteBy(namespaceKind, { name: first.namespace }, 'Background');
+  env.others.deleteBy(namespaceKind, { name: first.namespace }, 'Background');
   await operator.pass();
-  expect([operator.events.at(-1), await ground.agents()]).toMatchObject([
+  expect([operator.events.at(-1), await env.agents()]).toMatchObject([
     { type: 'Normal', reason: 'NamespaceDeleting' },
     [],
   ]);
-  ground.others.deleteBy(etcdSnapshots, first, 'Background');
+  env.others.deleteBy(etcdSnapshots, first, 'Background');
   await operator.pass();
-  expect(await ground.snapshot()).toBeUndefined();
+  expect(await env.snapshot()).toBeUndefined();
 });
 
 test('such a refusal is no failed pass in the log', async () => {

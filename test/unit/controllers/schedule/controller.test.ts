@@ -10,15 +10,15 @@ let controller: ReturnType<typeof startScheduleController> | undefined;
 afterEach(() => controller?.stop());
 
 test('a schedule takes its first snapshot at once, and hears how it ended', async () => {
-  const ground = new ScheduleTestEnv();
-  await ground.create({ immediate: true });
+  const env = new ScheduleTestEnv();
+  await env.create({ immediate: true });
   let heard = (): void => undefined;
   const hears = () => new Promise<void>((resolve) => (heard = resolve));
   const log = pino({ level: 'info' }, { write: (line: string) => line.includes('decided') && heard() });
   const first = hears();
   controller = startScheduleController({
-    kube: ground.kube,
-    writer: ground.kube,
+    kube: env.kube,
+    writer: env.kube,
     namespaces: [],
     budgets: createNamespaceBudgets(),
     worksIn: () => Promise.resolve(true),
@@ -28,11 +28,11 @@ test('a schedule takes its first snapshot at once, and hears how it ended', asyn
     metrics: createMetrics(),
   });
   await first;
-  expect(await ground.names()).toHaveLength(1);
+  expect(await env.names()).toHaveLength(1);
   const second = hears();
-  await ground.finishSnapshots(failedStatus);
+  await env.finishSnapshots(failedStatus);
   await second;
-  const ready = (await ground.schedule()).status?.conditions?.find(({ type }) => type === 'Ready');
+  const ready = (await env.schedule()).status?.conditions?.find(({ type }) => type === 'Ready');
   expect(ready).toMatchObject({ status: 'False', reason: 'SnapshotFailed' });
   expect([controller.stuck(), controller.denied()]).toEqual([undefined, undefined]);
 });

@@ -39,11 +39,11 @@ test('retention looks at each snapshot a few times, and finds its local time onc
 });
 
 test('a pass keeps no words of complete snapshots in memory', async () => {
-  const ground = new ScheduleTestEnv();
-  await ground.create({ immediate: true });
-  await new ScheduleControllerHarness(ground).pass();
-  await ground.finishSnapshots({ ...succeededStatus, message: 'Revision 7 is in the store.' });
-  const observed = await observeSchedule({ kube: ground.kube, now: () => ground.now }, at);
+  const env = new ScheduleTestEnv();
+  await env.create({ immediate: true });
+  await new ScheduleControllerHarness(env).pass();
+  await env.finishSnapshots({ ...succeededStatus, message: 'Revision 7 is in the store.' });
+  const observed = await observeSchedule({ kube: env.kube, now: () => env.now }, at);
   expect(observed?.snapshots.map(({ status }) => status)).toEqual([
     { ...succeededStatus, startTime: expect.any(String) },
   ]);

@@ -6,14 +6,14 @@ import { at, ScheduleTestEnv, ScheduleControllerHarness, scheduleSpec } from '..
 const destination = { type: 'Azure', azure: { serviceURL: 'https://foreign.test', container: 'backups' } } as const;
 
 async function afterOneNight(restrictDestination: boolean) {
-  const ground = new ScheduleTestEnv();
-  const schedules = new ScheduleControllerHarness(ground);
-  await ground.create({ template: { spec: { ...scheduleSpec().template.spec, destination } } });
-  await ground.others.patch(etcdClusters, { ...at, name: 'shop' }, { spec: { backup: { restrictDestination } } });
-  await ground.advanceUntil(schedules, '2026-01-02T03:00:00Z');
-  const conditions = (await ground.schedule()).status?.conditions ?? [];
+  const env = new ScheduleTestEnv();
+  const schedules = new ScheduleControllerHarness(env);
+  await env.create({ template: { spec: { ...scheduleSpec().template.spec, destination } } });
+  await env.others.patch(etcdClusters, { ...at, name: 'shop' }, { spec: { backup: { restrictDestination } } });
+  await env.advanceUntil(schedules, '2026-01-02T03:00:00Z');
+  const conditions = (await env.schedule()).status?.conditions ?? [];
   return {
-    snapshots: (await ground.names()).length,
+    snapshots: (await env.names()).length,
     conditions: conditions.filter(({ status }) => status === 'True').map(({ type, reason }) => `${type} ${reason}`),
     warnings: schedules.events.filter(({ type }) => type === 'Warning').map(({ reason }) => reason),
   };

@@ -27,7 +27,7 @@ import {
   taskOf,
 } from '../../../support/loop/snapshots.ts';
 
-let ground: SnapshotTestEnv;
+let env: SnapshotTestEnv;
 let operator: SnapshotControllerHarness;
 /** The EtcdSnapshot `first`, as the backup has it. */
 let saved: EtcdSnapshot;
@@ -38,31 +38,31 @@ const elsewhere = { type: 'VolumeClaim', prefix: 'copy', volumeClaim: { claimNam
 
 async function passes(count: number, answer?: AgentAnswer): Promise<void> {
   for (let left = count; left > 0; left -= 1) {
-    await (answer === undefined ? ground.setAgentStatus({}) : ground.agentsAnswer(answer));
+    await (answer === undefined ? env.setAgentStatus({}) : env.agentsAnswer(answer));
     await operator.pass();
   }
 }
 
 /** A day later, in another Kubernetes cluster. */
 async function afterDisaster(): Promise<void> {
-  ground = new SnapshotTestEnv();
-  ground.now += 86_400_000;
-  operator = new SnapshotControllerHarness(ground);
-  await ground.createSurroundings();
+  env = new SnapshotTestEnv();
+  env.now += 86_400_000;
+  operator = new SnapshotControllerHarness(env);
+  await env.createSurroundings();
 }
 
-const bringBack = (object: EtcdSnapshot) => ground.others.create(etcdSnapshots, object);
-const status = async () => (await ground.snapshot())?.status;
-const tasks = async () => (await ground.agents()).map(taskOf);
+const bringBack = (object: EtcdSnapshot) => env.others.create(etcdSnapshots, object);
+const status = async () => (await env.snapshot())?.status;
+const tasks = async () => (await env.agents()).map(taskOf);
 
 beforeEach(async () => {
-  ground = new SnapshotTestEnv();
-  operator = new SnapshotControllerHarness(ground);
-  await ground.createSurroundings();
-  await ground.createCluster();
-  await ground.create({ deletionPolicy: 'Delete' });
+  env = new SnapshotTestEnv();
+  operator = new SnapshotControllerHarness(env);
+  await env.createSurroundings();
+  await env.createCluster();
+  await env.create({ deletionPolicy: 'Delete' });
   await passes(4, inStore);
-  saved = await ground.others.get(etcdSnapshots, at);
+  saved = await env.others.get(etcdSnapshots, at);
   await afterDisaster();
 });
 
@@ -72,11 +72,11 @@ test('finds its data without its cluster, and has the status of the original aga
   expect(await tasks()).toMatchObject([{ kind: 'Find', destination, manifest: manifestName }]);
   await passes(2, inStore);
   const { conditions: _, message: __, ...facts } = saved.status ?? {};
-  expect([await status(), await ground.agents(), operator.errors]).toMatchObject([facts, [], []]);
+  expect([await status(), await env.agents(), operator.errors]).toMatchObject([facts, [], []]);
 });
 
 test('looks where the data went, whatever the cluster and the namespace are now', async () => {
-  await ground.createCluster({ destination: elsewhere });
+  await env.createCluster({ destination: elsewhere });
   const note = (saved.metadata?.annotations?.[annotations.origin] ?? '').replaceAll('prod', 'old');
   await bringBack(plainTool(saved, { annotations: { [annotations.origin]: note } }));
   await passes(1);
@@ -85,7 +85,7 @@ test('looks where the data went, whatever the cluster and the namespace are now'
 });
 
 describe('beside a new cluster', () => {
-  beforeEach(() => ground.createCluster());
+  beforeEach(() => env.createCluster());
 
   async function kindOfTask(object: EtcdSnapshot): Promise<unknown> {
     await bringBack(object);
@@ -129,13 +129,13 @@ describe('beside a new cluster', () => {
     ['that its schedule has not noted yet', 9, undefined, 'Snapshot'],
   ])('a run without a note %s', async (_, ageHours, lastScheduleTime, kind) => {
     if (ageHours !== undefined) {
-      ground.now -= ageHours * hourMs;
-      await ground.others.create(etcdSnapshotSchedules, nightly);
+      env.now -= ageHours * hourMs;
+      await env.others.create(etcdSnapshotSchedules, nightly);
       const patch = { metadata: {}, status: { lastScheduleTime } };
-      await ground.others.patch(etcdSnapshotSchedules, nightly.metadata, patch, 'status');
-      ground.now += ageHours * hourMs;
+      await env.others.patch(etcdSnapshotSchedules, nightly.metadata, patch, 'status');
+      env.now += ageHours * hourMs;
     }
-    expect(await kindOfTask(buildScheduledSnapshot(nightly, ground.now - 2 * hourMs))).toBe(kind);
+    expect(await kindOfTask(buildScheduledSnapshot(nightly, env.now - 2 * hourMs))).toBe(kind);
   });
 
   test('if the data is gone, the status says so, and an edit only looks again', async () => {
@@ -143,8 +143,8 @@ describe('beside a new cluster', () => {
     await passes(3, failedAnswer('SnapshotNotFound', 'The store has no such snapshot.'));
     expect(await status()).toMatchObject({ result: 'Failed', message: expect.stringContaining('no such snapshot') });
     const edit = { metadata: { annotations: { [annotations.origin]: null } }, spec: { timeout: '2h' } };
-    await ground.others.patch(etcdSnapshots, at, edit);
-    ground.now += 1_000;
+    await env.others.patch(etcdSnapshots, at, edit);
+    env.now += 1_000;
     await passes(2);
     expect(await tasks()).toMatchObject([{ kind: 'Find' }]);
   });
@@ -152,7 +152,7 @@ describe('beside a new cluster', () => {
   test('an edit names a store that has moved', async () => {
     await bringBack(plainTool(saved));
     await passes(3, failedAnswer('StoreUnreachable'));
-    await ground.others.patch(etcdSnapshots, at, { spec: { destination: elsewhere } });
+    await env.others.patch(etcdSnapshots, at, { spec: { destination: elsewhere } });
     await passes(2);
     expect(await tasks()).toMatchObject([{ destination: elsewhere, manifest: `copy/${manifestName}` }]);
     await passes(1, { ...inStore, manifestName: `copy/${manifestName}` });
@@ -162,7 +162,7 @@ describe('beside a new cluster', () => {
   test('a store that refuses is asked again, also after the timeout', async () => {
     await bringBack(plainTool(saved));
     await passes(3, failedAnswer('StoreRefused'));
-    ground.now += 2 * hourMs;
+    env.now += 2 * hourMs;
     await passes(2, inStore);
     expect((await status())?.result).toBe('Succeeded');
   });
@@ -170,11 +170,11 @@ describe('beside a new cluster', () => {
   test('its deletion leaves the data, also beside a newer snapshot', async () => {
     await bringBack(withFinalizers(saved));
     await passes(3, inStore);
-    await ground.create({}, 'second');
+    await env.create({}, 'second');
     await passes(3, storedAnswer);
-    ground.others.deleteBy(etcdSnapshots, at, 'Background');
+    env.others.deleteBy(etcdSnapshots, at, 'Background');
     await passes(1);
-    expect([await ground.snapshot(), await tasks(), operator.events.at(-1)?.reason]).toEqual([
+    expect([await env.snapshot(), await tasks(), operator.events.at(-1)?.reason]).toEqual([
       undefined,
       [],
       'KeepingData',
@@ -185,24 +185,24 @@ describe('beside a new cluster', () => {
     await bringBack(withFinalizers(saved));
     const conditions = saved.status?.conditions;
     const patch = { metadata: {}, status: { conditions, incompleteLocation: saved.status?.location } };
-    await ground.others.patch(etcdSnapshots, at, patch, 'status');
-    ground.others.deleteBy(etcdSnapshots, at, 'Background');
+    await env.others.patch(etcdSnapshots, at, patch, 'status');
+    env.others.deleteBy(etcdSnapshots, at, 'Background');
     await passes(1);
-    expect([await tasks(), await ground.snapshot()]).toEqual([[], undefined]);
+    expect([await tasks(), await env.snapshot()]).toEqual([[], undefined]);
   });
 
   test('one that was backed up before it could begin is not taken either', async () => {
-    await ground.create({ clusterName: 'later' });
+    await env.create({ clusterName: 'later' });
     await passes(1);
-    const early = await ground.others.get(etcdSnapshots, at);
+    const early = await env.others.get(etcdSnapshots, at);
     await afterDisaster();
-    await ground.createCluster();
+    await env.createCluster();
     expect(await kindOfTask({ ...plainTool(early), spec: snapshotSpec() })).toBe('Find');
   });
 
   test('a policy that refuses the note stops no snapshot', async () => {
-    await ground.create();
-    ground.kube.fail({ verb: 'patch', kind: 'EtcdSnapshot', error: new KubeError('Forbidden', 'denied') });
+    await env.create();
+    env.kube.fail({ verb: 'patch', kind: 'EtcdSnapshot', error: new KubeError('Forbidden', 'denied') });
     await passes(2, storedAnswer);
     expect([(await status())?.result, operator.errors]).toEqual(['Succeeded', []]);
   });
@@ -211,10 +211,10 @@ describe('beside a new cluster', () => {
 test('one of version 0.1.0 waits for the cluster that names its store', async () => {
   await bringBack(velero(withoutOriginAnnotation(saved)));
   await passes(1);
-  ground.now += 7_200_000;
+  env.now += 7_200_000;
   await passes(1);
   expect([(await status())?.result, await tasks()]).toEqual([undefined, []]);
-  await ground.createCluster();
+  await env.createCluster();
   await passes(1);
   expect(await tasks()).toMatchObject([{ kind: 'Find', destination, snapshot: { name: at.name } }]);
 });
@@ -222,8 +222,8 @@ test('one of version 0.1.0 waits for the cluster that names its store', async ()
 test('a complete snapshot of version 0.1.0 gets the note, and nothing else', async () => {
   await bringBack(withFinalizers(withoutOriginAnnotation(saved)));
   const patch = { metadata: {}, status: saved.status };
-  await ground.others.patch(etcdSnapshots, at, patch, 'status');
+  await env.others.patch(etcdSnapshots, at, patch, 'status');
   await passes(2);
-  expect(ground.kube.writes).toMatchObject([{ verb: 'patch', kind: 'EtcdSnapshot' }]);
-  expect((await ground.snapshot())?.metadata?.annotations?.[annotations.origin]).toContain(manifestName);
+  expect(env.kube.writes).toMatchObject([{ verb: 'patch', kind: 'EtcdSnapshot' }]);
+  expect((await env.snapshot())?.metadata?.annotations?.[annotations.origin]).toContain(manifestName);
 });

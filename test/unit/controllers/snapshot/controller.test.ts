@@ -8,18 +8,18 @@ import { agentSource } from '../../../support/builders/agents.ts';
 import { SnapshotTestEnv, storedAnswer } from '../../../support/loop/snapshots.ts';
 
 test('a snapshot is taken by watching alone', async () => {
-  const ground = new SnapshotTestEnv();
+  const env = new SnapshotTestEnv();
   // The controller has the clock of the machine.
-  ground.now = Date.now();
-  await ground.createSurroundings();
-  await ground.createCluster();
+  env.now = Date.now();
+  await env.createSurroundings();
+  await env.createCluster();
   const told = new Map<string, () => void>();
   const heard = (reason: string) => new Promise<void>((resolve) => told.set(reason, resolve));
   const taking = heard('TakingSnapshot');
   const complete = heard('SnapshotComplete');
   const controller = startSnapshotController({
-    kube: ground.kube,
-    writer: ground.kube,
+    kube: env.kube,
+    writer: env.kube,
     namespaces: [],
     budgets: createNamespaceBudgets(),
     worksIn: () => Promise.resolve(true),
@@ -29,12 +29,12 @@ test('a snapshot is taken by watching alone', async () => {
     metrics: createMetrics(),
     agents: agentSource,
   });
-  await ground.create();
+  await env.create();
   await taking;
-  while ((await ground.agents()).length === 0) await new Promise((resolve) => setImmediate(resolve));
-  await ground.agentsAnswer(storedAnswer);
+  while ((await env.agents()).length === 0) await new Promise((resolve) => setImmediate(resolve));
+  await env.agentsAnswer(storedAnswer);
   await complete;
   await controller.stop();
-  expect((await ground.snapshot())?.status?.result).toBe('Succeeded');
+  expect((await env.snapshot())?.status?.result).toBe('Succeeded');
   expect([controller.stuck(), controller.denied()]).toEqual([undefined, undefined]);
 });

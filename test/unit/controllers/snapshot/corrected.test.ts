@@ -14,36 +14,36 @@ const destination = { type: 'VolumeClaim', volumeClaim: { claimName: 'elsewhere'
 /** The store refuses one attempt after another. These pauses follow. */
 async function refused(
   ...pausesMs: readonly number[]
-): Promise<{ ground: SnapshotTestEnv; operator: SnapshotControllerHarness }> {
-  const ground = new SnapshotTestEnv();
-  const operator = new SnapshotControllerHarness(ground);
-  await ground.createSurroundings();
-  await ground.createCluster();
-  await ground.create();
+): Promise<{ env: SnapshotTestEnv; operator: SnapshotControllerHarness }> {
+  const env = new SnapshotTestEnv();
+  const operator = new SnapshotControllerHarness(env);
+  await env.createSurroundings();
+  await env.createCluster();
+  await env.create();
   await operator.pass();
   for (const pauseMs of pausesMs) {
-    await ground.agentsAnswer(failedAnswer('StoreRefused'));
+    await env.agentsAnswer(failedAnswer('StoreRefused'));
     await operator.pass();
-    await ground.setAgentStatus({});
-    ground.now += pauseMs;
+    await env.setAgentStatus({});
+    env.now += pauseMs;
     await operator.pass();
   }
-  return { ground, operator };
+  return { env, operator };
 }
 
 test('an edit ends the pause, also if it changes what a deletion does', async () => {
-  const { ground, operator } = await refused(1_000);
-  await ground.others.patch(etcdSnapshots, at, { spec: { destination, deletionPolicy: 'Delete' } });
+  const { env, operator } = await refused(1_000);
+  await env.others.patch(etcdSnapshots, at, { spec: { destination, deletionPolicy: 'Delete' } });
   // The first pass sets the finalizer.
   await operator.pass();
   await operator.pass();
-  expect((await ground.agents()).map(taskOf)).toMatchObject([{ destination }]);
+  expect((await env.agents()).map(taskOf)).toMatchObject([{ destination }]);
 });
 
 test('another destination of the cluster ends the pause within 30 s', async () => {
-  const { ground, operator } = await refused(10_000, 20_000, 0);
-  expect([await ground.agents(), operator.nextMs]).toEqual([[], 30_000]);
-  await ground.others.patch(etcdClusters, { ...at, name: 'shop' }, { spec: { backup: { destination } } });
+  const { env, operator } = await refused(10_000, 20_000, 0);
+  expect([await env.agents(), operator.nextMs]).toEqual([[], 30_000]);
+  await env.others.patch(etcdClusters, { ...at, name: 'shop' }, { spec: { backup: { destination } } });
   await operator.pass();
-  expect((await ground.agents()).map(taskOf)).toMatchObject([{ destination }]);
+  expect((await env.agents()).map(taskOf)).toMatchObject([{ destination }]);
 });

@@ -21,39 +21,39 @@ const company = await issueAuthority('Company CA', { startsAt: start - hour, end
 
 /** A cluster whose members need TLS, and a snapshot that has just begun. */
 async function begun(password?: string): Promise<SnapshotTestEnv> {
-  const ground = new SnapshotTestEnv();
-  await ground.createSurroundings();
-  await ground.createCluster();
+  const env = new SnapshotTestEnv();
+  await env.createSurroundings();
+  await env.createCluster();
   const data = encodeSecretData({ 'tls.crt': authority.certificate, 'tls.key': authority.key });
-  await ground.others.create(secretKind, { metadata: { ...at, name: 'shop-client-ca' }, data });
+  await env.others.create(secretKind, { metadata: { ...at, name: 'shop-client-ca' }, data });
   const known = encodeSecretData({ 'ca.crt': `${company.certificate}${authority.certificate}` });
-  await ground.others.create(secretKind, { metadata: { ...at, name: 'shop-operator-tls' }, data: known });
+  await env.others.create(secretKind, { metadata: { ...at, name: 'shop-operator-tls' }, data: known });
   for (const name of ['shop-a', 'shop-b', 'shop-c']) {
     const notes = { [annotations.clientTLS]: 'Require' };
-    await ground.others.patch(podKind, { ...at, name }, { metadata: { annotations: notes } });
+    await env.others.patch(podKind, { ...at, name }, { metadata: { annotations: notes } });
   }
   if (password !== undefined)
-    await ground.others.create(secretKind, {
+    await env.others.create(secretKind, {
       metadata: { ...at, name: 'shop-operator-login' },
       data: encodeSecretData({ password }),
     });
-  await ground.create();
-  await new SnapshotControllerHarness(ground).pass();
-  return ground;
+  await env.create();
+  await new SnapshotControllerHarness(env).pass();
+  return env;
 }
 
 test('the Secret of the agent belongs to its Pod, and is not the one of the operator', async () => {
-  const ground = await begun();
-  const [agent] = await ground.agents();
+  const env = await begun();
+  const [agent] = await env.agents();
   if (agent === undefined) throw new Error('no agent');
   const { name = '', uid } = agent.metadata ?? {};
-  const secret = await ground.others.get(secretKind, { ...at, name });
+  const secret = await env.others.get(secretKind, { ...at, name });
   expect(secret.metadata?.ownerReferences).toMatchObject([{ kind: 'Pod', name, uid }]);
   expect(agent.spec?.volumes).toContainEqual(expect.objectContaining({ name: 'member' }));
   expect(taskOf(agent)).toMatchObject({ member: { tls: name } });
   const leaf = certificateFacts(secretFieldText(secret.data, 'tls.crt'));
   expect(leaf).toMatchObject({ subject: 'CN=root', issuer: 'CN=CA' });
-  expect(leaf?.endsAt).toBeLessThan(ground.now + 2 * hour);
+  expect(leaf?.endsAt).toBeLessThan(env.now + 2 * hour);
   expect(parseCertificateBundle(secretFieldText(secret.data, 'ca.crt')).map(({ subject }) => subject)).toEqual([
     'CN=Company CA',
     'CN=CA',
@@ -65,9 +65,9 @@ test.each([
   ['of-the-operator', [{ user: '_operator', password: 'of-the-operator' }]],
   [undefined, []],
 ])('the agent finds the password %s as a file of its Secret, and nowhere else', async (password, logins) => {
-  const ground = await begun(password);
-  const [agent] = await ground.agents();
-  const { data = {} } = await ground.others.get(secretKind, { ...at, name: agent?.metadata?.name ?? '' });
+  const env = await begun(password);
+  const [agent] = await env.agents();
+  const { data = {} } = await env.others.get(secretKind, { ...at, name: agent?.metadata?.name ?? '' });
   const folder = await mkdtemp(join(tmpdir(), 'agent-'));
   for (const key of Object.keys(data)) await writeFile(join(folder, key), secretFieldText(data, key));
   expect(await (await readClientIdentity(folder)).logins?.()).toEqual(logins);
@@ -76,27 +76,27 @@ test.each([
 });
 
 test('a Pod that replaces another one gets its own Secret, also before Kubernetes has deleted the old one', async () => {
-  const ground = await begun();
-  ground.kube.holdCollector();
+  const env = await begun();
+  env.kube.holdCollector();
   const inheritedMetadata = { labels: { team: 'db' }, annotations: { owner: 'db' } };
-  await ground.others.patch(etcdClusters, { ...at, name: 'shop' }, { spec: { inheritedMetadata } });
-  const operator = new SnapshotControllerHarness(ground);
+  await env.others.patch(etcdClusters, { ...at, name: 'shop' }, { spec: { inheritedMetadata } });
+  const operator = new SnapshotControllerHarness(env);
   for (const _ of [1, 2]) await operator.pass();
-  const [{ metadata: { name = '', uid } = {} } = {}] = await ground.agents();
-  const { metadata } = await ground.others.get(secretKind, { ...at, name });
+  const [{ metadata: { name = '', uid } = {} } = {}] = await env.agents();
+  const { metadata } = await env.others.get(secretKind, { ...at, name });
   expect(metadata).toMatchObject({ ...inheritedMetadata, ownerReferences: [{ uid }] });
 });
 
 test('a Pod whose Secret Kubernetes refuses does not stay, so the next attempt has both', async () => {
-  const ground = await begun();
-  await ground.create({}, 'second');
-  const operator = new SnapshotControllerHarness(ground);
-  ground.kube.fail({ verb: 'create', kind: 'Secret', error: new KubeError('Forbidden', 'exceeded quota') });
-  const staying = async () => (await ground.agents()).filter(({ metadata }) => !metadata?.deletionTimestamp);
+  const env = await begun();
+  await env.create({}, 'second');
+  const operator = new SnapshotControllerHarness(env);
+  env.kube.fail({ verb: 'create', kind: 'Secret', error: new KubeError('Forbidden', 'exceeded quota') });
+  const staying = async () => (await env.agents()).filter(({ metadata }) => !metadata?.deletionTimestamp);
   await operator.pass();
-  expect((await ground.snapshot('second'))?.status?.lastFailure?.message).toContain('exceeded quota');
+  expect((await env.snapshot('second'))?.status?.lastFailure?.message).toContain('exceeded quota');
   expect(await staying()).toHaveLength(1);
-  ground.now += 10_000;
+  env.now += 10_000;
   await operator.pass();
   expect(await staying()).toHaveLength(2);
 });

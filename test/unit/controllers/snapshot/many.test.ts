@@ -24,19 +24,19 @@ import {
 } from '../../../support/loop/snapshots.ts';
 import { exampleSpec } from '../cluster/desired/example.ts';
 
-let ground: SnapshotTestEnv;
+let env: SnapshotTestEnv;
 let operator: SnapshotControllerHarness;
 /** How often the operator has listed EtcdSnapshots, and which ones it has read by name. */
 let lists: number;
 let read: string[];
 
 beforeEach(async () => {
-  ground = new SnapshotTestEnv();
-  await ground.createSurroundings();
-  await ground.createCluster();
+  env = new SnapshotTestEnv();
+  await env.createSurroundings();
+  await env.createCluster();
   lists = 0;
   read = [];
-  const { kube, others } = ground;
+  const { kube, others } = env;
   const counted: Pick<Kube, 'list' | 'get'> = {
     list(kind, scope) {
       if (kind.kind === etcdSnapshots.kind) lists += 1;
@@ -48,7 +48,7 @@ beforeEach(async () => {
     },
   };
   Object.assign(kube, counted);
-  operator = new SnapshotControllerHarness(ground);
+  operator = new SnapshotControllerHarness(env);
 });
 
 /** Returns their names, the oldest first if `stepMs` is positive. */
@@ -56,8 +56,8 @@ async function createComplete(count: number, more: ObjectMeta = {}, stepMs = 1_0
   const names = Array.from({ length: count }, (_, index) => `n${String(1000 + index)}`);
   for (const [index, name] of names.entries()) {
     const metadata = { ...at, name, finalizers: [snapshotFinalizer], ...more };
-    await ground.others.create(etcdSnapshots, { metadata, spec: snapshotSpec({ deletionPolicy: 'Delete' }) });
-    const time = rfc3339(ground.now + index * stepMs);
+    await env.others.create(etcdSnapshots, { metadata, spec: snapshotSpec({ deletionPolicy: 'Delete' }) });
+    const time = rfc3339(env.now + index * stepMs);
     const content = {
       clusterID: 'cafe',
       location: { destination, manifest: name },
@@ -65,24 +65,24 @@ async function createComplete(count: number, more: ObjectMeta = {}, stepMs = 1_0
       completionTime: time,
     };
     const patch = { metadata: {}, status: { observedGeneration: 1, result: 'Succeeded', ...content } };
-    await ground.others.patch(etcdSnapshots, metadata, patch, 'status');
+    await env.others.patch(etcdSnapshots, metadata, patch, 'status');
   }
   return names;
 }
 
 test('many deletions need one list and a few Pods at a time, and hold up no new snapshot', async () => {
   const [newest, ...others] = (await createComplete(25)).toReversed();
-  for (const name of others) ground.others.deleteBy(etcdSnapshots, { ...at, name }, 'Background');
+  for (const name of others) env.others.deleteBy(etcdSnapshots, { ...at, name }, 'Background');
   await operator.pass();
-  await ground.create({}, 'today');
+  await env.create({}, 'today');
   await operator.pass();
-  const kinds = (await ground.agents()).map((pod) => Object(taskOf(pod)).kind);
+  const kinds = (await env.agents()).map((pod) => Object(taskOf(pod)).kind);
   expect(kinds).toEqual([...Array.from({ length: 8 }, () => 'Delete'), 'Snapshot']);
   for (let round = 0; round < 8; round += 1) {
-    await ground.agentsAnswer(storedAnswer);
+    await env.agentsAnswer(storedAnswer);
     await operator.pass();
   }
-  const { items } = await ground.others.list(etcdSnapshots, {});
+  const { items } = await env.others.list(etcdSnapshots, {});
   expect([items.map(({ metadata }) => metadata?.name), lists]).toEqual([[newest, 'today'], 1]);
 });
 
@@ -91,69 +91,69 @@ test.each([
   ['first', -1_000],
 ])('of all that are deleted at once, only the newest keeps its data, if its pass is the %s', async (_, stepMs) => {
   const names = await createComplete(12, {}, stepMs);
-  for (const name of names) ground.others.deleteBy(etcdSnapshots, { ...at, name }, 'Background');
+  for (const name of names) env.others.deleteBy(etcdSnapshots, { ...at, name }, 'Background');
   const deleted = new Set<string>();
   const reasons: string[] = [];
   for (let round = 0; round < 6; round += 1) {
-    const restarted = new SnapshotControllerHarness(ground);
+    const restarted = new SnapshotControllerHarness(env);
     await restarted.pass();
     reasons.push(...restarted.events.map(({ reason }) => reason));
-    for (const pod of await ground.agents()) deleted.add(Object(taskOf(pod)).manifest);
-    await ground.agentsAnswer({ ok: true });
+    for (const pod of await env.agents()) deleted.add(Object(taskOf(pod)).manifest);
+    await env.agentsAnswer({ ok: true });
   }
   expect(names.filter((name) => !deleted.has(name))).toEqual([stepMs > 0 ? names.at(-1) : names[0]]);
   expect(reasons.filter((reason) => reason === 'KeepingData')).toHaveLength(1);
-  expect((await ground.others.list(etcdSnapshots, {})).items).toEqual([]);
+  expect((await env.others.list(etcdSnapshots, {})).items).toEqual([]);
 });
 
 test('the newest snapshot says that it waits for the older ones, and still keeps its data', async () => {
   const names = await createComplete(2, {}, -1_000);
-  for (const name of names) ground.others.deleteBy(etcdSnapshots, { ...at, name }, 'Background');
+  for (const name of names) env.others.deleteBy(etcdSnapshots, { ...at, name }, 'Background');
   await operator.pass();
-  const ready = (await ground.snapshot(names[0]))?.status?.conditions?.find(({ type }) => type === 'Ready');
+  const ready = (await env.snapshot(names[0]))?.status?.conditions?.find(({ type }) => type === 'Ready');
   expect(ready).toMatchObject({ reason: 'KeepingData', message: expect.stringContaining('older') });
 });
 
 test('Pods that stay after somebody has removed finalizers hold up no deletion for ever', async () => {
   const [, last = '', ...others] = (await createComplete(10)).toReversed();
-  for (const name of others) ground.others.deleteBy(etcdSnapshots, { ...at, name }, 'Background');
+  for (const name of others) env.others.deleteBy(etcdSnapshots, { ...at, name }, 'Background');
   await operator.pass();
-  for (const name of others) ground.others.remove(etcdSnapshots, { ...at, name });
-  ground.others.deleteBy(etcdSnapshots, { ...at, name: last }, 'Background');
-  ground.now += 15 * 60_000;
+  for (const name of others) env.others.remove(etcdSnapshots, { ...at, name });
+  env.others.deleteBy(etcdSnapshots, { ...at, name: last }, 'Background');
+  env.now += 15 * 60_000;
   await operator.pass();
-  expect((await ground.agents()).map((pod) => Object(taskOf(pod)).manifest)).toContain(last);
+  expect((await env.agents()).map((pod) => Object(taskOf(pod)).manifest)).toContain(last);
 });
 
 test.each<[Restore, string]>([
   [{ source: 'Snapshot', snapshotName: 'n22' }, 'n22'],
   [{ source: 'Schedule', scheduleName: 'hourly' }, 'n29'],
 ])('of many that come back, the one for %j does not wait for the others', async (restore, needed) => {
-  await ground.others.create(etcdClusters, {
+  await env.others.create(etcdClusters, {
     metadata: { ...at, name: 'new' },
     spec: exampleSpec({ bootstrap: { restore } }),
   });
   const its = { [labels.schedule]: 'hourly', 'velero.io/restore-name': 'all' };
   for (let index = 10; index < 30; index += 1) {
     const metadata = { ...at, name: `n${String(index)}`, labels: its };
-    await ground.others.create(etcdSnapshots, { metadata, spec: snapshotSpec() });
+    await env.others.create(etcdSnapshots, { metadata, spec: snapshotSpec() });
     await operator.pass();
   }
-  ground.now += 60_000;
+  env.now += 60_000;
   await operator.pass();
-  const sought = (await ground.agents()).map(({ metadata }) => metadata?.labels?.[labels.snapshot]);
+  const sought = (await env.agents()).map(({ metadata }) => metadata?.labels?.[labels.snapshot]);
   expect(sought.slice(8)).toEqual([needed]);
   expect(lists).toBeLessThanOrEqual(2);
 });
 
 test('the newest snapshot stays, also if a newer one was there at the last deletion', async () => {
   const [first = '', second = '', third = ''] = await createComplete(3);
-  ground.others.deleteBy(etcdSnapshots, { ...at, name: first }, 'Background');
+  env.others.deleteBy(etcdSnapshots, { ...at, name: first }, 'Background');
   await operator.pass();
-  ground.others.remove(etcdSnapshots, { ...at, name: third });
-  ground.others.deleteBy(etcdSnapshots, { ...at, name: second }, 'Background');
+  env.others.remove(etcdSnapshots, { ...at, name: third });
+  env.others.deleteBy(etcdSnapshots, { ...at, name: second }, 'Background');
   await operator.pass();
-  expect([await ground.snapshot(second), (await ground.agents()).map(taskOf)]).toMatchObject([
+  expect([await env.snapshot(second), (await env.agents()).map(taskOf)]).toMatchObject([
     undefined,
     [{ manifest: first }],
   ]);
@@ -162,12 +162,12 @@ test('the newest snapshot stays, also if a newer one was there at the last delet
 test('an operator that starts reads no snapshot of a schedule that is over', async () => {
   await createComplete(5, { labels: { [labels.schedule]: 'hourly' } });
   await operator.pass();
-  await ground.create({}, 'today');
+  await env.create({}, 'today');
   read = [];
   const begun = Promise.withResolvers<void>();
   const controller = startSnapshotController({
-    kube: ground.kube,
-    writer: ground.kube,
+    kube: env.kube,
+    writer: env.kube,
     namespaces: [],
     budgets: createNamespaceBudgets(),
     worksIn: () => Promise.resolve(true),
@@ -197,8 +197,8 @@ test('a cluster that waits for a restore reads a long list rarely', async () => 
     spec: exampleSpec({ bootstrap: { restore: { source: 'Schedule', scheduleName: 'hourly' } } }),
   };
   const chosenAfter = async (ms: number) =>
-    (await observeRestore(ground.kube, agentSource, cluster, ground.now + ms))?.location?.manifest;
+    (await observeRestore(env.kube, agentSource, cluster, env.now + ms))?.location?.manifest;
   expect([await chosenAfter(0), await chosenAfter(250), lists]).toEqual([names.at(-1), names.at(-1), 1]);
-  ground.others.remove(etcdSnapshots, { ...at, name: names.at(-1) ?? '' });
+  env.others.remove(etcdSnapshots, { ...at, name: names.at(-1) ?? '' });
   expect(await chosenAfter(2_000)).toBe(names.at(-2));
 });

@@ -5,12 +5,12 @@ import { inQuorumGate } from '../../../../src/crd/labels.ts';
 import { podKind } from '../../../../src/kube/objects.ts';
 import { at, SnapshotTestEnv, SnapshotControllerHarness, taskOf } from '../../../support/loop/snapshots.ts';
 
-let ground: SnapshotTestEnv;
+let env: SnapshotTestEnv;
 
 beforeEach(async () => {
-  ground = new SnapshotTestEnv();
-  await ground.createSurroundings();
-  await ground.createCluster();
+  env = new SnapshotTestEnv();
+  await env.createSurroundings();
+  await env.createCluster();
 });
 
 /** A comparison has found these hashes. */
@@ -21,27 +21,27 @@ async function compared(hashes: readonly string[]): Promise<void> {
     metadata: {},
     status: { plan, integrity: { comparedTime: '2026-01-01T00:00:00Z', members } },
   };
-  await ground.others.patch(etcdClusters, { ...at, name: 'shop' }, patch, 'status');
+  await env.others.patch(etcdClusters, { ...at, name: 'shop' }, patch, 'status');
 }
 
 async function taken(): Promise<readonly unknown[]> {
-  await new SnapshotControllerHarness(ground).pass();
-  return (await ground.agents()).map(taskOf);
+  await new SnapshotControllerHarness(env).pass();
+  return (await env.agents()).map(taskOf);
 }
 
 test('not the one that clients cannot use, for example because it has wrong data', async () => {
   const closed = { metadata: {}, status: { conditions: [{ type: inQuorumGate, status: 'False' }] } };
-  await ground.others.patch(podKind, { ...at, name: 'shop-b' }, closed, 'status');
+  await env.others.patch(podKind, { ...at, name: 'shop-b' }, closed, 'status');
   await compared(['1', '2', '1']);
-  await ground.create();
+  await env.create();
   expect(await taken()).toMatchObject([{ member: { name: 'shop-c' } }]);
 });
 
 test('none while nobody knows whose data is right, unless a person wants it anyway', async () => {
   await compared(['1', '2', '3']);
-  await ground.create();
+  await env.create();
   expect(await taken()).toEqual([]);
-  expect((await ground.snapshot())?.status?.conditions?.[0]).toMatchObject({ reason: 'HeldByCorrupt' });
-  await ground.create({ ignoreAlarms: true }, 'second');
+  expect((await env.snapshot())?.status?.conditions?.[0]).toMatchObject({ reason: 'HeldByCorrupt' });
+  await env.create({ ignoreAlarms: true }, 'second');
   expect(await taken()).toMatchObject([{ snapshot: { name: 'second' } }]);
 });

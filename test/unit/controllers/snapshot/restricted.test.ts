@@ -17,7 +17,7 @@ import {
   taskOf,
 } from '../../../support/loop/snapshots.ts';
 
-let ground: SnapshotTestEnv;
+let env: SnapshotTestEnv;
 let operator: SnapshotControllerHarness;
 
 const store = (serviceURL: string, credentialsSecret: string): Destination => ({
@@ -31,33 +31,32 @@ const manifestName = 'team/prod/shop/first_00000000_20260101T000000Z.json';
 const shop = { ...at, name: 'shop' };
 
 beforeEach(async () => {
-  ground = new SnapshotTestEnv();
-  operator = new SnapshotControllerHarness(ground);
-  await ground.createSurroundings();
-  await ground.createCluster({ destination: own, agent: { serviceAccountName: 'backups' } });
+  env = new SnapshotTestEnv();
+  operator = new SnapshotControllerHarness(env);
+  await env.createSurroundings();
+  await env.createCluster({ destination: own, agent: { serviceAccountName: 'backups' } });
 });
 
-const setBackup = (backup: object) => ground.others.patch(etcdClusters, shop, { spec: { backup } });
+const setBackup = (backup: object) => env.others.patch(etcdClusters, shop, { spec: { backup } });
 const restrict = (restrictDestination = true) => setBackup({ restrictDestination });
-const edit = (spec: object) => ground.others.patch(etcdSnapshots, at, { spec });
-const deleteSnapshot = async () =>
-  ground.others.delete(etcdSnapshots, at, (await ground.snapshot())?.metadata?.uid ?? '');
+const edit = (spec: object) => env.others.patch(etcdSnapshots, at, { spec });
+const deleteSnapshot = async () => env.others.delete(etcdSnapshots, at, (await env.snapshot())?.metadata?.uid ?? '');
 const deleteCluster = async () =>
-  ground.others.delete(etcdClusters, shop, (await ground.others.get(etcdClusters, shop)).metadata?.uid ?? '');
+  env.others.delete(etcdClusters, shop, (await env.others.get(etcdClusters, shop)).metadata?.uid ?? '');
 const conditionOf = async (wanted: string) =>
-  (await ground.snapshot())?.status?.conditions?.find(({ type }) => type === wanted);
+  (await env.snapshot())?.status?.conditions?.find(({ type }) => type === wanted);
 
 /** The destinations that agents get during some attempts, if the store refuses them all. */
 async function destinationsTried(): Promise<unknown[]> {
   const tried = new Map<string, unknown>();
   for (const _ of [1, 2, 3, 4, 5, 6]) {
-    ground.now += 5_000;
+    env.now += 5_000;
     await operator.pass();
-    for (const agent of await ground.agents()) {
+    for (const agent of await env.agents()) {
       const { destination } = Object(taskOf(agent));
       if (agent.metadata?.deletionTimestamp === undefined) tried.set(JSON.stringify(destination), destination);
     }
-    await ground.agentsAnswer(failedAnswer('StoreRefused'));
+    await env.agentsAnswer(failedAnswer('StoreRefused'));
   }
   expect(operator.errors).toEqual([]);
   return [...tried.values()];
@@ -65,11 +64,11 @@ async function destinationsTried(): Promise<unknown[]> {
 
 /** With a newer snapshot beside it, because the data of the newest one is never deleted. */
 async function takeSnapshot(changes: Partial<EtcdSnapshotSpec> = {}): Promise<void> {
-  await ground.create({ deletionPolicy: 'Delete', ...changes });
-  await ground.create({}, 'second');
+  await env.create({ deletionPolicy: 'Delete', ...changes });
+  await env.create({}, 'second');
   for (const _ of [1, 2, 3, 4]) {
     await operator.pass();
-    await ground.agentsAnswer({ ok: true, manifest, manifestName });
+    await env.agentsAnswer({ ok: true, manifest, manifestName });
   }
 }
 
@@ -77,7 +76,7 @@ async function takeSnapshot(changes: Partial<EtcdSnapshotSpec> = {}): Promise<vo
 function comeBack(clusterName: string, destination: Destination, more: object = {}): Promise<unknown> {
   const origin = { ...at, uid: 'earlier', location: { destination, manifest: manifestName }, ...more };
   const metadata = { ...at, annotations: { [annotations.origin]: JSON.stringify(origin) } };
-  return ground.others.create(etcdSnapshots, { metadata, spec: snapshotSpec({ clusterName }) });
+  return env.others.create(etcdSnapshots, { metadata, spec: snapshotSpec({ clusterName }) });
 }
 
 async function expectRefused(): Promise<void> {
@@ -92,7 +91,7 @@ describe('a new snapshot', () => {
     ['encryption', { encryption: { recipients: ['age1other'] } }],
   ])('with its own %s gets no agent until the field is removed', async (field, changes) => {
     await restrict();
-    await ground.create(changes);
+    await env.create(changes);
     await expectRefused();
     await edit({ [field]: null });
     expect(await destinationsTried()).toEqual([own]);
@@ -100,7 +99,7 @@ describe('a new snapshot', () => {
 
   test('loses its agent when an edit gives it another destination', async () => {
     await restrict();
-    await ground.create();
+    await env.create();
     await operator.pass();
     await edit({ destination: foreign });
     await expectRefused();
@@ -108,7 +107,7 @@ describe('a new snapshot', () => {
 
   test('goes on when the restriction is lifted', async () => {
     await restrict();
-    await ground.create({ destination: foreign });
+    await env.create({ destination: foreign });
     await expectRefused();
     await restrict(false);
     expect(await destinationsTried()).toEqual([foreign]);
@@ -139,13 +138,13 @@ describe('a snapshot that came back', () => {
   });
 
   test.each([true, false])('follows the last setting of its deleted cluster: %s', async (isRestricted) => {
-    await ground.create({}, 'second');
+    await env.create({}, 'second');
     await operator.pass();
     await restrict(isRestricted);
     await operator.pass();
-    await ground.agentsAnswer({ ok: true, manifest, manifestName });
+    await env.agentsAnswer({ ok: true, manifest, manifestName });
     await operator.pass();
-    await ground.setAgentStatus({});
+    await env.setAgentStatus({});
     await deleteCluster();
     await comeBack('shop', foreign);
     expect(await destinationsTried()).toEqual(isRestricted ? [] : [foreign]);
@@ -166,7 +165,7 @@ async function restoreOf(name: string, backup: object, by: 'operation' | 'bootst
   const cluster = { metadata: { ...at, name }, spec: { ...exampleSpec(), backup } };
   const status = { observedGeneration: 1, clusterID: 'beef', restore: { operation: 'back', bootstrap } };
   const asking = by === 'operation' ? { status } : { spec: { ...cluster.spec, bootstrap: { restore } } };
-  return (await observeRestore(ground.kube, agentSource, { ...cluster, ...asking }, ground.now)) ?? {};
+  return (await observeRestore(env.kube, agentSource, { ...cluster, ...asking }, env.now)) ?? {};
 }
 
 const restricted = { destination: own, restrictDestination: true };
@@ -227,8 +226,7 @@ describe('a stored snapshot', () => {
     const status = { observedGeneration: 1, clusterID: 'cafe', quorumLoss };
     const bestFor = async (name: string) => {
       const spec = { ...exampleSpec(), backup: { ...restricted, destination: store('https://new.test', 'keys') } };
-      return (await observeRestore(ground.kube, agentSource, { metadata: { ...at, name }, spec, status }, 0))
-        ?.lastResort;
+      return (await observeRestore(env.kube, agentSource, { metadata: { ...at, name }, spec, status }, 0))?.lastResort;
     };
     expect([await bestFor('other'), await bestFor('shop')]).toMatchObject(['None', { source: 'Snapshot' }]);
   });
@@ -236,12 +234,12 @@ describe('a stored snapshot', () => {
 
 test('an attempt for one cluster does not lead the agents of a restricted one to its store', async () => {
   const spec = { ...exampleSpec(), backup: restricted };
-  await ground.others.create(etcdClusters, { metadata: { ...at, name: 'vault' }, spec });
-  await ground.create({ destination: foreign, deletionPolicy: 'Delete' });
+  await env.others.create(etcdClusters, { metadata: { ...at, name: 'vault' }, spec });
+  await env.create({ destination: foreign, deletionPolicy: 'Delete' });
   expect(await destinationsTried()).toEqual([foreign]);
   await edit({ clusterName: 'vault' });
   await deleteSnapshot();
-  expect([await destinationsTried(), await ground.snapshot()]).toEqual([[], undefined]);
+  expect([await destinationsTried(), await env.snapshot()]).toEqual([[], undefined]);
 });
 
 describe('without the restriction', () => {
@@ -250,7 +248,7 @@ describe('without the restriction', () => {
   test('a snapshot to a foreign endpoint is taken, has one Warning, and keeps its condition', async () => {
     await takeSnapshot({ destination: foreign });
     await operator.pass();
-    expect([(await ground.snapshot())?.status?.result, warnings()]).toEqual(['Succeeded', ['Warning']]);
+    expect([(await env.snapshot())?.status?.result, warnings()]).toEqual(['Succeeded', ['Warning']]);
     expect(await conditionOf('ForeignEndpoint')).toMatchObject({ status: 'True' });
   });
 

@@ -20,7 +20,7 @@ import {
   taskOf,
 } from '../../../support/loop/snapshots.ts';
 
-let ground: SnapshotTestEnv;
+let env: SnapshotTestEnv;
 let operator: SnapshotControllerHarness;
 
 const store = (credentialsSecret: string, endpoint = 'https://a.example.com', bucket = 'backups'): Destination => ({
@@ -34,33 +34,32 @@ const inStore: AgentAnswer = { ok: true, manifest, manifestName: 'prod/shop/firs
 const shop = { ...at, name: 'shop' };
 
 beforeEach(async () => {
-  ground = new SnapshotTestEnv();
-  operator = new SnapshotControllerHarness(ground);
-  await ground.createSurroundings();
-  await ground.createCluster({ destination: old, agent: { serviceAccountName: 'old' } });
-  await ground.create({ deletionPolicy: 'Delete' });
-  await ground.create({}, 'second');
+  env = new SnapshotTestEnv();
+  operator = new SnapshotControllerHarness(env);
+  await env.createSurroundings();
+  await env.createCluster({ destination: old, agent: { serviceAccountName: 'old' } });
+  await env.create({ deletionPolicy: 'Delete' });
+  await env.create({}, 'second');
   for (const _ of [1, 2, 3, 4]) {
     await operator.pass();
-    await ground.agentsAnswer(inStore);
+    await env.agentsAnswer(inStore);
   }
 });
 
 const rotate = (destination: Destination) =>
-  ground.others.patch(etcdClusters, shop, { spec: { backup: { destination, agent: { serviceAccountName: 'new' } } } });
-const edit = (destination: Destination) => ground.others.patch(etcdSnapshots, at, { spec: { destination } });
-const deleteSnapshot = async () =>
-  ground.others.delete(etcdSnapshots, at, (await ground.snapshot())?.metadata?.uid ?? '');
+  env.others.patch(etcdClusters, shop, { spec: { backup: { destination, agent: { serviceAccountName: 'new' } } } });
+const edit = (destination: Destination) => env.others.patch(etcdSnapshots, at, { spec: { destination } });
+const deleteSnapshot = async () => env.others.delete(etcdSnapshots, at, (await env.snapshot())?.metadata?.uid ?? '');
 
 /** What the agents are asked for until the first pause, if the store refuses them all. */
 async function round(): Promise<unknown[]> {
-  ground.now += 1_000;
+  env.now += 1_000;
   await operator.pass();
-  const [agent] = await ground.agents();
+  const [agent] = await env.agents();
   if (agent === undefined) return [];
-  await ground.agentsAnswer(failedAnswer('StoreRefused'));
+  await env.agentsAnswer(failedAnswer('StoreRefused'));
   await operator.pass();
-  await ground.setAgentStatus({});
+  await env.setAgentStatus({});
   const { destination, mustExist } = Object(taskOf(agent));
   return [[destination, agent.spec?.serviceAccountName, mustExist], ...(await round())];
 }
@@ -77,7 +76,7 @@ test.each<[string, Destination, Destination | undefined, unknown[]]>([
   await deleteSnapshot();
   const asBefore = [old, 'old', second[2]];
   expect(await round()).toEqual([asBefore, second]);
-  ground.now += 600_000;
+  env.now += 600_000;
   expect(await round()).toEqual([asBefore, second]);
 });
 
@@ -85,12 +84,12 @@ test.each<[Destination, Destination[]]>([
   [rotated, [old, rotated]],
   [moved, [old]],
 ])('a copy looks with the Secret of its cluster, but in no other store: %#', async (destination, tried) => {
-  const saved = await ground.others.get(etcdSnapshots, at);
-  ground = new SnapshotTestEnv();
-  operator = new SnapshotControllerHarness(ground);
-  await ground.createSurroundings();
-  await ground.createCluster({ destination });
-  await ground.others.create(etcdSnapshots, plainTool(saved));
+  const saved = await env.others.get(etcdSnapshots, at);
+  env = new SnapshotTestEnv();
+  operator = new SnapshotControllerHarness(env);
+  await env.createSurroundings();
+  await env.createCluster({ destination });
+  await env.others.create(etcdSnapshots, plainTool(saved));
   expect(await round()).toEqual(tried.map((each) => [each, undefined, undefined]));
 });
 
@@ -106,9 +105,9 @@ test.each<
   await rotate(ofCluster);
   if (own !== undefined) await edit(own);
   for (const name of secret === 'gone' ? ['keys2'] : ['keys', 'keys2'])
-    await ground.others.create(secretKind, { metadata: { ...at, name } });
+    await env.others.create(secretKind, { metadata: { ...at, name } });
   const plain = interceptedKube(
-    () => ground.kube,
+    () => env.kube,
     (_, go) => go(),
   );
   const blind: Kube = {
@@ -116,11 +115,11 @@ test.each<
     get: (kind, name) =>
       kind.plural === 'secrets' ? Promise.reject(new KubeError('Forbidden', 'no')) : plain.get(kind, name),
   };
-  const { status: _, spec, ...cluster } = await ground.others.get(etcdClusters, shop);
+  const { status: _, spec, ...cluster } = await env.others.get(etcdClusters, shop);
   const bootstrap = { restore: { source: 'Snapshot', snapshotName: at.name } } as const;
   const restored = { ...cluster, spec: { ...spec, bootstrap } };
   const { location } =
-    (await observeRestore(secret === 'unknown' ? blind : plain, agentSource, restored, ground.now)) ?? {};
+    (await observeRestore(secret === 'unknown' ? blind : plain, agentSource, restored, env.now)) ?? {};
   expect([location?.destination, location?.serviceAccountName]).toEqual([destination, account]);
 });
 
@@ -131,7 +130,7 @@ test.each([
   const tried: unknown[] = [];
   const refusing: Kube = {
     ...interceptedKube(
-      () => ground.kube,
+      () => env.kube,
       (_, go) => go(),
     ),
     create(_, object) {
@@ -145,22 +144,22 @@ test.each([
 });
 
 test('a PVC that is missing is not blamed on the settings', async () => {
-  await ground.others.delete(etcdClusters, shop, (await ground.others.get(etcdClusters, shop)).metadata?.uid ?? '');
+  await env.others.delete(etcdClusters, shop, (await env.others.get(etcdClusters, shop)).metadata?.uid ?? '');
   await deleteSnapshot();
   await operator.pass();
   const message = '0/1 nodes are available: persistentvolumeclaim "backups" not found. not found';
-  await ground.setAgentStatus({ conditions: [{ type: 'PodScheduled', status: 'False', message }] });
+  await env.setAgentStatus({ conditions: [{ type: 'PodScheduled', status: 'False', message }] });
   await operator.pass();
-  expect((await ground.snapshot())?.status?.message).toMatch(/PVC backups[^.]*\.$/);
+  expect((await env.snapshot())?.status?.message).toMatch(/PVC backups[^.]*\.$/);
 });
 
 test('a deletion gets the ServiceAccount of today in its first attempt, if the old one is gone', async () => {
   await rotate(old);
   await deleteSnapshot();
   const refusals = [new KubeError('Forbidden', 'serviceaccount "old" not found')];
-  await new SnapshotControllerHarness(ground, (write, go) => {
+  await new SnapshotControllerHarness(env, (write, go) => {
     const refused = write === 'create Pod' ? refusals.pop() : undefined;
     return refused === undefined ? go() : Promise.reject(refused);
   }).pass();
-  expect(await ground.agents()).toMatchObject([{ spec: { serviceAccountName: 'new' } }]);
+  expect(await env.agents()).toMatchObject([{ spec: { serviceAccountName: 'new' } }]);
 });

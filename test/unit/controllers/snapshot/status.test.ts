@@ -10,42 +10,42 @@ import {
   storedAnswer,
 } from '../../../support/loop/snapshots.ts';
 
-let ground: SnapshotTestEnv;
+let env: SnapshotTestEnv;
 let operator: SnapshotControllerHarness;
 
-const status = async () => (await ground.snapshot())?.status;
+const status = async () => (await env.snapshot())?.status;
 
 async function passes(count: number, ms = 0): Promise<void> {
-  ground.now += ms;
+  env.now += ms;
   for (let left = count; left > 0; left -= 1) {
     await operator.pass();
-    await ground.setAgentStatus(running);
+    await env.setAgentStatus(running);
   }
 }
 
 /** The first attempt has failed. */
 beforeEach(async () => {
-  ground = new SnapshotTestEnv();
-  operator = new SnapshotControllerHarness(ground);
-  await ground.createSurroundings();
-  await ground.createCluster();
-  await ground.create({ deletionPolicy: 'Delete' });
+  env = new SnapshotTestEnv();
+  operator = new SnapshotControllerHarness(env);
+  await env.createSurroundings();
+  await env.createCluster();
+  await env.create({ deletionPolicy: 'Delete' });
   await passes(2);
-  await ground.agentsAnswer(failedAnswer('StoreRefused', 'Access Denied.'));
+  await env.agentsAnswer(failedAnswer('StoreRefused', 'Access Denied.'));
   await passes(1);
 });
 
 test('the last error stays in the message during the next attempt, until one succeeds', async () => {
   await passes(2, 10_000);
   expect(await status()).toMatchObject({ progressPercent: 0, message: expect.stringContaining('Access Denied.') });
-  await ground.agentsAnswer(storedAnswer);
+  await env.agentsAnswer(storedAnswer);
   await operator.pass();
   expect(await status()).toMatchObject({ result: 'Succeeded', message: expect.not.stringContaining('Denied') });
 });
 
 test('an error from before an edit is not in the message', async () => {
-  ground.now += 1_000;
-  await ground.others.patch(etcdSnapshots, at, { spec: { compression: 'None' } });
+  env.now += 1_000;
+  await env.others.patch(etcdSnapshots, at, { spec: { compression: 'None' } });
   await passes(2);
   expect(await status()).toMatchObject({ progressPercent: 0, message: expect.not.stringContaining('Denied') });
 });
@@ -53,16 +53,15 @@ test('an error from before an edit is not in the message', async () => {
 test('a failed snapshot stays Failed while it is being deleted', async () => {
   await passes(1, 3_600_000);
   const { completionTime } = (await status()) ?? {};
-  ground.others.deleteBy(etcdSnapshots, at, 'Background');
+  env.others.deleteBy(etcdSnapshots, at, 'Background');
   await passes(2, 1_000);
   const { conditions = [], ...rest } = (await status()) ?? {};
   expect([conditions[0]?.reason, rest]).toMatchObject(['DeletingSnapshot', { result: 'Failed', completionTime }]);
 });
 
 test('a snapshot without its cluster is Stalled only when the cluster does not follow', async () => {
-  await ground.create({ clusterName: 'later' }, 'early');
-  const stalled = async () =>
-    (await ground.snapshot('early'))?.status?.conditions?.find(({ type }) => type === 'Stalled');
+  await env.create({ clusterName: 'later' }, 'early');
+  const stalled = async () => (await env.snapshot('early'))?.status?.conditions?.find(({ type }) => type === 'Stalled');
   await passes(1);
   expect(await stalled()).toMatchObject({ status: 'False' });
   await passes(1, 300_000);

@@ -3,6 +3,7 @@ import { beforeEach, describe, expect, test } from '@jest/globals';
 import type { AgentAnswer } from '../../../../src/agent/protocol/task.ts';
 import type { EtcdSnapshotSpec } from '../../../../src/crd/schema/etcdsnapshot.ts';
 import { etcdClusters, etcdSnapshots } from '../../../../src/crd/kinds.ts';
+import { labels } from '../../../../src/crd/labels.ts';
 import { KubeError } from '../../../../src/errors.ts';
 import { podKind } from '../../../../src/kube/objects.ts';
 import { stopAtWrite } from '../../../support/loop/loop.ts';
@@ -19,40 +20,40 @@ import {
   taskOf,
 } from '../../../support/loop/snapshots.ts';
 
-let ground: SnapshotTestEnv;
+let env: SnapshotTestEnv;
 let operator: SnapshotControllerHarness;
 
 beforeEach(async () => {
-  ground = new SnapshotTestEnv();
-  operator = new SnapshotControllerHarness(ground);
-  await ground.createSurroundings();
+  env = new SnapshotTestEnv();
+  operator = new SnapshotControllerHarness(env);
+  await env.createSurroundings();
 });
 
 const elsewhere = { type: 'VolumeClaim', volumeClaim: { claimName: 'elsewhere' } } as const;
 const { hashKV: _, ...withoutHash } = manifest;
 
-const status = async () => (await ground.snapshot())?.status;
+const status = async () => (await env.snapshot())?.status;
 const conditions = async () => (await status())?.conditions?.map(({ type, status: is }) => `${type} ${is}`).join(', ');
 const reason = async () => (await status())?.conditions?.[0]?.reason;
-const tasks = async () => (await ground.agents()).map(taskOf);
+const tasks = async () => (await env.agents()).map(taskOf);
 
 /** Two passes: the first one after an end only clears up. */
 async function after(ms: number): Promise<void> {
-  ground.now += ms;
+  env.now += ms;
   await operator.pass();
-  await ground.setAgentStatus({});
+  await env.setAgentStatus({});
   await operator.pass();
 }
 
 describe('a snapshot', () => {
   beforeEach(async () => {
-    await ground.createCluster();
-    await ground.create();
+    await env.createCluster();
+    await env.create();
     await operator.pass();
   });
 
   test('is complete with a warning of its agent, and shows it', async () => {
-    await ground.agentsAnswer({ ok: true, manifest, manifestName: 'prod/shop/x.json', warning: 'It has no hash.' });
+    await env.agentsAnswer({ ok: true, manifest, manifestName: 'prod/shop/x.json', warning: 'It has no hash.' });
     await operator.pass();
     expect(await status()).toMatchObject({ result: 'Succeeded', message: expect.stringContaining('It has no hash.') });
   });
@@ -77,9 +78,9 @@ describe('a snapshot', () => {
   });
 
   test('shows its progress', async () => {
-    await ground.setAgentStatus(running);
-    const [agent] = await ground.agents();
-    ground.others.writeLog(
+    await env.setAgentStatus(running);
+    const [agent] = await env.agents();
+    env.others.writeLog(
       { ...at, name: agent?.metadata?.name ?? '' },
       'agent',
       '{"progressPercent":5}\n{"progressPercent":37}\n',
@@ -89,8 +90,33 @@ describe('a snapshot', () => {
     expect(operator.nextMs).toBe(2_000);
   });
 
+  test('shows the amount and the time left', async () => {
+    await env.setAgentStatus(running);
+    const [agent] = await env.agents();
+    for (const done of [100, 300]) {
+      const line = JSON.stringify({ done, total: 900, unit: 'Bytes' });
+      env.others.writeLog({ ...at, name: agent?.metadata?.name ?? '' }, 'agent', `${line}\n`);
+      env.now += 10_000;
+      await operator.pass();
+    }
+    expect(await status()).toMatchObject({ progress: { done: 300, total: 900, secondsLeft: 30 } });
+    await env.agentsAnswer(storedAnswer);
+    await operator.pass();
+    expect(await status()).not.toHaveProperty('progress');
+  });
+
+  test('shows only the percentage with a CRD that lacks the amounts', async () => {
+    await env.setAgentStatus(running);
+    const [agent] = await env.agents();
+    const line = '{"done":1,"unit":"Bytes","progressPercent":37}\n';
+    env.others.writeLog({ ...at, name: agent?.metadata?.name ?? '' }, 'agent', line);
+    env.kube.fail({ verb: 'apply', kind: 'EtcdSnapshot', error: new KubeError('Invalid', 'field not declared') });
+    await operator.pass();
+    expect([(await status())?.progressPercent, (await status())?.progress]).toEqual([37, undefined]);
+  });
+
   test('is complete with what is inside, and its agent is deleted', async () => {
-    await ground.agentsAnswer(storedAnswer);
+    await env.agentsAnswer(storedAnswer);
     await operator.pass();
     expect(await status()).toMatchObject({
       result: 'Succeeded',
@@ -106,16 +132,16 @@ describe('a snapshot', () => {
       contains: ['Auth'],
     });
     expect(await conditions()).toBe('Ready True, Reconciling False, Stalled False, Complete True');
-    await ground.setAgentStatus({});
-    expect([await ground.agents(), operator.errors]).toEqual([[], []]);
+    await env.setAgentStatus({});
+    expect([await env.agents(), operator.errors]).toEqual([[], []]);
     const complete = await status();
     await after(100_000_000);
-    expect([await status(), await ground.agents()]).toEqual([complete, []]);
+    expect([await status(), await env.agents()]).toEqual([complete, []]);
   });
 
   test('is where its agent has put it, also if the destination changes a moment later', async () => {
-    await ground.agentsAnswer(storedAnswer);
-    await ground.others.patch(etcdSnapshots, at, { spec: { destination: elsewhere } });
+    await env.agentsAnswer(storedAnswer);
+    await env.others.patch(etcdSnapshots, at, { spec: { destination: elsewhere } });
     await operator.pass();
     expect(await status()).toMatchObject({
       result: 'Succeeded',
@@ -129,11 +155,11 @@ describe('a snapshot', () => {
     ['compressed in another way', { compression: 'None' }],
     ['proven by a restore, and has no hash for that', { verify: 'Restore' }],
   ])('is taken again if a change asks for one that is %s', async (_, spec) => {
-    await ground.agentsAnswer({ ok: true, manifest: withoutHash, manifestName: 'prod/shop/x.json' });
-    await ground.others.patch(etcdSnapshots, at, { spec });
+    await env.agentsAnswer({ ok: true, manifest: withoutHash, manifestName: 'prod/shop/x.json' });
+    await env.others.patch(etcdSnapshots, at, { spec });
     await operator.pass();
     expect(await status()).not.toHaveProperty('result');
-    await ground.setAgentStatus({});
+    await env.setAgentStatus({});
     await operator.pass();
     expect(await tasks()).toMatchObject([{ kind: 'Snapshot' }]);
   });
@@ -142,7 +168,7 @@ describe('a snapshot', () => {
     [failedAnswer('StoreUnreachable', 'Connection refused.'), 'Stalled False'],
     [failedAnswer('StoreRefused'), 'Stalled True'],
   ])('after %j says why, and tries again later with another member', async (answer, stalled) => {
-    await ground.agentsAnswer(answer);
+    await env.agentsAnswer(answer);
     await operator.pass();
     const [why, message] = answer.ok ? [] : [answer.reason, answer.message];
     expect([await reason(), (await conditions())?.includes(stalled)]).toEqual([why, true]);
@@ -152,27 +178,27 @@ describe('a snapshot', () => {
     });
     expect(operator.nextMs).toBe(10_000);
     await after(9_000);
-    expect([await ground.agents(), await reason()]).toEqual([[], why]);
+    expect([await env.agents(), await reason()]).toEqual([[], why]);
     await after(1_000);
     expect(await tasks()).toMatchObject([{ member: { name: 'shop-c' } }]);
   });
 
   test('an edit ends the pause after a failure', async () => {
-    await ground.agentsAnswer(failedAnswer('StoreRefused'));
+    await env.agentsAnswer(failedAnswer('StoreRefused'));
     await after(0);
-    expect(await ground.agents()).toEqual([]);
+    expect(await env.agents()).toEqual([]);
     const other = { type: 'VolumeClaim' as const, volumeClaim: { claimName: 'other' } };
-    await ground.others.patch(etcdSnapshots, at, { spec: { destination: other } });
+    await env.others.patch(etcdSnapshots, at, { spec: { destination: other } });
     await operator.pass();
     expect(await tasks()).toMatchObject([{ destination: other }]);
   });
 
   test('an edit stops an agent that was asked for something else, and a longer timeout does not', async () => {
-    await ground.setAgentStatus(running);
-    await ground.others.patch(etcdSnapshots, at, { spec: { timeout: '2h' } });
+    await env.setAgentStatus(running);
+    await env.others.patch(etcdSnapshots, at, { spec: { timeout: '2h' } });
     await operator.pass();
-    expect((await ground.agents()).map(({ metadata }) => metadata?.deletionTimestamp)).toEqual([undefined]);
-    await ground.others.patch(etcdSnapshots, at, { spec: { compression: 'None' } });
+    expect((await env.agents()).map(({ metadata }) => metadata?.deletionTimestamp)).toEqual([undefined]);
+    await env.others.patch(etcdSnapshots, at, { spec: { compression: 'None' } });
     await after(0);
     expect(await tasks()).toMatchObject([{ compression: 'None' }]);
   });
@@ -185,7 +211,7 @@ describe('a snapshot', () => {
     ],
     ['is evicted', { phase: 'Failed', reason: 'Evicted', message: 'The node was low on memory.' }, 'low on memory'],
   ])('an agent that %s is an attempt that failed', async (_, pod, words) => {
-    await ground.setAgentStatus(pod);
+    await env.setAgentStatus(pod);
     await operator.pass();
     expect([await reason(), (await status())?.message]).toEqual([
       'SnapshotInterrupted',
@@ -194,28 +220,28 @@ describe('a snapshot', () => {
   });
 
   test('a Pod that Kubernetes refuses has a reason, and is tried again later', async () => {
-    await ground.create({}, 'second');
+    await env.create({}, 'second');
     const error = new KubeError('Forbidden', 'create Pod: exceeded quota: agents');
-    ground.kube.fail({ verb: 'create', kind: 'Pod', error });
+    env.kube.fail({ verb: 'create', kind: 'Pod', error });
     await operator.pass();
-    expect((await ground.snapshot('second'))?.status?.lastFailure).toMatchObject({
+    expect((await env.snapshot('second'))?.status?.lastFailure).toMatchObject({
       attempt: 1,
       reason: 'AgentNotStarted',
       message: expect.stringContaining('exceeded quota'),
     });
     expect([operator.errors, operator.nextMs]).toEqual([[], 10_000]);
-    ground.now += 10_000;
+    env.now += 10_000;
     await operator.pass();
-    expect(await ground.agents()).toHaveLength(2);
+    expect(await env.agents()).toHaveLength(2);
   });
 
   test('a Pod that is deleted by another is created again', async () => {
-    await ground.setAgentStatus(running);
-    const [{ metadata } = {}] = await ground.agents();
-    await ground.others.delete(podKind, { ...at, name: metadata?.name ?? '' }, metadata?.uid ?? '');
+    await env.setAgentStatus(running);
+    const [{ metadata } = {}] = await env.agents();
+    await env.others.delete(podKind, { ...at, name: metadata?.name ?? '' }, metadata?.uid ?? '');
     await operator.pass();
-    expect(await ground.agents()).toHaveLength(1);
-    await ground.setAgentStatus({});
+    expect(await env.agents()).toHaveLength(1);
+    await env.setAgentStatus({});
     await operator.pass();
     expect(await tasks()).toMatchObject([{ kind: 'Snapshot' }]);
   });
@@ -223,47 +249,47 @@ describe('a snapshot', () => {
   test.each([{}, { compression: 'None' as const }])(
     'a Pod on a lost node blocks no attempt, nor an edit: %j',
     async (spec) => {
-      const [{ metadata } = {}] = await ground.agents();
+      const [{ metadata } = {}] = await env.agents();
       const agent = { ...at, name: metadata?.name ?? '' };
-      await ground.others.patch(podKind, agent, { spec: { nodeName: 'lost' } });
-      await ground.others.delete(podKind, agent, metadata?.uid ?? '');
-      await ground.others.patch(etcdSnapshots, at, { spec });
-      ground.now += 120_000;
+      await env.others.patch(podKind, agent, { spec: { nodeName: 'lost' } });
+      await env.others.delete(podKind, agent, metadata?.uid ?? '');
+      await env.others.patch(etcdSnapshots, at, { spec });
+      env.now += 120_000;
       await operator.pass();
       expect(await reason()).toBe('SnapshotInterrupted');
-      ground.now += 10_000;
+      env.now += 10_000;
       await operator.pass();
-      expect(await ground.agents()).toHaveLength(2);
+      expect(await env.agents()).toHaveLength(2);
     },
   );
 
   test('a Pod that cannot start says why, and is replaced after five minutes', async () => {
     const message = 'persistentvolumeclaim "backups" not found';
-    await ground.setAgentStatus({ phase: 'Pending', conditions: [{ type: 'PodScheduled', status: 'False', message }] });
+    await env.setAgentStatus({ phase: 'Pending', conditions: [{ type: 'PodScheduled', status: 'False', message }] });
     await operator.pass();
     expect(await reason()).toBe('AgentNotStarted');
     expect((await status())?.message).toContain('PVC backups');
-    ground.now += 300_000;
+    env.now += 300_000;
     await operator.pass();
     expect(await status()).toMatchObject({ lastFailure: { attempt: 1, reason: 'AgentNotStarted' } });
   });
 
   test('the next attempt begins only after an earlier Pod, which started late, is deleted', async () => {
-    ground.now += 300_000;
-    ground.kube.fail({ verb: 'delete', kind: 'Pod', error: new KubeError('Unavailable', 'away') });
+    env.now += 300_000;
+    env.kube.fail({ verb: 'delete', kind: 'Pod', error: new KubeError('Unavailable', 'away') });
     await operator.pass();
-    await ground.setAgentStatus(running);
-    ground.now += 10_000;
+    await env.setAgentStatus(running);
+    env.now += 10_000;
     await operator.pass();
-    expect(await ground.agents()).toEqual([]);
+    expect(await env.agents()).toEqual([]);
     await operator.pass();
-    expect(await ground.agents()).toHaveLength(1);
+    expect(await env.agents()).toHaveLength(1);
   });
 
   test('fails after its timeout with the last words, and an edit starts it again', async () => {
-    await ground.agentsAnswer(failedAnswer('StoreRefused'));
+    await env.agentsAnswer(failedAnswer('StoreRefused'));
     await operator.pass();
-    ground.now += 3_600_000;
+    env.now += 3_600_000;
     await operator.pass();
     expect(await status()).toMatchObject({
       result: 'Failed',
@@ -271,8 +297,8 @@ describe('a snapshot', () => {
     });
     expect(await conditions()).toBe('Ready False, Reconciling False, Stalled True, Complete False');
     await after(1_000_000);
-    expect([await ground.agents(), await reason()]).toEqual([[], 'SnapshotFailed']);
-    await ground.others.patch(etcdSnapshots, at, { spec: { timeout: '2h' } });
+    expect([await env.agents(), await reason()]).toEqual([[], 'SnapshotFailed']);
+    await env.others.patch(etcdSnapshots, at, { spec: { timeout: '2h' } });
     await operator.pass();
     expect([await tasks(), (await status())?.result]).toEqual([
       [expect.objectContaining({ kind: 'Snapshot' })],
@@ -284,29 +310,29 @@ describe('a snapshot', () => {
 describe('what is missing has a reason, and the snapshot continues when it is there', () => {
   test.each<[string, string, () => Promise<void>]>([
     ['a cluster', 'ClusterNotFound', () => Promise.resolve()],
-    ['a destination', 'NoDestination', () => ground.createCluster({})],
+    ['a destination', 'NoDestination', () => env.createCluster({})],
     [
       'a healthy member',
       'NoHealthyMember',
       async () => {
-        await ground.createCluster();
+        await env.createCluster();
         const status = { metadata: {}, status: { members: null } };
-        await ground.others.patch(etcdClusters, { ...at, name: 'shop' }, status, 'status');
+        await env.others.patch(etcdClusters, { ...at, name: 'shop' }, status, 'status');
       },
     ],
     [
       'the right to read the own Pod',
       'UnknownImage',
       async () => {
-        await ground.createCluster();
-        ground.others.remove(podKind, { namespace: 'operators', name: 'op' });
+        await env.createCluster();
+        env.others.remove(podKind, { namespace: 'operators', name: 'op' });
       },
     ],
   ])('%s', async (_, why, prepare) => {
     await prepare();
-    await ground.create();
+    await env.create();
     await operator.pass();
-    expect([await reason(), await ground.agents()]).toEqual([why, []]);
+    expect([await reason(), await env.agents()]).toEqual([why, []]);
     expect(operator.nextMs).toBe(5_000);
   });
 });
@@ -316,15 +342,46 @@ describe('an operator that stops at any write', () => {
   test.each(writes.flatMap((n) => [[n, 'before'] as const, [n, 'after'] as const]))(
     'write %i, %s it: the next operator completes the snapshot, with one agent at a time',
     async (n, when) => {
-      await ground.createCluster();
-      await ground.create({ deletionPolicy: 'Delete' });
-      const first = new SnapshotControllerHarness(ground, stopAtWrite(n, when));
+      await env.createCluster();
+      await env.create({ deletionPolicy: 'Delete' });
+      const first = new SnapshotControllerHarness(env, stopAtWrite(n, when));
       for (const each of [first, first, first, operator, operator, operator, operator]) {
         await each.pass();
-        expect((await ground.agents()).length).toBeLessThan(2);
-        await ground.agentsAnswer(storedAnswer);
+        expect((await env.agents()).length).toBeLessThan(2);
+        await env.agentsAnswer(storedAnswer);
       }
-      expect([(await status())?.result, await ground.agents(), operator.errors]).toEqual(['Succeeded', [], []]);
+      expect([(await status())?.result, await env.agents(), operator.errors]).toEqual(['Succeeded', [], []]);
     },
   );
+});
+
+describe('the snapshot before a version change', () => {
+  const name = 'shop-before-1a2b3';
+  const shop = { ...at, name: 'shop' };
+
+  test.each([
+    [
+      'tries again while the rollout waits for it',
+      { updated: 0, snapshot: name },
+      failedAnswer('StoreUnreachable'),
+      undefined,
+    ],
+    ['gives up at a refusal once the version is set back', null, failedAnswer('StoreRefused'), 'Failed'],
+    ['gives up at an outage then', null, failedAnswer('StoreUnreachable'), 'Failed'],
+    ['still finishes an attempt that works', null, storedAnswer, 'Succeeded'],
+  ])('%s', async (_title, rollout, answer, result) => {
+    await env.createCluster();
+    await env.create({}, name);
+    const { metadata } = await env.others.get(etcdClusters, shop);
+    const own = { [labels.clusterUID]: metadata?.uid ?? '' };
+    await env.others.patch(etcdSnapshots, { ...at, name }, { metadata: { labels: own } });
+    await operator.pass();
+    const reported: object = { status: { rollout } };
+    await env.others.patch(etcdClusters, shop, { metadata: {}, ...reported }, 'status');
+    await env.agentsAnswer(answer);
+    await after(1_000);
+    await after(300_000);
+    expect((await env.snapshot(name))?.status?.result).toBe(result);
+    expect(await env.agents()).toHaveLength(result === undefined ? 1 : 0);
+  });
 });

@@ -14,25 +14,25 @@ import {
   taskOf,
 } from '../../../support/loop/snapshots.ts';
 
-let ground: SnapshotTestEnv;
+let env: SnapshotTestEnv;
 let operator: SnapshotControllerHarness;
 
 beforeEach(async () => {
-  ground = new SnapshotTestEnv();
-  operator = new SnapshotControllerHarness(ground);
-  await ground.createSurroundings();
-  await ground.createCluster();
+  env = new SnapshotTestEnv();
+  operator = new SnapshotControllerHarness(env);
+  await env.createSurroundings();
+  await env.createCluster();
 });
 
-const status = async () => (await ground.snapshot())?.status;
+const status = async () => (await env.snapshot())?.status;
 const conditions = async () => (await status())?.conditions?.map(({ type, status: is }) => `${type} ${is}`).join(', ');
 
 /** Until the Pod that restores has started. */
 async function beginProof(): Promise<void> {
   await operator.pass();
-  await ground.agentsAnswer(storedAnswer);
+  await env.agentsAnswer(storedAnswer);
   await operator.pass();
-  await ground.setAgentStatus({});
+  await env.setAgentStatus({});
   await operator.pass();
 }
 
@@ -40,12 +40,12 @@ const different = failedAnswer('VerificationFailed', 'The restored data has the 
 
 describe('a stored snapshot', () => {
   beforeEach(async () => {
-    await ground.create({ verify: 'Restore' });
+    await env.create({ verify: 'Restore' });
     await beginProof();
   });
 
   test('is restored in a Pod of its own, with the etcd of the cluster', async () => {
-    const [pod] = await ground.agents();
+    const [pod] = await env.agents();
     const { initContainers = [], containers = [], volumes } = pod?.spec ?? {};
     expect(
       [...initContainers, ...containers].map(({ name, image, command }) => [name, image, command?.at(-1)]),
@@ -67,108 +67,108 @@ describe('a stored snapshot', () => {
   });
 
   test('is complete if the data is the same', async () => {
-    await ground.agentsAnswer({ ok: true });
+    await env.agentsAnswer({ ok: true });
     await operator.pass();
     expect(await status()).toMatchObject({ result: 'Succeeded', verified: 'Restore', revision: '4711', hash: '12' });
     expect(await conditions()).toBe('Ready True, Reconciling False, Stalled False, Complete True');
-    await ground.setAgentStatus({});
-    expect(await ground.agents()).toEqual([]);
+    await env.setAgentStatus({});
+    expect(await env.agents()).toEqual([]);
   });
 
   test('has failed for good if the data is different, and an edit takes another one', async () => {
-    await ground.agentsAnswer(different);
+    await env.agentsAnswer(different);
     await operator.pass();
     expect(await status()).toMatchObject({ result: 'Failed', location: { manifest: 'prod/shop/x.json' } });
     expect(await conditions()).toBe('Ready False, Reconciling False, Stalled True, Complete False');
     expect(operator.events.at(-1)).toMatchObject({ type: 'Warning', reason: 'VerificationFailed' });
-    ground.now += 1_000_000;
-    await ground.setAgentStatus({});
+    env.now += 1_000_000;
+    await env.setAgentStatus({});
     await operator.pass();
-    expect(await ground.agents()).toEqual([]);
-    await ground.others.patch(etcdSnapshots, at, { spec: { timeout: '2h' } });
+    expect(await env.agents()).toEqual([]);
+    await env.others.patch(etcdSnapshots, at, { spec: { timeout: '2h' } });
     await operator.pass();
-    expect((await ground.agents()).map(taskOf)).toMatchObject([{ kind: 'Snapshot' }]);
+    expect((await env.agents()).map(taskOf)).toMatchObject([{ kind: 'Snapshot' }]);
   });
 
   test('can take longer than a Pod is allowed to take for its start', async () => {
     const done = { ...terminatedContainer({ exitCode: 0 }), name: 'fetch' };
     const next = { ...done, name: 'restore', state: { waiting: { reason: 'PodInitializing' } } };
-    await ground.setAgentStatus({ phase: 'Pending', initContainerStatuses: [done, next] });
-    ground.now += 600_000;
+    await env.setAgentStatus({ phase: 'Pending', initContainerStatuses: [done, next] });
+    env.now += 600_000;
     await operator.pass();
-    expect([(await status())?.lastFailure, (await ground.agents()).length]).toEqual([undefined, 1]);
+    expect([(await status())?.lastFailure, (await env.agents()).length]).toEqual([undefined, 1]);
   });
 
   test('is restored again if the Pod fails for another reason', async () => {
-    await ground.agentsAnswer(failedAnswer('SnapshotInterrupted'));
+    await env.agentsAnswer(failedAnswer('SnapshotInterrupted'));
     await operator.pass();
-    await ground.setAgentStatus({});
-    ground.now += 10_000;
+    await env.setAgentStatus({});
+    env.now += 10_000;
     await operator.pass();
-    expect((await ground.agents()).map(taskOf)).toMatchObject([{ kind: 'Compare' }]);
+    expect((await env.agents()).map(taskOf)).toMatchObject([{ kind: 'Compare' }]);
   });
 
   test('is taken again if somebody adds an encryption', async () => {
-    await ground.others.patch(etcdSnapshots, at, {
+    await env.others.patch(etcdSnapshots, at, {
       spec: { verify: 'Checksum', encryption: { recipients: ['age1'] } },
     });
     await operator.pass();
-    await ground.setAgentStatus({});
+    await env.setAgentStatus({});
     await operator.pass();
-    expect((await ground.agents()).map(taskOf)).toMatchObject([{ kind: 'Snapshot', recipients: ['age1'] }]);
+    expect((await env.agents()).map(taskOf)).toMatchObject([{ kind: 'Snapshot', recipients: ['age1'] }]);
     expect(await status()).not.toHaveProperty('uri');
   });
 
   test('is taken again of another cluster if an edit names that one', async () => {
-    const { spec } = await ground.others.get(etcdClusters, { ...at, name: 'shop' });
-    await ground.others.create(etcdClusters, { metadata: { ...at, name: 'bank' }, spec });
-    await ground.others.patch(etcdSnapshots, at, { spec: { clusterName: 'bank', verify: 'Checksum' } });
+    const { spec } = await env.others.get(etcdClusters, { ...at, name: 'shop' });
+    await env.others.create(etcdClusters, { metadata: { ...at, name: 'bank' }, spec });
+    await env.others.patch(etcdSnapshots, at, { spec: { clusterName: 'bank', verify: 'Checksum' } });
     await operator.pass();
     expect(await status()).not.toHaveProperty('result');
   });
 
   test('began when its data was read, whatever is changed later', async () => {
-    ground.now += 60_000;
-    await ground.others.patch(etcdSnapshots, at, { spec: { timeout: '2h' } });
+    env.now += 60_000;
+    await env.others.patch(etcdSnapshots, at, { spec: { timeout: '2h' } });
     await operator.pass();
     expect((await status())?.startTime).toBe('2026-01-01T00:00:00Z');
   });
 
   test('is complete without the restore if the spec no longer asks for it', async () => {
-    await ground.others.patch(etcdSnapshots, at, { spec: { verify: 'Checksum' } });
+    await env.others.patch(etcdSnapshots, at, { spec: { verify: 'Checksum' } });
     await operator.pass();
     expect(await status()).toMatchObject({ result: 'Succeeded', verified: 'Checksum' });
   });
 });
 
 test('different data is deleted with its object if the policy says so', async () => {
-  await ground.create({ verify: 'Restore', deletionPolicy: 'Delete' });
+  await env.create({ verify: 'Restore', deletionPolicy: 'Delete' });
   await operator.pass();
   await beginProof();
-  await ground.agentsAnswer(different);
+  await env.agentsAnswer(different);
   await operator.pass();
-  await ground.setAgentStatus({});
-  await ground.others.delete(etcdSnapshots, at, (await ground.snapshot())?.metadata?.uid ?? '');
+  await env.setAgentStatus({});
+  await env.others.delete(etcdSnapshots, at, (await env.snapshot())?.metadata?.uid ?? '');
   await operator.pass();
-  expect((await ground.agents()).map(taskOf)).toMatchObject([{ kind: 'Delete', manifest: 'prod/shop/x.json' }]);
+  expect((await env.agents()).map(taskOf)).toMatchObject([{ kind: 'Delete', manifest: 'prod/shop/x.json' }]);
 });
 
 test('an encrypted snapshot cannot be restored, and the status says so before the snapshot is taken', async () => {
-  await ground.create({ verify: 'Restore', encryption: { recipients: ['age1x'] } });
+  await env.create({ verify: 'Restore', encryption: { recipients: ['age1x'] } });
   await operator.pass();
-  expect([(await status())?.conditions?.[0]?.reason, await ground.agents()]).toEqual(['CannotVerify', []]);
+  expect([(await status())?.conditions?.[0]?.reason, await env.agents()]).toEqual(['CannotVerify', []]);
   expect((await status())?.message).toContain('decryptionSecret');
 });
 
 test('with decryptionSecret it is restored, and only the container that downloads has the key', async () => {
-  await ground.create({ verify: 'Restore', encryption: { recipients: ['age1x'] }, decryptionSecret: 'key' });
+  await env.create({ verify: 'Restore', encryption: { recipients: ['age1x'] }, decryptionSecret: 'key' });
   await operator.pass();
   const object = { ...manifest.object, name: 'prod/shop/x.db.zst.age', recipients: ['age1x'] };
-  await ground.agentsAnswer({ ok: true, manifest: { ...manifest, object }, manifestName: 'prod/shop/x.json' });
+  await env.agentsAnswer({ ok: true, manifest: { ...manifest, object }, manifestName: 'prod/shop/x.json' });
   await operator.pass();
-  await ground.setAgentStatus({});
+  await env.setAgentStatus({});
   await operator.pass();
-  const { initContainers = [], containers = [], volumes = [] } = (await ground.agents())[0]?.spec ?? {};
+  const { initContainers = [], containers = [], volumes = [] } = (await env.agents())[0]?.spec ?? {};
   const key = volumes.find(({ secret }) => secret?.secretName === 'key')?.name;
   const withKey = [...initContainers, ...containers].filter((each) =>
     each.volumeMounts?.some(({ name }) => name === key),
@@ -180,13 +180,13 @@ const writes = [1, 2, 3, 4, 5, 6, 7, 8];
 test.each(writes.flatMap((n) => [[n, 'before'] as const, [n, 'after'] as const]))(
   'an operator that stops at write %i, %s it: the next one completes the verification',
   async (n, when) => {
-    await ground.create({ verify: 'Restore' });
-    const first = new SnapshotControllerHarness(ground, stopAtWrite(n, when));
+    await env.create({ verify: 'Restore' });
+    const first = new SnapshotControllerHarness(env, stopAtWrite(n, when));
     for (const each of Array.from({ length: 14 }, (_, pass) => (pass < 6 ? first : operator))) {
       await each.pass();
-      const [agent] = await ground.agents();
-      await ground.agentsAnswer(Object(taskOf(agent)).kind === 'Compare' ? { ok: true } : storedAnswer);
+      const [agent] = await env.agents();
+      await env.agentsAnswer(Object(taskOf(agent)).kind === 'Compare' ? { ok: true } : storedAnswer);
     }
-    expect([(await status())?.verified, await ground.agents(), operator.errors]).toEqual(['Restore', [], []]);
+    expect([(await status())?.verified, await env.agents(), operator.errors]).toEqual(['Restore', [], []]);
   },
 );

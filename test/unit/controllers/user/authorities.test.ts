@@ -16,15 +16,15 @@ let b: UserControllerHarness;
 beforeEach(async () => {
   b = new UserControllerHarness();
   await b.ready();
-  b.ground.now += 60 * minute;
+  b.env.now += 60 * minute;
 });
 
 const trusted = async () =>
   splitPEMCertificates(
-    (await b.ground.others.get(configMapKind, { ...at, name: 'shop-trust' })).data?.['client-ca.crt'] ?? '',
+    (await b.env.others.get(configMapKind, { ...at, name: 'shop-trust' })).data?.['client-ca.crt'] ?? '',
   );
 const shown = async () =>
-  valuesOf(await b.ground.others.get(secretKind, { ...at, name: 'shop-server-tls' }))['tls.crt'] ?? '';
+  valuesOf(await b.env.others.get(secretKind, { ...at, name: 'shop-server-tls' }))['tls.crt'] ?? '';
 
 /** Both sides accept each other. */
 async function works(values: Record<string, string> = {}): Promise<boolean> {
@@ -41,7 +41,7 @@ async function goOn(steps: number, hasPass: (step: number) => boolean = () => tr
     if (hasPass(step)) await b.settle();
     seen.push(await b.secretValues());
     expect([step, await works(seen.at(-4) ?? seen[0]), await works(seen.at(-1))]).toEqual([step, true, true]);
-    b.ground.now += 3 * minute;
+    b.env.now += 3 * minute;
   }
 }
 
@@ -52,7 +52,7 @@ test.each([
   'RotateCertificates locks nobody out if the Secret follows %s',
   async (_, hasPass) => {
     const [before] = await trusted();
-    await createOperation(b.ground, 'now', { type: 'RotateCertificates' });
+    await createOperation(b.env, 'now', { type: 'RotateCertificates' });
     await goOn(32, hasPass);
     expect(await trusted()).toHaveLength(1);
     expect(await trusted()).not.toContain(before);
@@ -61,7 +61,7 @@ test.each([
 );
 
 test('members show a certificate of another issuer only when the Secret has its CA', async () => {
-  const lifetime = { startsAt: b.ground.now - minute, endsAt: b.ground.now + 100_000 * minute };
+  const lifetime = { startsAt: b.env.now - minute, endsAt: b.env.now + 100_000 * minute };
   const authority = await issueAuthority('company', lifetime);
   const leaf = await issueLeaf(authority, {
     commonName: 'etcd',
@@ -69,8 +69,8 @@ test('members show a certificate of another issuer only when the Secret has its 
     ...lifetime,
   });
   const data = encodeSecretData({ 'tls.crt': leaf.certificate, 'tls.key': leaf.key, 'ca.crt': authority.certificate });
-  await b.ground.others.create(secretKind, { metadata: { ...at, name: 'own' }, data });
-  await editSpec(b.ground, { tls: { client: { issuer: { type: 'Secret', secretName: 'own' } } } });
+  await b.env.others.create(secretKind, { metadata: { ...at, name: 'own' }, data });
+  await editSpec(b.env, { tls: { client: { issuer: { type: 'Secret', secretName: 'own' } } } });
   await goOn(14, (step) => step >= 7);
   const server = new X509Certificate(await shown());
   expect([server.issuer, server.checkHost((await b.secretValues())?.['host'] ?? '')]).toEqual([
@@ -80,11 +80,11 @@ test('members show a certificate of another issuer only when the Secret has its 
 }, 60_000);
 
 async function rotateWithoutUser(steps: number, minutes: number): Promise<void> {
-  await createOperation(b.ground, 'now', { type: 'RotateCertificates' });
+  await createOperation(b.env, 'now', { type: 'RotateCertificates' });
   for (let step = 0; step < steps; step += 1) {
     await b.issueCertificates();
     await b.settle();
-    b.ground.now += minutes * minute;
+    b.env.now += minutes * minute;
   }
 }
 
@@ -93,24 +93,24 @@ test('a user that is refused holds up each step for six hours, and no longer', a
   await b.edit({ permissions: [{ access: 'Read', prefix: '/outside/' }] });
   await rotateWithoutUser(4, 175);
   expect(await trusted()).toContain(before);
-  b.ground.now += 6 * 60 * minute;
+  b.env.now += 6 * 60 * minute;
   await b.issueCertificates();
   expect(await trusted()).not.toContain(before);
 });
 
 test('a user without a delegation holds up nothing', async () => {
   const [before] = await trusted();
-  await editSpec(b.ground, { auth: { delegations: [] } });
+  await editSpec(b.env, { auth: { delegations: [] } });
   await rotateWithoutUser(3, 11);
   expect(await trusted()).not.toContain(before);
 });
 
 test('a user that needs the lost key of a CA does not hold up the next one', async () => {
-  b.ground.others.remove(secretKind, { ...at, name: 'shop-client-ca' });
-  b.ground.others.remove(secretKind, tenantSecret);
+  b.env.others.remove(secretKind, { ...at, name: 'shop-client-ca' });
+  b.env.others.remove(secretKind, tenantSecret);
   await b.issueCertificates();
   expect(await b.settle()).toBe('Reconciling WaitingForKeys');
-  b.ground.now += 11 * minute;
+  b.env.now += 11 * minute;
   await b.issueCertificates();
   expect([await b.settle(), await works(await b.secretValues())]).toEqual(['Ready LoginWorks', true]);
 });

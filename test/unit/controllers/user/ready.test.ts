@@ -8,7 +8,7 @@ import { editSpec } from '../../../support/loop/lifecycle.ts';
 async function messageOf(spec: Partial<EtcdUserSpec>, auth: object = delegatingAuth): Promise<string | undefined> {
   const b = new UserControllerHarness();
   await b.cluster();
-  await editSpec(b.ground, { auth });
+  await editSpec(b.env, { auth });
   await b.create(spec);
   await b.grant();
   expect(await b.settle()).toBe('Ready LoginWorks');

@@ -77,7 +77,7 @@ const cases: readonly Case[] = [
 
 async function make({ user, cluster }: Case, which: 0 | 1): Promise<void> {
   if (user !== undefined) await b.edit(user[which]);
-  if (cluster !== undefined) await editSpec(b.ground, cluster[which]);
+  if (cluster !== undefined) await editSpec(b.env, cluster[which]);
 }
 
 describe.each(cases)('$says ($field)', (each) => {
@@ -103,7 +103,7 @@ describe.each(cases)('$says ($field)', (each) => {
     const before = await b.secretValues();
     await make(each, 0);
     await b.edit({}, { annotations: { [annotations.replaceLogin]: 'now' } });
-    b.ground.now += 80 * 24 * 3_600_000;
+    b.env.now += 80 * 24 * 3_600_000;
     expect(await b.settle()).toBe(`Stalled ${each.says}`);
     expect(await b.secretValues()).toEqual(before);
   });
@@ -115,7 +115,7 @@ describe('no Secret exists before etcd checks the user', () => {
     await b.create();
   });
   const noted = async (changes: object, id?: string) =>
-    putGrants(b.ground.others, [{ ...grantFor(await b.user()), ...changes }], id);
+    putGrants(b.env.others, [{ ...grantFor(await b.user()), ...changes }], id);
   const off = { auth: { enabled: false } };
 
   test.each<readonly [string, string, () => Promise<unknown>]>([
@@ -130,7 +130,7 @@ describe('no Secret exists before etcd checks the user', () => {
       async () => {
         const grant = grantFor(await b.user());
         await putGrants(
-          b.ground.others,
+          b.env.others,
           Array.from({ length: 250 }, (_, n) => ({ ...grant, uid: `other-${String(n)}` })),
         );
       },
@@ -143,12 +143,12 @@ describe('no Secret exists before etcd checks the user', () => {
     ],
     ['TLS rolls out', 'Reconciling WaitingForTLS', () => b.clusterStatus({ ...off, tls: { clientMode: 'Changing' } })],
     ['no quorum', 'Reconciling ClusterNotAvailable', () => b.clusterStatus(available('False', 'QuorumLost'))],
-    ['paused', 'Reconciling ClusterPaused', () => editSpec(b.ground, { paused: true })],
-    ['hibernated', 'Reconciling ClusterHibernated', () => editSpec(b.ground, { size: 0 })],
+    ['paused', 'Reconciling ClusterPaused', () => editSpec(b.env, { paused: true })],
+    ['hibernated', 'Reconciling ClusterHibernated', () => editSpec(b.env, { size: 0 })],
   ])('%s: %s', async (_, says, cause) => {
     await cause();
     expect([await b.settle(), await b.secretValues()]).toEqual([says, undefined]);
-    await editSpec(b.ground, { paused: false, size: 3 });
+    await editSpec(b.env, { paused: false, size: 3 });
     await b.clusterStatus(servingStatus);
     await b.grant();
     expect(await b.settle()).toBe('Ready LoginWorks');
@@ -173,13 +173,13 @@ describe('a stranger sees the same, whether the cluster exists or not', () => {
     await each.cluster();
     await each.create(spec);
     await cause(each);
-    const before = { ...each.ground.kube.calls };
+    const before = { ...each.env.kube.calls };
     await each.settle();
-    const reads = (each.ground.kube.calls.get ?? 0) - (before.get ?? 0);
+    const reads = (each.env.kube.calls.get ?? 0) - (before.get ?? 0);
     return [await each.status(), each.events, each.writes, each.nextMs, reads];
   }
   const gone = (each: UserControllerHarness) =>
-    Promise.resolve(each.ground.others.deleteBy(etcdClusters, at, 'Background'));
+    Promise.resolve(each.env.others.deleteBy(etcdClusters, at, 'Background'));
   const others = [
     {},
     { paused: true },
@@ -191,7 +191,7 @@ describe('a stranger sees the same, whether the cluster exists or not', () => {
   test.each<Partial<EtcdUserSpec>>([{}, { login: 'Certificate' }, { name: 'a', permissions }])('%j', async (spec) => {
     const without = await seenAfter(spec, gone);
     for (const more of others)
-      expect(await seenAfter(spec, ({ ground }) => editSpec(ground, { ...closed, ...more }))).toEqual(without);
+      expect(await seenAfter(spec, ({ env }) => editSpec(env, { ...closed, ...more }))).toEqual(without);
   });
 });
 
@@ -200,7 +200,7 @@ test('a Secret of others stays as it is, also with the labels and the type of ou
   await b.create();
   await b.grant();
   const labels = { 'app.kubernetes.io/managed-by': 'etcd-operator', 'etcdoperator.dev/user': 'app' };
-  await b.ground.others.create(secretKind, { metadata: { ...tenantSecret, labels }, type: 'servicebinding.io/etcd' });
+  await b.env.others.create(secretKind, { metadata: { ...tenantSecret, labels }, type: 'servicebinding.io/etcd' });
   expect([await b.settle(), await b.secretValues()]).toEqual(['Stalled SecretTaken', {}]);
 });
 
@@ -209,9 +209,9 @@ test('nobody is told to delete the Secret of another EtcdUser', async () => {
   await b.create();
   await b.grant();
   const first = { metadata: { ...tenantSecret, name: 'first' }, spec: (await b.user()).spec };
-  const { uid = '' } = { ...(await b.ground.others.create(etcdUsers, first)).metadata };
+  const { uid = '' } = { ...(await b.env.others.create(etcdUsers, first)).metadata };
   const ownerReferences = [{ apiVersion: etcdUsers.apiVersion, kind: etcdUsers.kind, name: 'first', uid }];
-  await b.ground.others.create(secretKind, {
+  await b.env.others.create(secretKind, {
     metadata: { ...tenantSecret, ownerReferences },
     type: 'servicebinding.io/etcd',
   });
@@ -223,16 +223,16 @@ test('a namespace that is being deleted gets nothing', async () => {
   await b.cluster();
   await b.create();
   await b.grant();
-  await b.ground.others.create(namespaceKind, { metadata: { name: 'team-a', finalizers: ['example.com/held'] } });
-  b.ground.others.deleteBy(namespaceKind, { name: 'team-a' }, 'Background');
+  await b.env.others.create(namespaceKind, { metadata: { name: 'team-a', finalizers: ['example.com/held'] } });
+  b.env.others.deleteBy(namespaceKind, { name: 'team-a' }, 'Background');
   expect([await b.settle(), await b.secretValues()]).toEqual(['Reconciling NamespaceDeleting', undefined]);
 });
 
 test('an operator that does not watch the namespace of the cluster says so, and reads nothing there', async () => {
-  b = new UserControllerHarness(b.ground, undefined, ['team-a']);
+  b = new UserControllerHarness(b.env, undefined, ['team-a']);
   await b.create();
   expect(await b.settle()).toBe('Stalled NamespaceNotWatched');
-  expect([...b.ground.kube.used]).not.toContain('get EtcdCluster');
+  expect([...b.env.kube.used]).not.toContain('get EtcdCluster');
 });
 
 test('too large EtcdUsers in a namespace stop a new login there, and not one that works', async () => {
@@ -246,6 +246,6 @@ test('too large EtcdUsers in a namespace stop a new login there, and not one tha
 
 test('an operator without access to Secrets says so', async () => {
   await b.ready();
-  b.ground.kube.forbid('get', 'Secret');
+  b.env.kube.forbid('get', 'Secret');
   expect(await b.settle()).toBe('Stalled Forbidden');
 });

@@ -24,11 +24,11 @@ beforeEach(() => {
 });
 
 const change = (values: Record<string, string>) =>
-  b.ground.others.patch(secretKind, tenantSecret, { data: encodeSecretData(values) });
-const remove = () => b.ground.others.deleteBy(secretKind, tenantSecret, 'Background');
+  b.env.others.patch(secretKind, tenantSecret, { data: encodeSecretData(values) });
+const remove = () => b.env.others.deleteBy(secretKind, tenantSecret, 'Background');
 const ask = (text: string | null) => b.edit({}, { annotations: { [annotations.replaceLogin]: text } });
 const password = async (turn: number) => derivePassword(seed, (await b.user()).metadata?.uid ?? '', turn);
-const lifetime = () => ({ startsAt: b.ground.now - hour, endsAt: b.ground.now + 3650 * day });
+const lifetime = () => ({ startsAt: b.env.now - hour, endsAt: b.env.now + 3650 * day });
 
 describe('with a certificate', () => {
   beforeEach(() => b.ready());
@@ -37,7 +37,7 @@ describe('with a certificate', () => {
     const { uid = '' } = (await b.user()).metadata ?? {};
     const username = `team-a_app_${uid.slice(0, 5)}`;
     const authorities = secretFieldText(
-      (await b.ground.others.get(secretKind, { ...at, name: 'shop-client-tls' })).data,
+      (await b.env.others.get(secretKind, { ...at, name: 'shop-client-tls' })).data,
       'ca.crt',
     );
     const uri = 'https://shop-client.prod.svc:2379';
@@ -53,11 +53,11 @@ describe('with a certificate', () => {
       'tls.crt': expect.any(String),
       'tls.key': expect.any(String),
     });
-    const { type, metadata } = await b.ground.others.get(secretKind, tenantSecret);
+    const { type, metadata } = await b.env.others.get(secretKind, tenantSecret);
     expect([type, metadata?.ownerReferences]).toEqual(['servicebinding.io/etcd', [expect.objectContaining({ uid })]]);
     expect((await b.certificate()).subject).toBe(`CN=${username}`);
     expect((await b.certificate()).verify(new X509Certificate(authorities).publicKey)).toBe(true);
-    const certificateExpiryTime = rfc3339(b.ground.now + 90 * day);
+    const certificateExpiryTime = rfc3339(b.env.now + 90 * day);
     const binding = { name: 'app-etcd' };
     expect(await b.status()).toMatchObject({ binding, login: 'Certificate', username, certificateExpiryTime });
     expect(b.writes).toEqual(['create Secret', 'apply EtcdUser/status']);
@@ -66,13 +66,13 @@ describe('with a certificate', () => {
 
   test('the operator renews it before its end, also while the cluster is paused', async () => {
     const first = await b.certificate();
-    await editSpec(b.ground, { paused: true });
-    b.ground.now += 59 * day;
+    await editSpec(b.env, { paused: true });
+    b.env.now += 59 * day;
     await b.settle();
     expect((await b.certificate()).serialNumber).toBe(first.serialNumber);
-    b.ground.now += 2 * day;
+    b.env.now += 2 * day;
     expect(await b.settle()).toBe(works);
-    expect((await b.status()).certificateExpiryTime).toBe(rfc3339(b.ground.now + 90 * day));
+    expect((await b.status()).certificateExpiryTime).toBe(rfc3339(b.env.now + 90 * day));
     expect(b.events.map(({ reason }) => reason)).toEqual(['LoginWorks']);
   });
 
@@ -82,12 +82,12 @@ describe('with a certificate', () => {
   ])('%s replaces the key once, and the status says until when the former one works', async (_, cause) => {
     const before = await b.secretValues();
     const { certificateExpiryTime } = await b.status();
-    b.ground.now += day;
+    b.env.now += day;
     await cause();
     expect(await b.settle()).toBe(works);
     expect((await b.secretValues())?.['tls.key']).not.toBe(before?.['tls.key']);
     expect(await b.status()).toMatchObject({ replacements: 1, formerLoginEndTime: certificateExpiryTime });
-    b.ground.now += 90 * day;
+    b.env.now += 90 * day;
     await b.settle();
     expect(await b.status()).not.toHaveProperty('formerLoginEndTime');
   });
@@ -111,7 +111,7 @@ describe('with a certificate', () => {
   );
 
   test('a certificate with another name, or of another CA with the same name, does not stay', async () => {
-    const own = keyPairOf((await b.ground.others.get(secretKind, { ...at, name: 'shop-client-ca' })).data, 'tls');
+    const own = keyPairOf((await b.env.others.get(secretKind, { ...at, name: 'shop-client-ca' })).data, 'tls');
     const { subject, issuer } = await b.certificate();
     const other = await issueAuthority(issuer.slice(3), lifetime());
     for (const [authority = other, commonName] of [[own, 'root'] as const, [other, subject.slice(3)] as const]) {
@@ -127,7 +127,7 @@ describe('with a certificate', () => {
     const before = await b.secretValues();
     const { certificate, key } = await issueAuthority('another', lifetime());
     const data = encodeSecretData({ 'tls.crt': certificate, 'tls.key': key });
-    await b.ground.others.patch(secretKind, { ...at, name: 'shop-client-ca' }, { data });
+    await b.env.others.patch(secretKind, { ...at, name: 'shop-client-ca' }, { data });
     expect(await b.settle()).toBe(works);
     await ask('now');
     expect(await b.settle()).toBe('Reconciling WaitingForKeys');
@@ -135,17 +135,17 @@ describe('with a certificate', () => {
   });
 
   test('a removed owner comes back, and what others add stays', async () => {
-    await b.ground.others.patch(secretKind, tenantSecret, {
+    await b.env.others.patch(secretKind, tenantSecret, {
       metadata: { ownerReferences: [] },
       data: encodeSecretData({ own: 'a' }),
     });
     expect(await b.settle()).toBe(works);
-    expect((await b.ground.others.get(secretKind, tenantSecret)).metadata?.ownerReferences).toHaveLength(1);
+    expect((await b.env.others.get(secretKind, tenantSecret)).metadata?.ownerReferences).toHaveLength(1);
     expect(await b.secretValues()).toHaveProperty('own', 'a');
   });
 
   test('after another secretName, the former Secret goes, but only when the next one exists', async () => {
-    await b.ground.others.create(secretKind, { metadata: { ...tenant, name: 'theirs' } });
+    await b.env.others.create(secretKind, { metadata: { ...tenant, name: 'theirs' } });
     await b.edit({ secretName: 'theirs' });
     expect(await b.settle()).toBe('Stalled SecretTaken');
     expect(await b.secretValues()).toBeDefined();
@@ -158,7 +158,7 @@ describe('with a certificate', () => {
 
   test('a Secret of others with the former name stays', async () => {
     remove();
-    await b.ground.others.create(secretKind, { metadata: { ...tenantSecret } });
+    await b.env.others.create(secretKind, { metadata: { ...tenantSecret } });
     await b.edit({ secretName: 'next' });
     await b.settle();
     expect(await b.secretValues()).toEqual({});
@@ -166,8 +166,8 @@ describe('with a certificate', () => {
 
   test('an EtcdUser that comes back from a backup leaves the Secret of the earlier one alone', async () => {
     const before = await b.secretValues();
-    b.ground.kube.holdCollector();
-    b.ground.others.deleteBy(etcdUsers, tenant, 'Background');
+    b.env.kube.holdCollector();
+    b.env.others.deleteBy(etcdUsers, tenant, 'Background');
     await b.create();
     await b.grant();
     expect(await b.settle()).toBe('Stalled SecretTaken');
@@ -196,13 +196,13 @@ test.each([
   await b.cluster();
   await b.create();
   await b.grant();
-  b.ground.admit = () => {
+  b.env.admit = () => {
     throw error;
   };
   expect(await b.settle()).toBe('Stalled SecretRefused');
   expect(b.events.map(({ message }) => message)).toEqual([expect.stringContaining(error.message)]);
   expect(b.nextMs).toBe(4_000);
-  b.ground.admit = (_, object) => object;
+  b.env.admit = (_, object) => object;
   expect(await b.settle()).toBe(works);
 });
 
@@ -222,7 +222,7 @@ describe('with a password', () => {
   test('the Secret has a certificate while no member asks for one, so the application has it before they do', async () => {
     const before = await b.secretValues();
     for (const requireCertificate of [false, true]) {
-      await editSpec(b.ground, { tls: { client: { requireCertificate } } });
+      await editSpec(b.env, { tls: { client: { requireCertificate } } });
       expect(await b.settle()).toBe(works);
       expect(await b.secretValues()).toEqual(before);
     }
@@ -235,8 +235,8 @@ describe('with a password', () => {
     await next();
     expect(await b.settle()).toBe(works);
     expect(await b.secretValues()).toMatchObject({ username: 'second', password: await password(1) });
-    const formerLoginEndTime = rfc3339(b.ground.now + hour);
-    b.ground.now += hour / 2;
+    const formerLoginEndTime = rfc3339(b.env.now + hour);
+    b.env.now += hour / 2;
     await b.settle();
     expect(await b.status()).toMatchObject({ username: 'second', formerLoginEndTime });
     await b.grant({ replacements: 1, password: await b.passwordTurn(1) });
@@ -245,7 +245,7 @@ describe('with a password', () => {
   });
 
   test('while the cluster is paused, a deleted Secret comes back with the password that works', async () => {
-    await editSpec(b.ground, { paused: true });
+    await editSpec(b.env, { paused: true });
     remove();
     expect(await b.settle()).toBe('Reconciling ClusterPaused');
     expect(await b.secretValues()).toHaveProperty('password', await password(0));
@@ -256,7 +256,7 @@ describe('with a password', () => {
     await ask('now');
     await b.settle();
     await next();
-    b.ground.kube.forbid('patch', 'Secret');
+    b.env.kube.forbid('patch', 'Secret');
     expect(await b.settle()).toBe('Stalled SecretRefused');
     expect((await b.status()).username).toBe('first');
   });
@@ -272,8 +272,8 @@ describe('with a password', () => {
 
   test('another seed gives no password', async () => {
     const name = { ...at, name: passwordSeedSecretName(at.name) };
-    b.ground.others.deleteBy(secretKind, name, 'Background');
-    await b.ground.others.create(secretKind, { metadata: name, data: encodeSecretData({ seed: 'another' }) });
+    b.env.others.deleteBy(secretKind, name, 'Background');
+    await b.env.others.create(secretKind, { metadata: name, data: encodeSecretData({ seed: 'another' }) });
     expect(await b.settle()).toBe('Reconciling WaitingForKeys');
     expect(await b.secretValues()).toHaveProperty('password', await password(0));
   });
@@ -283,7 +283,7 @@ test.each([1, 2, 3])('an operator that stops after write %i of a replacement cou
   await b.ready();
   remove();
   await ask('now');
-  await new UserControllerHarness(b.ground, stopAtWrite(n, 'after')).settle();
+  await new UserControllerHarness(b.env, stopAtWrite(n, 'after')).settle();
   expect(await b.settle()).toBe(works);
   expect(await b.status()).toMatchObject({ replacements: 1, secret: { replacements: 1 } });
 });

@@ -71,7 +71,7 @@ test('a change of the status alone concerns nobody', () => {
 test('at rest, a user costs one read, and all share the reads of the cluster', async () => {
   const bindings = new UserControllerHarness();
   await bindings.ready();
-  const { kube, now } = bindings.ground;
+  const { kube, now } = bindings.env;
   const sources = createUserSources({ kube, now: () => now, namespaces: [], onGone: () => undefined });
   const ports = { sources, kube, mayWrite: () => undefined, later: () => undefined, onNews: () => undefined };
   const before = kube.calls.get ?? 0;

@@ -19,47 +19,47 @@ beforeAll(async () => {
 
 beforeEach(async () => {
   b = new UserControllerHarness(new TestEnv(start));
-  operator = new TestOperator(b.ground);
+  operator = new TestOperator(b.env);
   await b.create({ login: 'Password' });
 });
 
 async function settle(): Promise<string> {
   for (let n = 0; n < 3; n += 1) {
     await b.settle();
-    await untilQuiet(b.ground, operator);
+    await untilQuiet(b.env, operator);
   }
   return b.settle();
 }
 
 const works = async ({ username = '', password }: Record<string, string> = {}): Promise<boolean> =>
-  (await authEntriesIn(b.ground)).some((entry) => entry.kind === 'UserRole' && entry.user === username) &&
-  (await passwordOf(b.ground, username)) === password;
+  (await authEntriesIn(b.env)).some((entry) => entry.kind === 'UserRole' && entry.user === username) &&
+  (await passwordOf(b.env, username)) === password;
 
 test('the former password works until the time in the status, and the next one from the start', async () => {
   expect(await settle()).toBe('Ready LoginWorks');
   const first = await b.secretValues();
   await b.edit({}, { annotations: { [annotations.replaceLogin]: 'now' } });
   expect(await settle()).toBe('Ready LoginWorks');
-  b.ground.now = parseTimeMs((await b.status()).formerLoginEndTime ?? '') - 10_000;
-  await untilQuiet(b.ground, operator);
+  b.env.now = parseTimeMs((await b.status()).formerLoginEndTime ?? '') - 10_000;
+  await untilQuiet(b.env, operator);
   expect([await works(first), await works(await b.secretValues())]).toEqual([true, true]);
-  b.ground.now += 60_000;
+  b.env.now += 60_000;
   await settle();
   expect([await works(first), await works(await b.secretValues())]).toEqual([false, true]);
   expect(await b.status()).not.toHaveProperty('formerLoginEndTime');
 }, 60_000);
 
 test.each([
-  ['the Secret', () => b.ground.others.remove(secretKind, tenantSecret), false],
-  ['the seed', () => b.ground.others.remove(secretKind, seedRef), false],
-  ['the notes', () => b.ground.others.remove(configMapKind, grantsRef), true],
+  ['the Secret', () => b.env.others.remove(secretKind, tenantSecret), false],
+  ['the seed', () => b.env.others.remove(secretKind, seedRef), false],
+  ['the notes', () => b.env.others.remove(configMapKind, grantsRef), true],
 ])(
   'after somebody deletes %s, the Secret has a password that works',
   async (_, remove, isSame) => {
     await settle();
     const first = await b.secretValues();
     remove();
-    b.ground.now += 120_000;
+    b.env.now += 120_000;
     expect([await settle(), await works(await b.secretValues())]).toEqual(['Ready LoginWorks', true]);
     expect((await b.secretValues())?.['password'] === first?.['password']).toBe(isSame);
   },
@@ -68,11 +68,11 @@ test.each([
 
 test('a user of a paused cluster stays Ready, and its replacement follows after the pause', async () => {
   await settle();
-  await editSpec(b.ground, { paused: true });
+  await editSpec(b.env, { paused: true });
   expect(await settle()).toBe('Ready LoginWorks');
-  b.ground.others.remove(secretKind, tenantSecret);
+  b.env.others.remove(secretKind, tenantSecret);
   expect([await settle(), await works(await b.secretValues())]).toEqual(['Reconciling ClusterPaused', true]);
-  await editSpec(b.ground, { paused: false });
+  await editSpec(b.env, { paused: false });
   expect(await settle()).toBe('Ready LoginWorks');
   expect((await b.status()).secret?.replacements).toBe(1);
 }, 60_000);

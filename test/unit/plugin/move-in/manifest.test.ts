@@ -307,6 +307,7 @@ describe('what the manifest lacks', () => {
       'differ in --listen-client-urls',
       scripted('if a; then etcd --listen-client-urls=https://a:1; else etcd --listen-client-urls=http://a:1; fi'),
     ],
+    ['http://etcd-0.example.com:2379', flagged('--advertise-client-urls=http://etcd-0.example.com:2379')],
     ['hostNetwork', pod({ hostNetwork: true })],
     ['hostPort', { container: { ports: [{ containerPort: 2379, hostPort: 2379 }] } }],
     ['sidecar proxy', pod({ initContainers: [{ name: 'proxy', restartPolicy: 'Always' }] })],
@@ -332,6 +333,7 @@ describe('what the manifest lacks', () => {
     ['ETCD_FUTURE', { container: { env: env({ ETCD_FUTURE: password }) } }],
     ['ETCD_DISASTER_RECOVERY', { container: { env: env({ ETCD_DISASTER_RECOVERY: 'yes' }) } }],
     ['GOGC', { container: { command: ['sh', '-c', 'GOGC=50 etcd'] } }],
+    ['GOGC', { container: { command: ['/usr/bin/env', 'GOGC=50', 'etcd'] } }],
     ['TOKEN', { container: { envFrom: [{ secretRef: { name: 's' } }] }, held: [secret('s', { TOKEN: password })] }],
     ['GOMEMLIMIT', scripted('export GOMEMLIMIT=${GOMEMLIMIT:-1GiB}; etcd')],
     ['futureField', pod({ futureField: password })],
@@ -438,5 +440,26 @@ describe('a user of the names of old Pods', () => {
     const sharing = { ...workload('Pod', 'a'), spec: { volumes: [{ configMap: { name: 'app' } }] } };
     expect(usersIn(shape, [config('etcd-headless')])).toEqual([]);
     expect(usersIn(shape, [config('etcd-headless'), sharing])).toEqual(['ConfigMap/app']);
+  });
+});
+
+test('variables and files that the manifest lacks are proposed, without secret values', () => {
+  const container = {
+    env: env({ GOGC: '50', TOKEN: 'a-secret', ETCD_AUTH_TOKEN: 'jwt,priv-key=/opt/jwt/key.pem' }),
+    volumeMounts: [
+      { name: 'jwt', mountPath: '/opt/jwt/' },
+      { name: 'other', mountPath: '/other' },
+    ],
+  };
+  const volumes = [
+    { name: 'jwt', secret: { secretName: 'jwt-token' } },
+    { name: 'other', emptyDir: {} },
+  ];
+  const [proposal = ''] =
+    /(?<=\n)# {3}pod:\n(# {4}.*\n)+/.exec(printed(installation({ container, pod: { volumes } }))) ?? [];
+  expect(parse(proposal.replaceAll(/^#/gm, '')).pod).toEqual({
+    env: env({ GOGC: '50', TOKEN: 'COPY THE VALUE' }),
+    volumes: volumes.slice(0, 1),
+    volumeMounts: container.volumeMounts.slice(0, 1),
   });
 });

@@ -13,48 +13,48 @@ import { expectGolden } from '../../../support/golden-files.ts';
 import { statefulSet } from '../../../support/builders/switching.ts';
 
 /** Without the members, whose names are random. */
-async function shown(ground: TestEnv): Promise<string> {
-  const cluster = await ground.cluster();
-  const { members = [], ...status } = await statusIn(ground);
-  const text = statusScreen({ ...cluster, status }, { now: ground.now });
+async function shown(env: TestEnv): Promise<string> {
+  const cluster = await env.cluster();
+  const { members = [], ...status } = await statusIn(env);
+  const text = statusScreen({ ...cluster, status }, { now: env.now });
   return members.reduce((all, { name }) => all.replaceAll(name, 'shop-xxxxx'), text);
 }
 
 async function copying(): Promise<string> {
-  const ground = await createStandby();
-  await untilReason(ground, new TestOperator(ground), 'WaitingForMembers');
-  return shown(ground);
+  const env = await createStandby();
+  await untilReason(env, new TestOperator(env), 'WaitingForMembers');
+  return shown(env);
 }
 
 async function fromFollowingOn(): Promise<Record<string, string>> {
-  const ground = await readyStandbyTestEnv(async ({ others }) => {
+  const env = await readyStandbyTestEnv(async ({ others }) => {
     // The fake collects objects whose owner does not exist.
     const { metadata } = await others.create(configMapKind, { metadata: { ...at, name: 'owner' } });
     return { ownerReferences: [{ ...statefulSet, uid: metadata?.uid ?? '', controller: true }] };
   });
-  const operator = new TestOperator(ground);
+  const operator = new TestOperator(env);
   const after = async (reason: string) => {
-    await untilReason(ground, operator, reason);
-    return shown(ground);
+    await untilReason(env, operator, reason);
+    return shown(env);
   };
-  const owned = await shown(ground);
+  const owned = await shown(env);
   for (const name of ['old-0', 'old-1'])
-    await ground.others.patch(podKind, { ...at, name }, { metadata: { ownerReferences: [] } });
+    await env.others.patch(podKind, { ...at, name }, { metadata: { ownerReferences: [] } });
   await operator.pass();
-  const canSwitch = await shown(ground);
-  const source = ground.feeders.switch;
+  const canSwitch = await shown(env);
+  const source = env.feeders.switch;
   source.outcome = 'Fencing';
-  await requestSwitch(ground, 'first');
+  await requestSwitch(env, 'first');
   const fencing = await after('Fencing');
   const takingBack = await after('TakingBack');
   const takenBack = await after('Following');
   Object.assign(source, { outcome: 'Equal', outside: ['192.0.2.1'] });
-  await requestSwitch(ground, 'second');
+  await requestSwitch(env, 'second');
   const takingOver = await after('TakingOver');
   const answers = await after('SourceStillAnswers');
   source.outside = [];
-  await untilSettled(ground, operator);
-  return { owned, canSwitch, fencing, takingBack, takenBack, takingOver, answers, done: await shown(ground) };
+  await untilSettled(env, operator);
+  return { owned, canSwitch, fencing, takingBack, takenBack, takingOver, answers, done: await shown(env) };
 }
 
 test('each step has its screen, and the next command', async () => {

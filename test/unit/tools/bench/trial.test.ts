@@ -3,8 +3,8 @@ import { describe, expect, test } from '@jest/globals';
 import { withChecks } from '../../../../tools/bench/trial.ts';
 
 describe('the checks of a measured run', () => {
-  const failing = (words: string) => async (): Promise<never> => {
-    throw new Error(words);
+  const failing = (text: string) => async (): Promise<never> => {
+    throw new Error(text);
   };
 
   test.each<[string, () => Promise<number>, boolean, string | undefined]>([

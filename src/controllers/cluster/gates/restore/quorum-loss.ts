@@ -99,9 +99,20 @@ export function pvcNewerThanSnapshots(o: Observed): string | undefined {
 export const lastResortSnapshot = ({ restore }: Observed): Restore | undefined =>
   restore?.lastResort === 'None' ? undefined : restore?.lastResort;
 
+/** That restore, as the status advises it. With encryption it names a Secret, which the user can also create afterwards: a failed restore is retried. */
+export function advisedRestore(o: Observed): Restore | undefined {
+  const restore = lastResortSnapshot(o);
+  if (restore === undefined || !needsPrivateKey(o)) return restore;
+  const { decryptionSecret = 'decryption-key' } = { ...o.cluster.spec.bootstrap?.fromBackup, ...restore };
+  return { ...restore, decryptionSecret };
+}
+
+const needsPrivateKey = ({ restore, cluster }: Observed): boolean =>
+  restore?.isLastResortEncrypted === true || (cluster.spec.backup?.encryption?.recipients.length ?? 0) > 0;
+
 /** The command that restores the cluster's last snapshot. */
 export function restoreLastSnapshotCommand(o: Observed): string | undefined {
-  const restore = lastResortSnapshot(o);
+  const restore = advisedRestore(o);
   const clusterID = o.cluster.status?.clusterID;
   if (restore === undefined || clusterID === undefined) return undefined;
   return createOperationCommand(o, { type: 'Restore', clusterID, restore });

@@ -1,5 +1,6 @@
 // How a PVC gets its first data: of a snapshot, or of an old member after a loss of quorum. Old members can still serve meanwhile. The PVC has a note from its
 // creation on, so no member starts there before the data is complete.
+import { takesRevisionFromClock } from '../../../../crd/helpers/from-backup.ts';
 import { annotations } from '../../../../crd/labels.ts';
 import { natureOf, type Reason } from '../../../../crd/reasons.ts';
 import { describeRequestedData } from '../../../../crd/helpers/restored-data.ts';
@@ -11,12 +12,13 @@ import { retryingMessage, withFullStop } from '../../../../values/sentence.ts';
 import { isCreatedAfter, parseTimeMs, rfc3339, creationGraceMs } from '../../../../values/time.ts';
 import { outOfMemoryBackOffMs } from '../../../agent-pod/memory.ts';
 import { shouldReplaceWaitingPod, isStartOverdue, describeWaitProblem } from '../../../agent-pod/state.ts';
-import { editDestinationAdvice } from '../../../../crd/helpers/same-store.ts';
+import { durationMs } from '../../../../values/duration.ts';
+import { backupSizeThatGrows } from '../../assess/growth.ts';
 import { clusterName, latchedClusterID } from '../../assess/identity.ts';
 import { survivorOf } from '../../assess/survivor.ts';
 import { hasCertificates } from '../../assess/tls.ts';
 import { specForMember } from '../../assess/volumes.ts';
-import { desiredRestorePod, type RestorePodInput } from '../../desired/restore-pod.ts';
+import { desiredRestorePod, type RestorePodInput, type RestoreTerms } from '../../desired/restore-pod.ts';
 import type { Latch } from '../../observed/latch.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
@@ -28,6 +30,8 @@ import { deleteRestorePod } from '../../steps/other-pods.ts';
 import { kubectl } from '../commands.ts';
 import { act, actIfAny, stalled, wait, waitUntil, type Held, type UnmetNeeds, type RuleVerdict } from '../rule.ts';
 import { explainStuckPods } from '../terminating.ts';
+import { restoreFailureAdvice } from './advice.ts';
+import { isRestoringFromBackup } from './from-backup.ts';
 import { withRestoreProgress } from './progress.ts';
 
 /** What a restore is for: its bootstrap record, and the texts and needs for its verdicts. */
@@ -176,7 +180,17 @@ export function restorePodInput(o: Observed, record: Bootstrap, m: ObservedMembe
   const { recoveries = [], highestRaftIndex: replacedIndex } = o.cluster.status ?? {};
   const replaced = recoveries.length;
   const place = { member: m.name, peerURL: m.peerURL, replaced, replacedIndex, needsAuth: needsAuthInData(o.cluster) };
-  const input = { cluster, spec, settings: o.settings, version, token, program, ...place };
+  const input = {
+    cluster,
+    spec,
+    settings: o.settings,
+    version,
+    token,
+    program,
+    revisionFromClock: takesRevisionFromClock(o.cluster),
+    maxDatabaseBytes: backupSizeThatGrows(o),
+    ...place,
+  };
   const survivor = survivorOf(o, record);
   // After a loss of quorum, the list already has this recovery.
   if (survivor !== undefined)
@@ -185,10 +199,13 @@ export function restorePodInput(o: Observed, record: Bootstrap, m: ObservedMembe
 }
 
 /**
- * The terms of a restore in place: when its EtcdOperation was created, or `orLess` without one. The spec asks for such a restore only where no member
+ * The terms of `fromBackup`, or of a restore in place: when its EtcdOperation was created, or `orLess` without one. The spec asks for such a restore only where no member
  * has data.
  */
-function restoreTermsOf({ cluster, restoreAsked }: Observed): { readonly orLess?: true; readonly askedTime?: string } {
+function restoreTermsOf(o: Observed): RestoreTerms {
+  const { cluster, restoreAsked } = o;
+  if (isRestoringFromBackup(o))
+    return { fromBackup: { intervalMs: durationMs(cluster.spec.backup?.history?.interval ?? '2s') } };
   const { restore } = cluster.status ?? {};
   if (restore === undefined) return {};
   if (restore.operation === undefined) return { orLess: true };
@@ -329,27 +346,11 @@ function retryFailedRestore(
 const reportRestoreFailure = (o: Observed, context: RestoreContext, m: ObservedMember, pod: RestorePodFacts): Held =>
   cannotRestore(context, pod.reason ?? 'RestoreFailed', restoreFailureMessage(pod), {
     next: `The operator tries again ${pod.reason === 'OutOfMemory' ? 'after this edit, or when the wait ends' : 'every minute'}.`,
-    action: `${[restoreFailureAdvice(o, pod.reason, context.record), context.correct].join(' ').trim()} For details run ${kubectl(o, `describe pod ${m.name}-restore`)}.`,
+    action: `${restoreFailureAdvice(o, pod.reason, context)} For details run ${kubectl(o, `describe pod ${m.name}-restore`)}.`,
   });
 
 /** The Pod's message, without the last full stop. */
 const restoreFailureMessage = ({ message }: RestorePodFacts): string => message.replace(/[\s.]+$/, '');
-
-/** Tells the user how to fix a failed restore, by the reason of the failure. */
-function restoreFailureAdvice(o: Observed, reason: Reason | undefined, { restore }: Bootstrap): string {
-  if (reason === 'SnapshotUnclear') return 'Name the snapshot that you want: set `location.manifest`.';
-  if (reason === 'MomentNotCovered') return 'Set `time` or `revision` to a point in time that the history has.';
-  if (reason === 'SnapshotLacksAuth')
-    return 'Use a later snapshot, or restore into a new cluster without `auth.delegations`.';
-  const isOfStore = reason === 'StoreRefused' || reason === 'StoreUnreachable';
-  return `Fix what the message names. ${isOfStore && restore?.source !== 'Location' ? destinationEditAdvice(o) : ''}`.trim();
-}
-
-/** Tells whether editing `destination` in the EtcdSnapshot can fix a store error. */
-const destinationEditAdvice = ({ restore: { restricted } = {} }: Observed): string =>
-  restricted === undefined
-    ? editDestinationAdvice
-    : `The operator ignores \`destination\` in the EtcdSnapshot: ${restricted}.`;
 
 /** The wait for an unfinished restore Pod, with the reason if it does not start or its node is down. */
 function waitForRestorePod(

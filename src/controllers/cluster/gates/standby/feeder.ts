@@ -278,8 +278,8 @@ function waitForFeederAnswer(
 
 /** Waits for the feeder Pod to run, and stalls once its start is overdue. */
 function waitForFeederStart(o: Observed, { name, wait: waiting }: FeederPod): RuleVerdict {
-  const trouble = waiting === undefined ? '' : describeWaitProblem(waiting, o.now);
-  const message = `${noDataImpact} until the Pod ${name} runs${trouble === '' ? '.' : `: ${withFullStop(trouble)}`}`;
+  const problem = waiting === undefined ? '' : describeWaitProblem(waiting, o.now);
+  const message = `${noDataImpact} until the Pod ${name} runs${problem === '' ? '.' : `: ${withFullStop(problem)}`}`;
   if (waiting === undefined || !isStartOverdue(waiting, o.now)) return wait('WaitingForFeeder', message);
   return stalled('FeederStuck', message, {
     action: `Run ${kubectl(o, `describe pod ${name}`)}. spec.backup.agent has the settings of this Pod.`,

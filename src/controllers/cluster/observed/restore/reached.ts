@@ -26,6 +26,6 @@ export function restoreResultOf(latch: Latch): Pick<BootstrapStatus, 'restoredSn
 export function withRevisionJumpWarning(reached: RestoredPoint, restore: Restore | undefined): RestoredPoint {
   const { revisionJump = defaultRevisionJump } = restore !== undefined && isPointInTimeRestore(restore) ? restore : {};
   if (revisionJump >= defaultRevisionJump) return reached;
-  const words = `With \`revisionJump\` ${String(revisionJump)}, clients that watched the saved cluster can miss changes. Restart them.`;
-  return { ...reached, warning: `${reached.warning ?? ''} ${words}`.trim() };
+  const text = `With \`revisionJump\` ${String(revisionJump)}, clients that watched the saved cluster can miss changes. Restart them.`;
+  return { ...reached, warning: `${reached.warning ?? ''} ${text}`.trim() };
 }

@@ -59,6 +59,7 @@ export interface RestoreSource {
   readonly lastResort?: Restore | 'None';
   /** That snapshot is from before the last recovery of quorum. */
   readonly isLastResortOld?: true;
+  readonly isLastResortEncrypted?: true;
 }
 
 /** What a restore waits for: an incomplete EtcdSnapshot, a schedule before its first snapshot, or EtcdSnapshots that are still coming back from a backup. */
@@ -234,6 +235,8 @@ export interface RestorePodFacts {
   readonly createdAt: number;
   /** `done`: the volume has its data, or the log of the old member is read. */
   readonly state: 'working' | 'done' | 'failed';
+  /** The Pod is done, and no process of it is left. The kubelet needs two more seconds to set the phase. */
+  readonly exited?: true;
   /** Why the Pod does not start, or why it failed. Empty while all is well. */
   readonly message: string;
   /** Absent while one of our containers runs, and after the end. */
@@ -244,6 +247,8 @@ export interface RestorePodFacts {
   readonly lacksEtcdImage?: true;
   /** The reason of the agent that failed. */
   readonly reason?: FailureReason;
+  /** Of a database that does not fit. */
+  readonly databaseBytes?: number;
   /** When the Pod failed, by the clock of its node. */
   readonly endedAt?: number;
   /** The name of the manifest in the store. Absent until the agent has read the manifest. */
@@ -281,7 +286,7 @@ export function restorePodFacts(pod: Pod): RestorePodFacts {
   const good = answers.filter((answer) => answer.ok);
   const known = withoutUndefined({ ...podIdentityOf(pod), node: pod.spec?.nodeName, ...dataOriginOf(good) });
   if (hasReadLog(pod) || good.some((answer) => answer.isRestored === true))
-    return { ...known, state: 'done', message: '' };
+    return { ...known, state: 'done', message: '', ...exitFacts(pod) };
   const failure = answers.find((answer) => !answer.ok);
   // A Pod that ended without an answer of the agent has restored nothing that counts.
   const hasFailed = failure !== undefined || hasAgentEnded(pod, sequentialContainerNames(pod));
@@ -293,9 +298,20 @@ export function restorePodFacts(pod: Pod): RestorePodFacts {
     step: runningRestoreStep(pod),
     lacksEtcdImage: lacksEtcdImage(pod),
     reason: failure?.reason,
+    databaseBytes: failure?.databaseBytes,
     endedAt: hasFailed ? finishedAtOf(pod) : undefined,
     ...memoryFailureOf(pod, failure),
   });
+}
+
+/** A sidecar can start again, so a Pod with one never counts. */
+function exitFacts(pod: Pod): Pick<RestorePodFacts, 'exited'> {
+  const { initContainers = [], containers = [] } = { ...pod.spec };
+  const haveExited = [...initContainers, ...containers].every(
+    ({ name, restartPolicy }) =>
+      restartPolicy === undefined && containerStateByName(pod, name).terminated !== undefined,
+  );
+  return haveExited && containers.length > 0 ? { exited: true } : {};
 }
 
 /** The failure of a Pod in which a container ran out of memory. Also while its agent still waits for an etcd in a crash loop. */

@@ -10,6 +10,7 @@
 // 4. The steps before another version, the check of images, and the snapshot before (gates/version-gate.ts, gates/images.ts).
 // 5. A quorum without the member, and the connections of the others (below).
 // 6. A cordoned node, the PodDisruptionBudget (gates/restart.ts), and the transfer of leadership (gates/leader-transfer.ts).
+// 7. A dry run of the new Pod (steps/member.ts).
 //
 // A resize waits only for 1 and for `rollout.paused`, unless it lowers the memory limit (gates/resize.ts).
 //
@@ -57,10 +58,10 @@ import {
   describeVersionMismatch,
 } from '../../gates/restart.ts';
 import { actIfAny, stalled, wait, type Rule, type RuleVerdict } from '../../gates/rule.ts';
-import { snapshotGate, versionAllowedNow, versionGate } from '../../gates/version-gate.ts';
+import { renewSnapshotBeforeWindow, snapshotGate, versionAllowedNow, versionGate } from '../../gates/version-gate.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
-import { stepsToUpdate, type EndPod } from '../../steps/member.ts';
+import { stepsToUpdate, type EndPod, dryRunNextPod } from '../../steps/member.ts';
 import { deletePod } from '../../steps/pod.ts';
 import type { Step } from '../../steps/step.ts';
 
@@ -84,6 +85,7 @@ export const rolloutRule: Rule = {
 /** Passes the remaining gates in order, and then updates the next member. */
 const advanceRollout = (o: Observed, behind: readonly ObservedMember[]): RuleVerdict | undefined =>
   stallOnFailedTrial(o, behind) ??
+  renewSnapshotBeforeWindow(o) ??
   waitIfWindowClosed(o, behind) ??
   versionGate(o) ??
   imageGate(o) ??
@@ -330,10 +332,12 @@ function restartNow(o: Observed, m: ObservedMember, behind: readonly ObservedMem
   const nth = `${String(voterCount(o) - behind.length + 1)} of ${String(voterCount(o))}`;
   const why = resizeImpossibleReason(o, [m]);
   const message = `The operator restarts ${m.name} (${nth})${why === undefined ? ` ${describeRestartPurpose(o, m)}` : `, because ${why}`}.`;
+  const steps = memberUpdateSteps(o, m, endPodWithinBudget(o));
+  if (steps.length === 0) return undefined;
   return actIfAny(
     'RestartingMember',
     message,
-    memberUpdateSteps(o, m, endPodWithinBudget(o)),
+    [...dryRunNextPod(o, m, nextVersionOf(o, m)), ...steps],
     withoutUndefined({ next: formatImageTrial(o, [m]) }),
   );
 }

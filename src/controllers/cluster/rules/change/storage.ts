@@ -22,6 +22,7 @@ import {
 import { isReplacedForSpec, leavingMembers } from '../../gates/leaving.ts';
 import { waitForMaintenanceWindow } from '../../gates/restart.ts';
 import { act, stalled, wait, withLowPriority, type Rule, type RuleVerdict } from '../../gates/rule.ts';
+import { grownSizeOf } from '../../observed/grown-size.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 
@@ -59,8 +60,7 @@ function reportUnchangeableVolumes(o: Observed, fixed: readonly ObservedMember[]
   if (fixed.some((m) => storageReplacementReason(o, m) === undefined))
     return stalled('VolumesCannotChange', why, {
       next: 'All members keep running on the volumes that they have.',
-      action:
-        'Set `spec.storage.updatePolicy: Replace`, and members on new volumes replace the old ones. Or set the spec back.',
+      action: `Set \`spec.storage.updatePolicy: Replace\`, and members on new volumes replace the old ones. Or ${grownSizeOf(o) === o.cluster.spec.storage.size ? 'lower `spec.storage.maxSize`' : 'set the spec back'}.`,
     });
   return fixed.some((m) => isReplacedForSpec(o, m)) ? undefined : waitForVolumeReplacement(o, why);
 }

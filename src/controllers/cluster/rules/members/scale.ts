@@ -150,11 +150,16 @@ function waitForNewMembers(o: Observed, coming: readonly ObservedMember[]): Rule
     ({ pod, claim }) => pod !== undefined && pod.node === undefined && claim?.phase === 'Bound',
   );
   const isReplacing = o.members.some((m) => departureOf(o, m)?.kind === 'Outdated');
-  const restart = ' Or set `rollout.onlyMember: Restart`, which needs no second Pod.';
+  const placed = coming.find(({ pod }) => pod?.node !== undefined);
+  // A restart helps only where the second Pod has no room. With a missing Secret, it would end the only member.
+  const more =
+    placed === undefined
+      ? ' Or set `rollout.onlyMember: Restart`, which needs no second Pod.'
+      : ` ${kubectl(o, `describe pod ${placed.name}`)} has its Events.`;
   return stalled('NewMemberStuck', message, {
     next: 'The other members keep running.',
     action: bound
       ? `Make room for the Pod. If its volume is on a node that never comes back, run ${kubectl(o, `delete pvc ${bound.name}`)}.`
-      : `Fix what \`status.members\` says about new members, or change the spec.${isReplacing && wantedSize(o) === 1 ? restart : ''}`,
+      : `Fix what \`status.members\` says about new members, or change the spec.${isReplacing && wantedSize(o) === 1 ? more : ''}`,
   });
 }

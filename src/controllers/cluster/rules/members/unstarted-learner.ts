@@ -111,15 +111,15 @@ const clusterTokenOf = (o: Observed): string => o.cluster.status?.bootstrap?.tok
 
 /** Waits for the learner to join. Stalls if it crashes on the current spec. */
 function waitForJoin(o: Observed, m: ObservedMember): RuleVerdict {
-  const trouble = detailedMemberProblem(o, m);
+  const problem = detailedMemberProblem(o, m);
   if (crashesOnSpec(o, m))
-    return stalled('RolloutStalled', `The new member ${m.name} does not start with the current spec: ${trouble}.`, {
+    return stalled('RolloutStalled', `The new member ${m.name} does not start with the current spec: ${problem}.`, {
       action: `Fix or revert ${formatChangedFields(o)}. The operator then continues.`,
     });
   const isLate = isStuckLearner(o, m) && hasTimerLasted(o, stuckTimer(m), lateJoinMs);
   const held = wait(
     'WaitingForLearner',
-    `The new member ${m.name} has not joined yet: ${trouble}.`,
+    `The new member ${m.name} has not joined yet: ${problem}.`,
     isLate ? lateLearnerAdvice(o, m) : { progress: learnerProgressOf(o, m) },
   );
   const after = replaceAfterMs(o.cluster.spec);

@@ -2,6 +2,7 @@
 import { areFirstMembersFinal } from '../../assess/identity.ts';
 import { specProblems } from '../../assess/wanted.ts';
 import { stalled, type Rule } from '../../gates/rule.ts';
+import type { Observed } from '../../observed/observed.ts';
 
 /** The rule that stalls on mistakes in the spec that the CRD's validation cannot find. */
 export const invalidSpecRule: Rule = {
@@ -11,12 +12,19 @@ export const invalidSpecRule: Rule = {
   decide(o) {
     const found = specProblems(o);
     if (found.length === 0) return undefined;
-    const next = areFirstMembersFinal(o)
-      ? 'The operator keeps the members running and repairs them, but applies no change of the spec.'
-      : 'The new cluster does not start until you correct the spec.';
+    const next = describeConsequence(o);
     return stalled('InvalidSpec', summarizeProblems(found), { next, action: found.join(' '), lacks: ['valid spec'] });
   },
 };
+
+/** What the operator does, and leaves undone, until the spec is valid. */
+function describeConsequence(o: Observed): string {
+  if (o.cluster.status?.quorumLoss !== undefined)
+    return 'A recovery of quorum waits until you correct the spec, because it creates members from it.';
+  return areFirstMembersFinal(o)
+    ? 'The operator keeps the members running and repairs them, but applies no change of the spec.'
+    : 'The new cluster does not start until you correct the spec.';
+}
 
 /**
  * Joins as many problems as fit into one message, by their first sentence, which names the field and the mistake. `action` has all problems, with their

@@ -39,5 +39,10 @@ const stopMembersCommand = (o: Observed): string =>
 function deleteSourceAdvice(o: Observed): string {
   const isToStore = o.cluster.spec.backup?.history !== undefined && storedSuccessor(o) === undefined;
   const when = isToStore ? 'the condition BackedUp has the reason Replaced' : 'the switch is complete';
-  return `When ${when} and you no longer need the old data, run ${kubectl(o, `delete ${clusterResourceRef(o)}`)}.`;
+  // A successor that keeps the old CA names these Secrets, and Kubernetes deletes them with their owner.
+  const first =
+    (o.cluster.spec.tls?.client.mode ?? 'Disabled') === 'Disabled'
+      ? ''
+      : 'First move the new cluster and all clients off the TLS Secrets of this one. ';
+  return `${first}When ${when} and you no longer need the old data, run ${kubectl(o, `delete ${clusterResourceRef(o)}`)}.`;
 }

@@ -1,5 +1,6 @@
 // What an old cluster with the same name left: PVCs, and Pods that still run. The operator adopts the members, ignores the PVCs, or asks
 // the user. It never mixes old members with new members.
+import { bootstrapRestoreOf } from '../../../../crd/helpers/from-backup.ts';
 import { annotations, labels } from '../../../../crd/labels.ts';
 import { formatShortList } from '../../../../values/sentence.ts';
 import { clusterName, latchedClusterID } from '../../assess/identity.ts';
@@ -211,9 +212,9 @@ const stallForRetainedClaimsChoice = (o: Observed): RuleVerdict =>
     `The new cluster does not start: an old cluster with the same name left PVCs, possibly with data: ${formatMemberNames(o.retained)}.`,
     {
       action:
-        o.cluster.spec.bootstrap?.restore === undefined
+        bootstrapRestoreOf(o.cluster) === undefined
           ? 'To continue with the old data, set spec.bootstrap.retainedClaims to Adopt. To start with an empty cluster beside the PVCs, set it to Ignore.'
-          : 'To start with the snapshot beside the PVCs, set spec.bootstrap.retainedClaims to Ignore. To continue with the old data, set it to Adopt and remove spec.bootstrap.restore.',
+          : 'To start with the backup beside the PVCs, set spec.bootstrap.retainedClaims to Ignore. To continue with the old data, set it to Adopt and remove any spec.bootstrap.restore.',
       lacks: 'everything',
     },
   );

@@ -2,7 +2,7 @@
 // This rule changes nothing. The rules in startup/ create the missing Pods.
 import { etcdSnapshots, group } from '../../../../crd/kinds.ts';
 import { annotations } from '../../../../crd/labels.ts';
-import type { SurvivingData } from '../../../../crd/helpers/recovery.ts';
+import { availableConditionOf, type SurvivingData } from '../../../../crd/helpers/recovery.ts';
 import { quorumSize as quorumOf } from '../../../../etcd/quorum.ts';
 import { printableJSON } from '../../../../values/printable.ts';
 import { formatList, formatShortList } from '../../../../values/sentence.ts';
@@ -15,10 +15,11 @@ import { isBlocked, isNewMemberOverdue } from '../../assess/new-members.ts';
 import { isDefragmenting } from '../../assess/space.ts';
 import { awaitsLeader, dataLeft, isLeaderless } from '../../assess/survivor.ts';
 import { formatDetailedMemberProblems } from '../../assess/member-problems.ts';
+import { hasTimerLasted, refusingTimer } from '../../assess/timers.ts';
 import { kubectl, clusterResourceRef } from '../../gates/commands.ts';
 import {
   autoRecoveryDueAt,
-  lastResortSnapshot,
+  advisedRestore,
   pvcNewerThanSnapshots,
   recoverQuorumCommand,
   restoreLastSnapshotCommand,
@@ -144,7 +145,14 @@ function dataLossAdvice(o: Observed, left: SurvivingData): string {
   if (command !== undefined)
     return `To continue with the data that is left, run ${command}.${autoRecoveryMessage(due)}`;
   if (left.away.length > 0) return absentMembersAdvice(o, left);
-  return oldPVCAdvice(o, left) ?? `No data is left. ${snapshotRestoreAdvice(o, due)}`;
+  if (o.restoreAsked !== undefined) return `Wait for the restore of EtcdOperation ${o.restoreAsked.operation}.`;
+  return oldPVCAdvice(o, left) ?? `No data is left. ${privateKeyAdvice(o)}${snapshotRestoreAdvice(o, due)}`;
+}
+
+/** Empty if the advised restore needs no private key. */
+function privateKeyAdvice(o: Observed): string {
+  const secret = advisedRestore(o)?.decryptionSecret;
+  return secret === undefined ? '' : `Secret ${secret} must have the private key. `;
 }
 
 /** The advice to recover from an old PVC. Undefined if there is none, or a snapshot has newer data. */
@@ -166,7 +174,7 @@ function snapshotRestoreAdvice(o: Observed, due: number | undefined): string {
   const { storage, recovery } = o.cluster.spec;
   const remove = kubectl(o, `delete ${clusterResourceRef(o)}`);
   if (o.restore?.lastResort === 'None') return `Delete the cluster and create it again: ${remove}.`;
-  const restore = lastResortSnapshot(o);
+  const restore = advisedRestore(o);
   const command = restoreLastSnapshotCommand(o);
   if (restore === undefined || command === undefined)
     return `Look for a snapshot before you delete anything: ${listSnapshotsCommand(o)}.`;
@@ -217,7 +225,7 @@ function stallOnAuthentication(o: Observed, { voters, needed }: QuorumCount): He
 
 /** Stalls if healthy kubelets report that the members run, but no member answers the operator. */
 function stallOnUnreachable(o: Observed, { voters, needed }: QuorumCount): Held | undefined {
-  const silent = voters.filter((m) => isReportedRunning(o, m) && isSilentAnswer(m.answer) && !awaitsLeader(m));
+  const silent = voters.filter((m) => isReportedRunning(o, m) && isOutOfReach(o, m) && !awaitsLeader(m));
   if (silent.length < needed || voters.some((m) => m.answer.reachable)) return undefined;
   const failure = stallOnTLSFailure(o, silent, lacksQuorum.lacks);
   if (failure !== undefined) return failure;
@@ -231,13 +239,17 @@ function stallOnUnreachable(o: Observed, { voters, needed }: QuorumCount): Held 
   );
 }
 
+/** Whether the network drops or rejects connections to the member. If etcd itself refused them for a minute, its readiness probe would have failed. */
+const isOutOfReach = (o: Observed, m: ObservedMember): boolean =>
+  isSilentAnswer(m.answer) || hasTimerLasted(o, refusingTimer(m), 60_000);
+
 /** Whether the kubelet of a live node reports the member as running and ready. */
 const isReportedRunning = (o: Observed, m: ObservedMember): boolean =>
   m.pod?.container.state === 'running' && m.pod.containersReady && !m.pod.deleting && !isOnDeadNode(o, m);
 
 /** Waits for quorum while voters are still starting. */
 function waitForStartingMembers(o: Observed, count: QuorumCount): Held | undefined {
-  const members = count.voters.filter((m) => isStarting(o, m));
+  const members = count.voters.filter((m) => isStarting(o, m) && !isRetryingAfterCrash(o, m));
   if (members.length === 0) return undefined;
   const blocked = members.filter((m) => isBlocked(o, m));
   const advice =
@@ -250,6 +262,16 @@ function waitForStartingMembers(o: Observed, count: QuorumCount): Held | undefin
     ...lacksQuorum,
   });
 }
+
+/** Whether the member has crashed, quorum is reported as lost, and its new process shows no progress yet. In a crash loop, each one runs for a moment. */
+function isRetryingAfterCrash({ cluster }: Observed, m: ObservedMember): boolean {
+  if (m.pod?.deleting !== false || m.answer.reachable || awaitsLeader(m)) return false;
+  const { code = 0 } = m.pod.container.end ?? {};
+  return ![0, rebootExitCode].includes(code) && availableConditionOf(cluster.status)?.reason === 'QuorumLost';
+}
+
+/** What the container runtime reports for a process that ended with its node. */
+const rebootExitCode = 255;
 
 /** Whether the member's Pod is about to be created or scheduled, or has not run for long enough to answer. */
 function isStarting(o: Observed, m: ObservedMember): boolean {

@@ -1,7 +1,7 @@
 // Brings back writes after a database has reached its quota. etcd counts the file, so each file must shrink: first etcd
 // compacts old revisions, then each member defragments its database. The alarm ends last, or the next write would raise it again.
 // This is a repair, so it waits for no maintenance window.
-// The operator never raises the quota by itself: the volume must hold two copies of the database.
+// This rule never raises the quota: the volume must hold two copies of the database.
 import { formatBytes } from '../../../../values/quantity.ts';
 import { parseTimeMs } from '../../../../values/time.ts';
 import { isAlarmRaised, raisedAlarms } from '../../assess/alarms.ts';

@@ -164,10 +164,10 @@ function waitForFirstMembersReady(
 /** Waits for the first members to start. After a minute, stalls if it finds a cause. */
 function waitForStart(o: Observed, record: Bootstrap): RuleVerdict {
   const members = o.members.filter((m) => record.members.includes(m.name) && !hasStarted(m));
-  const trouble = isBootstrapOverdue(o, record)
+  const problem = isBootstrapOverdue(o, record)
     ? (stallOnEmptyLogs(o, members) ?? stallOnFailingMembers(o, members) ?? stallOnUnreachableMembers(o, members))
     : undefined;
-  if (trouble !== undefined) return trouble;
+  if (problem !== undefined) return problem;
   return wait('WaitingForStart', `The first members are starting. Waiting for ${formatMembersWithCause(members)}.`, {
     lacks: ['started members'],
   });

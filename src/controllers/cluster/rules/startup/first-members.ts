@@ -4,14 +4,17 @@
 import { deepEqual } from '../../../../values/same.ts';
 import { formatShortList } from '../../../../values/sentence.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
+import { volumeSizeForBackup } from '../../assess/growth.ts';
 import { areFirstMembersFinal } from '../../assess/identity.ts';
 import { isReadyToStart, formatMemberNames } from '../../assess/members.ts';
 import { isUnschedulable } from '../../assess/new-members.ts';
 import { isHibernated } from '../../assess/wanted.ts';
 import { bootstrapSettingsOf, type BootstrapSettings } from '../../gates/new-members.ts';
+import { optionalBackupHash, restoreNeededBy } from '../../gates/restore/from-backup.ts';
 import { act, actIfAny, wait, type Rule, type RuleVerdict } from '../../gates/rule.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
+import { latchStep } from '../../steps/claim.ts';
 import type { Bootstrap } from '../../steps/cluster.ts';
 import { unusedMemberNames, createMemberSteps, deleteMemberSteps } from '../../steps/member.ts';
 import { deleteRestorePod } from '../../steps/other-pods.ts';
@@ -29,6 +32,8 @@ export const firstMembersRule: Rule = {
     if (bootstrap === undefined) return createFirstMembers(o);
     return (
       rechooseAfterSpecChange(o, bootstrap) ??
+      startEmptyWithoutBackup(o, bootstrap) ??
+      sizeForBackup(o, bootstrap) ??
       deletePodsOfDeletedClaims(o) ??
       leaveOutUnschedulable(o, bootstrap) ??
       removeUnchosenMembers(o, bootstrap)
@@ -51,8 +56,8 @@ function createFirstMembers(o: Observed): RuleVerdict {
 }
 
 /** A bootstrap record with new names and a new token. Undefined if too few of the names are free. */
-function chooseMembers(o: Observed): Bootstrap | undefined {
-  const wanted = bootstrapSettingsOf(o, o.cluster.spec.bootstrap?.restore);
+function chooseMembers(o: Observed, found: Pick<Bootstrap, 'noBackupIn'> = {}): Bootstrap | undefined {
+  const wanted = { ...bootstrapSettingsOf(o, restoreNeededBy(o, found)), ...found };
   const members = unusedMemberNames(o, wanted.size);
   return members.length < wanted.size ? undefined : { token: o.freshToken, ...wanted, members: [...members] };
 }
@@ -69,11 +74,12 @@ const recordBootstrap = (chosen: Bootstrap, why: string, steps: readonly Step[] 
  * Chooses other first members if the spec has changed. Other members get other names, and another token: none of them can meet an old member. They are
  * created after the old ones are deleted.
  */
-function rechooseAfterSpecChange(o: Observed, { version, size, storage, restore }: Bootstrap): RuleVerdict | undefined {
+function rechooseAfterSpecChange(o: Observed, record: Bootstrap): RuleVerdict | undefined {
+  const { version, size, storage, restore } = record;
   if (
     deepEqual(
       withoutUndefined<BootstrapSettings>({ version, size, storage, restore }),
-      bootstrapSettingsOf(o, o.cluster.spec.bootstrap?.restore),
+      bootstrapSettingsOf(o, restoreNeededBy(o, record)),
     )
   )
     return undefined;
@@ -81,6 +87,25 @@ function rechooseAfterSpecChange(o: Observed, { version, size, storage, restore 
   return chosen === undefined
     ? waitForFreeNames
     : recordBootstrap(chosen, 'The spec has changed before any member started. ');
+}
+
+/** With the policy IfPresent, chooses empty members once the agent has found no backup. The record must fit the spec, so the answer is about its location. */
+function startEmptyWithoutBackup(o: Observed, { members }: Bootstrap): RuleVerdict | undefined {
+  const noBackupIn = optionalBackupHash(o);
+  const pod = o.members.find(({ name }) => name === members[0])?.restorePod;
+  if (noBackupIn === undefined || pod?.reason !== 'NoBackup') return undefined;
+  const bootstrap = chooseMembers(o, { noBackupIn });
+  if (bootstrap === undefined) return waitForFreeNames;
+  return act('StartingEmpty', `The cluster starts empty. ${pod.message}`, [{ kind: 'RecordBootstrap', bootstrap }]);
+}
+
+/** With `storage.maxSize`, notes a larger size if the backup does not fit. That counts as a change of the spec, so any StorageClass will do. */
+function sizeForBackup(o: Observed, { members }: Bootstrap): RuleVerdict | undefined {
+  const first = o.members.find(({ name }) => name === members[0]);
+  const grownSize = volumeSizeForBackup(o, first);
+  if (first === undefined || grownSize === undefined) return undefined;
+  const message = `The backup needs more room. The volumes get ${grownSize}, as \`spec.storage.maxSize\` allows.`;
+  return actIfAny('GrowingVolume', message, latchStep(first, { grownSize }));
 }
 
 /** Deletes the Pods of PVCs that are being deleted: Kubernetes deletes a PVC only after its Pod. The rule `bootstrap` then creates both again. */

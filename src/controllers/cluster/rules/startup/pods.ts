@@ -141,6 +141,8 @@ function createMissingPods(o: Observed) {
       hasCertificates(o, currentTLS(m)) &&
       (areAllMembersScheduled(o) || !isYetToJoin(o, m)),
   );
+  // The canary is last: if Kubernetes refuses its Pod, no later step runs.
+  missing.sort((a, b) => Number(followsSpec(o, a.name)) - Number(followsSpec(o, b.name)));
   const starting = o.members.filter((m) => m.pod?.container.state === 'pending' && startsUnchecked(o, m));
   const steps = [
     ...starting.flatMap((m) => renewTicket(o, m)),

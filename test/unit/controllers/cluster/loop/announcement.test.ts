@@ -8,25 +8,23 @@ import { at, TestEnv, TestOperator } from '../../../../support/loop/loop.ts';
 /** The fake kubelet numbers the containers of a Pod. */
 const startsOf = ({ status }: Pod): number => Number(status?.containerStatuses?.[0]?.containerID?.split('-').at(-1));
 const imageOf = ({ spec }: Pod): string => spec?.containers[0]?.image ?? '';
-const versionsIn = async (ground: TestEnv) => (await ground.cluster()).status?.members?.map(({ version }) => version);
+const versionsIn = async (env: TestEnv) => (await env.cluster()).status?.members?.map(({ version }) => version);
 
 /** Three voters become five, until the status says that a learner waits for its announcement. */
 async function untilOneWaits(
-  ground: TestEnv,
+  env: TestEnv,
   operator: TestOperator,
   electionTimeout = '1s',
   waitsMs = 16_000,
 ): Promise<Pod> {
   const etcd = { electionTimeout, autoCompaction: { mode: 'Periodic', period: '5m' } } as const;
-  await createSettled(ground, { size: 3, version: '3.6.15', etcd, recovery: { replaceAfter: '10s' } });
-  ground.etcd.missAnnouncements(waitsMs / TestEnv.moveMs);
-  await ground.resize(5);
-  const message = async () => (await ground.cluster()).status?.plan?.message ?? '';
-  await reconcileUntil(ground, operator, async () =>
-    (await message()).includes('until etcd has confirmed its address'),
-  );
+  await createSettled(env, { size: 3, version: '3.6.15', etcd, recovery: { replaceAfter: '10s' } });
+  env.etcd.missAnnouncements(waitsMs / TestEnv.moveMs);
+  await env.resize(5);
+  const message = async () => (await env.cluster()).status?.plan?.message ?? '';
+  await reconcileUntil(env, operator, async () => (await message()).includes('until etcd has confirmed its address'));
   const told = await message();
-  const learner = (await listAll(ground, podKind)).find(({ metadata }) => told.includes(metadata?.name ?? ''));
+  const learner = (await listAll(env, podKind)).find(({ metadata }) => told.includes(metadata?.name ?? ''));
   if (learner === undefined) throw new Error(`no Pod for: ${told}`);
   return learner;
 }
@@ -37,12 +35,12 @@ test.each([
 ])(
   'new members that miss their own announcement are neither restarted nor replaced: election timeout %s',
   async (election, waitsMs) => {
-    const ground = new TestEnv();
-    const operator = new TestOperator(ground);
-    const learner = await untilOneWaits(ground, operator, election, waitsMs);
-    await untilSettled(ground, operator);
-    await expectCompleteCluster(ground, 5);
-    const after = await listAll(ground, podKind);
+    const env = new TestEnv();
+    const operator = new TestOperator(env);
+    const learner = await untilOneWaits(env, operator, election, waitsMs);
+    await untilSettled(env, operator);
+    await expectCompleteCluster(env, 5);
+    const after = await listAll(env, podKind);
     expect(after.map(({ metadata }) => metadata?.uid)).toContain(learner.metadata?.uid);
     expect(after.map(startsOf)).toEqual([1, 1, 1, 1, 1]);
     expect(operator.errors).toEqual([]);
@@ -50,7 +48,7 @@ test.each([
 );
 
 /** What the operator 0.1.0 wrote to restart such a learner: the same image with its digest, and the same hash. */
-async function addDigest(ground: TestEnv, pod: Pod): Promise<string> {
+async function addDigest(env: TestEnv, pod: Pod): Promise<string> {
   const image = `${imageOf(pod)}@sha256:${'0'.repeat(64)}`;
   const annotations = {
     'etcdoperator.dev/images': `etcd=${image}`,
@@ -58,7 +56,7 @@ async function addDigest(ground: TestEnv, pod: Pod): Promise<string> {
   };
   const containers = pod.spec?.containers.map((container) => ({ ...container, image })) ?? [];
   const patch = { metadata: { annotations }, spec: { containers } };
-  await ground.others.patch(podKind, { ...at, name: pod.metadata?.name ?? '' }, patch);
+  await env.others.patch(podKind, { ...at, name: pod.metadata?.name ?? '' }, patch);
   return image;
 }
 
@@ -67,24 +65,24 @@ test.each([
   ['while the container starts again', 1],
   ['after the restart', 5],
 ])('a member with a digest from 0.1.0 keeps running, and gets the next version: taken over %s', async (_, moves) => {
-  const ground = new TestEnv();
-  const learner = await untilOneWaits(ground, new TestOperator(ground));
-  const image = await addDigest(ground, learner);
-  for (let i = 0; i < moves; i += 1) await ground.moves();
+  const env = new TestEnv();
+  const learner = await untilOneWaits(env, new TestOperator(env));
+  const image = await addDigest(env, learner);
+  for (let i = 0; i < moves; i += 1) await env.moves();
   const itsPod = async () =>
-    (await listAll(ground, podKind))
+    (await listAll(env, podKind))
       .filter(({ metadata }) => metadata?.uid === learner.metadata?.uid)
       .map((pod) => [startsOf(pod), imageOf(pod)]);
 
-  const operator = new TestOperator(ground);
-  await untilSettled(ground, operator);
-  await expectCompleteCluster(ground, 5);
+  const operator = new TestOperator(env);
+  await untilSettled(env, operator);
+  await expectCompleteCluster(env, 5);
   expect(await itsPod()).toEqual([[2, image]]);
-  expect(await versionsIn(ground)).toEqual(Array.from({ length: 5 }, () => '3.6.15'));
+  expect(await versionsIn(env)).toEqual(Array.from({ length: 5 }, () => '3.6.15'));
 
-  await editSpec(ground, { version: '3.6.16' });
-  await untilSettled(ground, operator);
+  await editSpec(env, { version: '3.6.16' });
+  await untilSettled(env, operator);
   expect(await itsPod()).toEqual([[3, imageOf(learner).replace('3.6.15', '3.6.16')]]);
-  expect(await versionsIn(ground)).toEqual(Array.from({ length: 5 }, () => '3.6.16'));
+  expect(await versionsIn(env)).toEqual(Array.from({ length: 5 }, () => '3.6.16'));
   expect(operator.errors).toEqual([]);
 });

@@ -9,37 +9,37 @@ import { createOperation, isDone, OperationControllerHarness } from '../../../..
 import { exampleSpec } from '../desired/example.ts';
 
 test.each([3_000, 60_000])('each member defragments once, with a clock %i ms behind', async (behind) => {
-  const ground = new TestEnv();
-  await createSettled(ground, { size: 3 });
-  await createOperation(ground, 'now', { type: 'Defragment' });
-  ground.now -= behind;
-  const operator = new TestOperator(ground);
-  const operations = new OperationControllerHarness(ground);
+  const env = new TestEnv();
+  await createSettled(env, { size: 3 });
+  await createOperation(env, 'now', { type: 'Defragment' });
+  env.now -= behind;
+  const operator = new TestOperator(env);
+  const operations = new OperationControllerHarness(env);
   const both = { isStopped: false, pass: () => operator.pass().then(() => operations.pass()) };
-  await reconcileUntil(ground, both, () => isDone(ground, 'now'));
+  await reconcileUntil(env, both, () => isDone(env, 'now'));
   expect(operator.writes.filter((write) => write === 'defragment')).toHaveLength(3);
 });
 
 test('each CA changes once', async () => {
-  const ground = new TestEnv();
+  const env = new TestEnv();
   const spec = exampleSpec({ size: 1, tls: tlsSpec('Require', 'Require') });
-  await ground.others.create(etcdClusters, { metadata: { ...at }, spec });
-  const operator = new TestOperator(ground);
-  const certificates = new CertificateControllerHarness(ground);
-  const operations = new OperationControllerHarness(ground);
+  await env.others.create(etcdClusters, { metadata: { ...at }, spec });
+  const operator = new TestOperator(env);
+  const certificates = new CertificateControllerHarness(env);
+  const operations = new OperationControllerHarness(env);
   const both = withCertificates(operator, certificates);
-  await untilSettled(ground, both);
-  ground.now += 60_000;
+  await untilSettled(env, both);
+  env.now += 60_000;
   certificates.events.length = 0;
-  await createOperation(ground, 'now', { type: 'RotateCertificates' });
-  ground.now -= 1_500;
-  for (let pass = 0; pass < 400 && !(await isDone(ground, 'now')); pass += 1) {
+  await createOperation(env, 'now', { type: 'RotateCertificates' });
+  env.now -= 1_500;
+  for (let pass = 0; pass < 400 && !(await isDone(env, 'now')); pass += 1) {
     await both.pass();
     await operations.pass();
-    await ground.moves();
-    ground.now += 20_000;
+    await env.moves();
+    env.now += 20_000;
   }
-  expect(await isDone(ground, 'now')).toBe(true);
+  expect(await isDone(env, 'now')).toBe(true);
   const created = certificates.events.filter(({ message }) => /created.*CA/.test(message));
   expect(created).toHaveLength(2);
 });

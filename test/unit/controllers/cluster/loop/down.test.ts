@@ -7,42 +7,42 @@ import { TestEnv, TestOperator } from '../../../../support/loop/loop.ts';
 
 const more = { resources: { limits: { memory: '1Gi' } } };
 
-const names = async (ground: TestEnv): Promise<readonly string[]> =>
-  ((await ground.cluster()).status?.members ?? []).map(({ name }) => name);
+const names = async (env: TestEnv): Promise<readonly string[]> =>
+  ((await env.cluster()).status?.members ?? []).map(({ name }) => name);
 
 /** With the changed spec. */
-const renewed = async (ground: TestEnv): Promise<readonly string[]> =>
-  (await listAll(ground, podKind))
+const renewed = async (env: TestEnv): Promise<readonly string[]> =>
+  (await listAll(env, podKind))
     .filter(({ spec }) => spec?.containers[0]?.resources?.limits?.['memory'] === '1Gi')
     .map(({ metadata }) => metadata?.name ?? '');
 
 async function downWithLittleMemory() {
-  const ground = new TestEnv();
-  await createSettled(ground, { size: 3, recovery: { replaceAfter: '2m' } });
-  const { leader } = (await ground.cluster()).status ?? {};
-  const [down = ''] = (await names(ground)).filter((name) => name !== leader);
-  ground.kubelet.crash(down, { message: 'killed', exitCode: 137, reason: 'OOMKilled' });
-  await editSpec(ground, more);
-  const operator = new TestOperator(ground);
-  await reconcileUntil(ground, operator, async () => (await renewed(ground)).length > 0);
-  expect(await renewed(ground)).toEqual([down]);
-  return { ground, operator, down, before: await names(ground) };
+  const env = new TestEnv();
+  await createSettled(env, { size: 3, recovery: { replaceAfter: '2m' } });
+  const { leader } = (await env.cluster()).status ?? {};
+  const [down = ''] = (await names(env)).filter((name) => name !== leader);
+  env.kubelet.crash(down, { message: 'killed', exitCode: 137, reason: 'OOMKilled' });
+  await editSpec(env, more);
+  const operator = new TestOperator(env);
+  await reconcileUntil(env, operator, async () => (await renewed(env)).length > 0);
+  expect(await renewed(env)).toEqual([down]);
+  return { env, operator, down, before: await names(env) };
 }
 
 test('the member works with more memory, and the others follow', async () => {
-  const { ground, operator, down, before } = await downWithLittleMemory();
-  ground.kubelet.mend(down);
-  await reconcileUntil(ground, operator, () => isSettled(ground));
-  expect([await names(ground), (await renewed(ground)).toSorted(), operator.errors]).toEqual([before, before, []]);
-  await expectCompleteCluster(ground, 3);
+  const { env, operator, down, before } = await downWithLittleMemory();
+  env.kubelet.mend(down);
+  await reconcileUntil(env, operator, () => isSettled(env));
+  expect([await names(env), (await renewed(env)).toSorted(), operator.errors]).toEqual([before, before, []]);
+  await expectCompleteCluster(env, 3);
 });
 
 test('where more memory does not help, the member is replaced, and the others follow', async () => {
-  const { ground, operator, down, before } = await downWithLittleMemory();
-  await reconcileUntil(ground, operator, () => isSettled(ground));
-  const after = await names(ground);
+  const { env, operator, down, before } = await downWithLittleMemory();
+  await reconcileUntil(env, operator, () => isSettled(env));
+  const after = await names(env);
   expect(after).not.toContain(down);
   expect(after.filter((name) => before.includes(name))).toHaveLength(2);
-  expect([(await renewed(ground)).toSorted(), operator.errors]).toEqual([after, []]);
-  await expectCompleteCluster(ground, 3);
+  expect([(await renewed(env)).toSorted(), operator.errors]).toEqual([after, []]);
+  await expectCompleteCluster(env, 3);
 });

@@ -26,27 +26,23 @@ const repository = 'mirror.example/etcd';
 
 /** Two of three volumes are lost, and an EtcdOperation asks for the recovery. */
 async function lose(changes: object = {}, version = early): Promise<TestEnv> {
-  const ground = new TestEnv();
-  ground.kubelet.nodes = 4;
-  await addOperatorPod(ground);
-  await createSettled(ground, { size: 3, version, image: { repository, pullPolicy: 'IfNotPresent' } });
-  await editSpec(ground, changes);
-  const { members = [], clusterID = '' } = (await ground.cluster()).status ?? {};
+  const env = new TestEnv();
+  env.kubelet.nodes = 4;
+  await addOperatorPod(env);
+  await createSettled(env, { size: 3, version, image: { repository, pullPolicy: 'IfNotPresent' } });
+  await editSpec(env, changes);
+  const { members = [], clusterID = '' } = (await env.cluster()).status ?? {};
   for (const { name } of members.slice(0, 2)) {
-    ground.others.remove(claimKind, { ...at, name });
-    ground.others.remove(podKind, { ...at, name });
+    env.others.remove(claimKind, { ...at, name });
+    env.others.remove(podKind, { ...at, name });
   }
-  await reconcileUntil(
-    ground,
-    new TestOperator(ground),
-    async () => (await ground.cluster()).status?.quorumLoss !== undefined,
-  );
-  await createOperation(ground, 'go-on', { type: 'RecoverQuorum', clusterID });
-  return ground;
+  await reconcileUntil(env, new TestOperator(env), async () => (await env.cluster()).status?.quorumLoss !== undefined);
+  await createOperation(env, 'go-on', { type: 'RecoverQuorum', clusterID });
+  return env;
 }
 
 const toolOf = ({ spec }: Pod) => spec?.initContainers?.find(({ name }) => name === 'restore');
-const podsOf = async (ground: TestEnv) => (await ground.others.list(podKind, { namespace: at.namespace })).items;
+const podsOf = async (env: TestEnv) => (await env.others.list(podKind, { namespace: at.namespace })).items;
 
 /** The CRD refuses any other change of `bootstrap`, and the fake does not know its rules. */
 function expectAllowed(before: EtcdClusterStatus | undefined, now: EtcdClusterStatus | undefined): void {
@@ -54,23 +50,23 @@ function expectAllowed(before: EtcdClusterStatus | undefined, now: EtcdClusterSt
 }
 
 /** `tool`: the image that has restored the data. `members`: each image that a new member ever had. */
-async function recovered(ground: TestEnv, operator = new TestOperator(ground)) {
-  const old = new Set((await podsOf(ground)).map(({ metadata }) => metadata?.uid));
+async function recovered(env: TestEnv, operator = new TestOperator(env)) {
+  const old = new Set((await podsOf(env)).map(({ metadata }) => metadata?.uid));
   const members = new Set<string | undefined>();
   let tool: ReturnType<typeof toolOf>;
-  let before = (await ground.cluster()).status;
-  await reconcileUntil(ground, withOperations(operator, new OperationControllerHarness(ground)), async () => {
-    const { status } = await ground.cluster();
+  let before = (await env.cluster()).status;
+  await reconcileUntil(env, withOperations(operator, new OperationControllerHarness(env)), async () => {
+    const { status } = await env.cluster();
     expectAllowed(before, status);
     before = status;
-    for (const pod of await podsOf(ground)) {
+    for (const pod of await podsOf(env)) {
       if (isRestorePod(pod)) tool = toolOf(pod);
       else if (!old.has(pod.metadata?.uid)) members.add(pod.spec?.containers[0]?.image);
     }
-    return (await operationOf(ground, 'go-on'))?.status?.completionTime !== undefined;
+    return (await operationOf(env, 'go-on'))?.status?.completionTime !== undefined;
   });
-  const { result, message = '' } = (await operationOf(ground, 'go-on'))?.status ?? {};
-  expect([result, (await ground.cluster()).status?.size]).toEqual(['Succeeded', 3]);
+  const { result, message = '' } = (await operationOf(env, 'go-on'))?.status ?? {};
+  expect([result, (await env.cluster()).status?.size]).toEqual(['Succeeded', 3]);
   const jumps = tool?.args?.some((arg) => arg.startsWith('--bump-revision'));
   return { tool: tool?.image, members: [...members], jumps, warns: message.includes('restart the clients') };
 }
@@ -100,38 +96,34 @@ test('a patch that can skip revisions recovers its own data', async () => {
 
 /** Until the status names the image. */
 async function withoutNewest(changes: object = {}, reason = 'ImagePullBackOff'): Promise<TestEnv> {
-  const ground = await lose(changes);
-  ground.kubelet.images.is(image(newest), { reason, message: 'not found' });
-  const all = withOperations(new TestOperator(ground), new OperationControllerHarness(ground));
+  const env = await lose(changes);
+  env.kubelet.images.is(image(newest), { reason, message: 'not found' });
+  const all = withOperations(new TestOperator(env), new OperationControllerHarness(env));
   await reconcileUntil(
-    ground,
+    env,
     all,
-    async () => (await ground.cluster()).status?.plan?.message.includes(image(newest)) === true,
+    async () => (await env.cluster()).status?.plan?.message.includes(image(newest)) === true,
   );
-  return ground;
+  return env;
 }
 
 test.each(['ImagePullBackOff', 'ErrImageNeverPull'])(
   '%s: the status names the image and the ways out, and then the early patch does the work',
   async (reason) => {
-    const ground = await withoutNewest({}, reason);
-    const { next, action } = (await ground.cluster()).status?.plan ?? {};
+    const env = await withoutNewest({}, reason);
+    const { next, action } = (await env.cluster()).status?.plan ?? {};
     expect([next, action]).toEqual([expect.stringContaining(early), expect.stringContaining('spec.version')]);
-    expect(await recovered(ground)).toEqual(notJumped(early));
+    expect(await recovered(env)).toEqual(notJumped(early));
   },
 );
 
 test('on the way back to the early patch, the status blames no edit of the spec', async () => {
-  const ground = await withoutNewest();
+  const env = await withoutNewest();
   const said = new Set<string | undefined>();
-  await reconcileUntil(
-    ground,
-    withOperations(new TestOperator(ground), new OperationControllerHarness(ground)),
-    async () => {
-      said.add((await ground.cluster()).status?.plan?.message);
-      return (await podsOf(ground)).some((pod) => isRestorePod(pod) && toolOf(pod)?.image === image(early));
-    },
-  );
+  await reconcileUntil(env, withOperations(new TestOperator(env), new OperationControllerHarness(env)), async () => {
+    said.add((await env.cluster()).status?.plan?.message);
+    return (await podsOf(env)).some((pod) => isRestorePod(pod) && toolOf(pod)?.image === image(early));
+  });
   expect([...said].join('\n')).not.toContain('spec has changed');
 });
 
@@ -139,24 +131,24 @@ test('the way back to the early patch ends there, wherever the operator stops', 
   const whole = await withoutNewest({ version: null });
   const { operator, left } = captureInterruptions(whole, 'before');
   expect(await recovered(whole, operator)).toEqual(notJumped(early));
-  for (const { ground } of left.slice(0, 8)) expect(await recovered(ground)).toEqual(notJumped(early));
+  for (const { env } of left.slice(0, 8)) expect(await recovered(env)).toEqual(notJumped(early));
 });
 
 test.each([
   ['another patch', { version: '3.4.30' }, jumped('3.4.30', '3.4.30')],
   ['another registry', { image: { repository: 'other/etcd' } }, { tool: `other/etcd:v${newest}`, jumps: true }],
 ])('%s in the spec brings the jump while the image is missing', async (_, changes, expected) => {
-  const ground = await withoutNewest();
-  await editSpec(ground, changes);
-  expect(await recovered(ground)).toMatchObject(expected);
+  const env = await withoutNewest();
+  await editSpec(env, changes);
+  expect(await recovered(env)).toMatchObject(expected);
 });
 
 test('a policy refuses the image, so the early patch does the work', async () => {
-  const ground = await lose();
-  const operator = new TestOperator(ground, async (write, go) => {
-    const isNewest = (await ground.cluster()).status?.bootstrap?.version === newest;
+  const env = await lose();
+  const operator = new TestOperator(env, async (write, go) => {
+    const isNewest = (await env.cluster()).status?.bootstrap?.version === newest;
     if (isNewest && write === 'create Pod') throw new KubeError('Forbidden', `${image(newest)} is not signed`);
     return go();
   });
-  expect(await recovered(ground, operator)).toEqual(notJumped(early));
+  expect(await recovered(env, operator)).toEqual(notJumped(early));
 });

@@ -32,7 +32,7 @@ const spec = { login: 'Password', permissions: [{ access: 'Read', prefix: '/x/' 
 >[2];
 
 let start: TestEnv;
-let ground: TestEnv;
+let env: TestEnv;
 let operator: TestOperator;
 
 beforeAll(async () => {
@@ -40,67 +40,65 @@ beforeAll(async () => {
 });
 
 beforeEach(() => {
-  ground = new TestEnv(start);
-  operator = new TestOperator(ground);
+  env = new TestEnv(start);
+  operator = new TestOperator(env);
 });
 
-const quiet = () => untilQuiet(ground, operator);
+const quiet = () => untilQuiet(env, operator);
 
 /** The passwords with which the user gets its keys. */
 async function working(): Promise<readonly (string | undefined)[]> {
-  const users = Object.entries(await permissionsByUser(ground)).filter(([, rights]) => rights.join() === 'Read /x/');
-  return (await Promise.all(users.map(([user]) => passwordOf(ground, user)))).sort((a = '', b = '') =>
-    a < b ? -1 : 1,
-  );
+  const users = Object.entries(await permissionsByUser(env)).filter(([, rights]) => rights.join() === 'Read /x/');
+  return (await Promise.all(users.map(([user]) => passwordOf(env, user)))).sort((a = '', b = '') => (a < b ? -1 : 1));
 }
 
 /** The Secret gets the login, and the status says so. */
 async function shown(): Promise<string> {
   await quiet();
-  const { username, password } = await credentialsOf(ground, key);
-  await setStatus(ground, key, { username, login: 'Password' });
+  const { username, password } = await credentialsOf(env, key);
+  await setStatus(env, key, { username, login: 'Password' });
   await quiet();
   return password;
 }
 
-const first = () => addUser(ground, key, spec).then(shown);
-const replaced = (replacements: number) => setStatus(ground, key, { replacements }).then(shown);
+const first = () => addUser(env, key, spec).then(shown);
+const replaced = (replacements: number) => setStatus(env, key, { replacements }).then(shown);
 
 test('etcd has the password that follows from the seed, and no plan, status or note has either', async () => {
   const password = await first();
   expect(await working()).toEqual([password]);
-  const seed = await ground.others.get(secretKind, seedRef);
-  const text = JSON.stringify([operator.memory.observed('prod/shop'), operator.events, await notesOf(ground)]);
+  const seed = await env.others.get(secretKind, seedRef);
+  const text = JSON.stringify([operator.memory.observed('prod/shop'), operator.events, await notesOf(env)]);
   expect([findLeakedSecrets(text, [seed]), text.includes(password)]).toEqual([[], false]);
   expect(seed.metadata?.ownerReferences).toEqual(
-    (await ground.others.get(configMapKind, grantsRef)).metadata?.ownerReferences,
+    (await env.others.get(configMapKind, grantsRef)).metadata?.ownerReferences,
   );
 });
 
 test('the old password works until an hour after the Secret has the new one', async () => {
   const old = await first();
-  await setStatus(ground, key, { replacements: 1 });
+  await setStatus(env, key, { replacements: 1 });
   await quiet();
-  ground.now += 2 * passwordOverlapMs;
+  env.now += 2 * passwordOverlapMs;
   const next = await shown();
-  expect((await credentialsOf(ground, key)).username).toBe('app.alternate');
-  ground.now += passwordOverlapMs - 60_000;
+  expect((await credentialsOf(env, key)).username).toBe('app.alternate');
+  env.now += passwordOverlapMs - 60_000;
   await quiet();
   expect(await working()).toEqual([old, next].sort());
-  ground.now += 60_000;
+  env.now += 60_000;
   await quiet();
   expect(await working()).toEqual([next]);
 });
 
 test('a further replacement ends the oldest password at once, but never the one in the Secret', async () => {
   const oldest = await first();
-  await setStatus(ground, key, { replacements: 1 });
+  await setStatus(env, key, { replacements: 1 });
   await quiet();
-  const second = await credentialsOf(ground, key);
-  await setStatus(ground, key, { replacements: 2 });
+  const second = await credentialsOf(env, key);
+  await setStatus(env, key, { replacements: 2 });
   await quiet();
   expect(await working()).toEqual([oldest, second.password].sort());
-  await setStatus(ground, key, { username: second.username });
+  await setStatus(env, key, { username: second.username });
   const third = await shown();
   expect(await working()).toEqual([second.password, third].sort());
   expect(third).not.toBe(oldest);
@@ -108,108 +106,99 @@ test('a further replacement ends the oldest password at once, but never the one 
 
 test('after the seed is deleted, the next turn begins', async () => {
   const old = await first();
-  ground.others.remove(secretKind, seedRef);
+  env.others.remove(secretKind, seedRef);
   const next = await shown();
   expect([await working(), next === old]).toEqual([[old, next].sort(), false]);
 });
 
 test('no password follows from a seed that is too short', async () => {
-  await putSecret(ground, seedRef.name, { seed: '' });
-  await addUser(ground, key, spec);
+  await putSecret(env, seedRef.name, { seed: '' });
+  await addUser(env, key, spec);
   await quiet();
-  expect([await permissionsByUser(ground), await warningsOf(ground)]).toMatchObject([
-    {},
-    [{ reason: 'UsersNotUpdated' }],
-  ]);
-  expect(await accountsIn(ground)).toEqual([]);
+  expect([await permissionsByUser(env), await warningsOf(env)]).toMatchObject([{}, [{ reason: 'UsersNotUpdated' }]]);
+  expect(await accountsIn(env)).toEqual([]);
 });
 
 test('a seed that Kubernetes refuses holds up no user with a certificate', async () => {
-  ground.kube.forbid('create', 'Secret');
-  await addUser(ground, key, spec);
-  await addUser(ground, 'team-a/web');
+  env.kube.forbid('create', 'Secret');
+  await addUser(env, key, spec);
+  await addUser(env, 'team-a/web');
   await quiet();
-  expect(Object.keys(await permissionsByUser(ground))).toEqual(['team-a_web']);
+  expect(Object.keys(await permissionsByUser(env))).toEqual(['team-a_web']);
 });
 
 test('without the notes, the password in the Secret stays, and a replaced one does not return', async () => {
   await first();
   const current = await replaced(1);
-  ground.others.remove(configMapKind, grantsRef);
+  env.others.remove(configMapKind, grantsRef);
   expect([await shown(), await working()]).toEqual([current, [current]]);
 });
 
 async function recoverQuorum(): Promise<void> {
-  const { clusterID = '', members = [] } = (await ground.cluster()).status ?? {};
+  const { clusterID = '', members = [] } = (await env.cluster()).status ?? {};
   for (const { name } of members.slice(0, 2)) {
-    ground.others.remove(claimKind, { ...at, name });
-    ground.others.remove(podKind, { ...at, name });
+    env.others.remove(claimKind, { ...at, name });
+    env.others.remove(podKind, { ...at, name });
   }
-  const secure = withCertificates(operator, new CertificateControllerHarness(ground));
-  const operations = new OperationControllerHarness(ground);
-  await reconcileUntil(ground, secure, async () => (await ground.cluster()).status?.quorumLoss?.lost.length === 2);
-  await createOperation(ground, 'go-on', { type: 'RecoverQuorum', clusterID });
-  await reconcileUntil(ground, { isStopped: false, pass: () => secure.pass().then(() => operations.pass()) }, () =>
-    isDone(ground, 'go-on'),
+  const secure = withCertificates(operator, new CertificateControllerHarness(env));
+  const operations = new OperationControllerHarness(env);
+  await reconcileUntil(env, secure, async () => (await env.cluster()).status?.quorumLoss?.lost.length === 2);
+  await createOperation(env, 'go-on', { type: 'RecoverQuorum', clusterID });
+  await reconcileUntil(env, { isStopped: false, pass: () => secure.pass().then(() => operations.pass()) }, () =>
+    isDone(env, 'go-on'),
   );
 }
 
 test('in a new etcd cluster, the same passwords are set again', async () => {
-  ground.kubelet.nodes = 4;
-  await addOperatorPod(ground);
+  env.kubelet.nodes = 4;
+  await addOperatorPod(env);
   const both = [await first(), await replaced(1)].sort();
   for (const user of ['app', 'app.alternate'])
-    await ground.etcd.setPassword(await anyMember(ground), user, btoa('of the snapshot'));
-  await ground.moves();
+    await env.etcd.setPassword(await anyMember(env), user, btoa('of the snapshot'));
+  await env.moves();
   await recoverQuorum();
   await quiet();
-  expect([await working(), (await notesOf(ground))?.clusterID]).toEqual([
-    both,
-    (await ground.cluster()).status?.clusterID,
-  ]);
-  const owners = (await ground.others.get(secretKind, seedRef)).metadata?.ownerReferences?.map(({ name }) => name);
-  expect(owners).toEqual(
-    expect.arrayContaining(((await ground.cluster()).status?.members ?? []).map(({ name }) => name)),
-  );
+  expect([await working(), (await notesOf(env))?.clusterID]).toEqual([both, (await env.cluster()).status?.clusterID]);
+  const owners = (await env.others.get(secretKind, seedRef)).metadata?.ownerReferences?.map(({ name }) => name);
+  expect(owners).toEqual(expect.arrayContaining(((await env.cluster()).status?.members ?? []).map(({ name }) => name)));
 }, 60_000);
 
 /** Kills the operator after each write of the change. `check` runs on what is left, and `end` after a new operator has finished. */
 async function killedAnywhere(check: () => Promise<void>, end: () => Promise<void>): Promise<void> {
-  const before = ground;
+  const before = env;
   for (let n = 1, isStopped = true; isStopped; n += 1) {
-    ground = new TestEnv(before);
-    const killed = new TestOperator(ground, stopAtWrite(n, 'after'));
-    await untilQuiet(ground, killed);
+    env = new TestEnv(before);
+    const killed = new TestOperator(env, stopAtWrite(n, 'after'));
+    await untilQuiet(env, killed);
     ({ isStopped } = killed);
     await check();
-    operator = new TestOperator(ground);
+    operator = new TestOperator(env);
     await end();
-    expect(ground.etcd.violations).toEqual([]);
+    expect(env.etcd.violations).toEqual([]);
   }
 }
 
 async function expectGivenWorks(): Promise<void> {
-  if ((await grantOf(ground, key))?.given !== undefined)
-    expect(await working()).toContain((await credentialsOf(ground, key)).password);
+  if ((await grantOf(env, key))?.given !== undefined)
+    expect(await working()).toContain((await credentialsOf(env, key)).password);
 }
 
 test('killed anywhere, the operator finishes a new user, and calls nothing given too early', async () => {
-  await addUser(ground, key, spec);
+  await addUser(env, key, spec);
   await killedAnywhere(expectGivenWorks, async () => expect([await shown()]).toEqual(await working()));
 }, 60_000);
 
 test('killed anywhere, the operator leaves nothing of an EtcdUser that is deleted meanwhile', async () => {
-  await addUser(ground, key, spec);
+  await addUser(env, key, spec);
   await killedAnywhere(
-    async () => removeUser(ground, key),
-    () =>
-      quiet().then(async () => expect([await permissionsByUser(ground), await accountsIn(ground)]).toEqual([{}, []])),
+    async () => removeUser(env, key),
+    () => quiet().then(async () => expect([await permissionsByUser(env), await accountsIn(env)]).toEqual([{}, []])),
   );
 }, 60_000);
 
 test('killed anywhere in a replacement, the password in the Secret always works', async () => {
   const old = await first();
-  await setStatus(ground, key, { replacements: 1 });
+  await setStatus(env, key, { replacements: 1 });
   await killedAnywhere(
     () => expectGivenWorks().then(async () => expect(await working()).toContain(old)),
     async () => expect([old, await shown()].sort()).toEqual(await working()),
@@ -218,9 +207,9 @@ test('killed anywhere in a replacement, the password in the Secret always works'
 
 test('killed anywhere, the operator finishes a change of the name', async () => {
   await first();
-  await editUser(ground, key, { name: 'new' });
+  await editUser(env, key, { name: 'new' });
   await killedAnywhere(
-    async () => expect((await notesOf(ground))?.grants).toHaveLength(1),
-    () => quiet().then(async () => expect(await permissionsByUser(ground)).toEqual({ new: ['Read /x/'] })),
+    async () => expect((await notesOf(env))?.grants).toHaveLength(1),
+    () => quiet().then(async () => expect(await permissionsByUser(env)).toEqual({ new: ['Read /x/'] })),
   );
 }, 60_000);

@@ -4,28 +4,28 @@ import { accountsIn, addUser, delegatingCluster, untilQuiet } from '../../../../
 import { TestOperator, type TestEnv } from '../../../../support/loop/loop.ts';
 
 /** The names in the questions to etcd, and the requests to Kubernetes, of ten passes that each read everything. */
-async function priceOfPasses(ground: TestEnv, operator: TestOperator) {
-  await untilQuiet(ground, operator);
-  const { authentication } = ground.etcd;
+async function priceOfPasses(env: TestEnv, operator: TestOperator) {
+  await untilQuiet(env, operator);
+  const { authentication } = env.etcd;
   let names = 0;
   const counting: typeof authentication = (to, asked) => {
     names += asked.users.length;
     return authentication(to, asked);
   };
-  Object.assign(ground.etcd, { authentication: counting });
-  const count = () => (ground.kube.calls.get ?? 0) + (ground.kube.calls.list ?? 0);
+  Object.assign(env.etcd, { authentication: counting });
+  const count = () => (env.kube.calls.get ?? 0) + (env.kube.calls.list ?? 0);
   const before = count();
   for (let n = 0; n < 10; n += 1) await operator.pass();
-  Object.assign(ground.etcd, { authentication });
+  Object.assign(env.etcd, { authentication });
   return { names, requests: count() - before };
 }
 
 test('40 settled users cost one list in a pass, and without EtcdUsers there is none', async () => {
-  const ground = await delegatingCluster();
-  const operator = new TestOperator(ground);
-  const none = await priceOfPasses(ground, operator);
+  const env = await delegatingCluster();
+  const operator = new TestOperator(env);
+  const none = await priceOfPasses(env, operator);
   expect(operator.memory.observed('prod/shop')).not.toHaveProperty('grants');
-  for (let n = 0; n < 40; n += 1) await addUser(ground, `team-${String(n)}/web`);
-  expect(await priceOfPasses(ground, operator)).toEqual({ names: none.names, requests: none.requests + 10 });
-  expect(await accountsIn(ground)).toHaveLength(40);
+  for (let n = 0; n < 40; n += 1) await addUser(env, `team-${String(n)}/web`);
+  expect(await priceOfPasses(env, operator)).toEqual({ names: none.names, requests: none.requests + 10 });
+  expect(await accountsIn(env)).toHaveLength(40);
 }, 120_000);

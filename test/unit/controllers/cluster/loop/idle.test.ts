@@ -16,30 +16,30 @@ import type { SpecChanges } from '../desired/example.ts';
 const plain = { size: 3 };
 
 const settledOnce = memoizeByObject(async (changes: SpecChanges): Promise<TestEnv> => {
-  const ground = new TestEnv();
-  await putPassword(ground, 'first-password');
-  await createCluster(ground, changes);
-  await untilSettled(ground, withCertificates(new TestOperator(ground), new CertificateControllerHarness(ground)));
-  return ground;
+  const env = new TestEnv();
+  await putPassword(env, 'first-password');
+  await createCluster(env, changes);
+  await untilSettled(env, withCertificates(new TestOperator(env), new CertificateControllerHarness(env)));
+  return env;
 });
 
 /** An operator that has looked after a settled cluster for minutes. */
 class Rest {
-  readonly ground: TestEnv;
+  readonly env: TestEnv;
   /** Calls to these addresses last until their deadline. */
   readonly hanging = new Set<string>();
   readonly asked: string[] = [];
   readonly operator: TestOperator;
 
   constructor(from: TestEnv) {
-    this.ground = new TestEnv(from);
-    this.operator = new TestOperator(this.ground, undefined, { hears: true, etcd: () => this.#etcd() });
+    this.env = new TestEnv(from);
+    this.operator = new TestOperator(this.env, undefined, { hears: true, etcd: () => this.#etcd() });
   }
 
   static async of(changes: SpecChanges = plain, pulses = 0): Promise<Rest> {
     const rest = new Rest(await settledOnce(changes));
     await rest.lasts(130);
-    await rest.secondsUntil(async () => rest.#observedAt() === rest.ground.now);
+    await rest.secondsUntil(async () => rest.#observedAt() === rest.env.now);
     await rest.lasts(5 * pulses);
     return rest;
   }
@@ -49,11 +49,11 @@ class Rest {
   }
 
   #etcd(): Etcd {
-    const { etcd } = this.ground;
+    const { etcd } = this.env;
     const timed = async <T>(name: string, { host }: Endpoint, ms: number, call: () => Promise<T>): Promise<T> => {
       this.asked.push(name);
       if (!this.hanging.has(host)) return call();
-      this.ground.now += ms;
+      this.env.now += ms;
       throw new EtcdError('DeadlineExceeded', `${name} at ${host}: no answer within the deadline`);
     };
     return {
@@ -70,25 +70,25 @@ class Rest {
 
   /** One pass, at the time that the last one has asked for. No kubelet reports anything. */
   async next(): Promise<void> {
-    this.ground.now += this.operator.nextMs ?? 0;
-    this.ground.etcd.tick();
+    this.env.now += this.operator.nextMs ?? 0;
+    this.env.etcd.tick();
     await this.operator.pass();
   }
 
   async secondsUntil(isSo: () => Promise<boolean>): Promise<number> {
-    const start = this.ground.now;
+    const start = this.env.now;
     for (let passes = 0; passes < 1_000; passes += 1) {
       await this.next();
-      if (await isSo()) return (this.ground.now - start) / 1000;
+      if (await isSo()) return (this.env.now - start) / 1000;
     }
     throw new Error('never so');
   }
 
   /** Resolves to the number of observations in this time. */
   async lasts(seconds: number): Promise<number> {
-    const end = this.ground.now + seconds * 1000;
+    const end = this.env.now + seconds * 1000;
     const times = new Set([this.#observedAt()]);
-    while (this.ground.now < end) {
+    while (this.env.now < end) {
       await this.next();
       times.add(this.#observedAt());
     }
@@ -96,12 +96,12 @@ class Rest {
   }
 
   async status() {
-    return (await this.ground.cluster()).status;
+    return (await this.env.cluster()).status;
   }
 
   async member(index: number) {
     const { name = '', id = '', leader } = (await this.status())?.members?.[index] ?? {};
-    const host = this.ground.kubelet.addressOf(name);
+    const host = this.env.kubelet.addressOf(name);
     return { name, host, id: BigInt(`0x${id}`), leader, to: { host, serverName: host } };
   }
 
@@ -115,17 +115,17 @@ const secure = { size: 3, tls: tlsSpec('Require', 'Disabled'), auth: authSpec() 
 describe('a minute of rest', () => {
   test('costs one observation, one call to each member every 5 s, and no request to Kubernetes', async () => {
     const rest = await Rest.of();
-    const calls = { ...rest.ground.kube.calls };
+    const calls = { ...rest.env.kube.calls };
     const asked = rest.asked.length;
     expect(await rest.lasts(60)).toBe(1);
     expect(rest.asked.length - asked).toBe(11 * 3 + 6 + 1);
-    expect(rest.ground.kube.calls).toEqual(calls);
+    expect(rest.env.kube.calls).toEqual(calls);
   });
 
   test('keeps the Pods packed, and has them whole for the next observation', async () => {
-    const { operator, ground } = await Rest.of();
-    const { reads } = operator.memory.beginObservation('prod/shop', ground.now);
-    const { items } = await ground.kube.list(podKind, { namespace: 'prod' });
+    const { operator, env } = await Rest.of();
+    const { reads } = operator.memory.beginObservation('prod/shop', env.now);
+    const { items } = await env.kube.list(podKind, { namespace: 'prod' });
     expect(reads?.pods).toEqual(items.map(withoutManagedFields));
     expect(reads?.pods).not.toBe(reads?.pods);
   });
@@ -144,7 +144,7 @@ describe('a minute of rest', () => {
     const { to } = await rest.member(0);
     let observations = 0;
     for (let n = 0; n < 12; n += 1) {
-      await rest.ground.etcd.write(to, `key-${String(n)}`);
+      await rest.env.etcd.write(to, `key-${String(n)}`);
       observations += await rest.lasts(5);
     }
     expect(observations).toBe(1);
@@ -154,8 +154,7 @@ describe('a minute of rest', () => {
 describe('on a replica with many clusters', () => {
   async function among(clusters: number, pulses = 1): Promise<Rest> {
     const rest = await Rest.of();
-    for (let n = 1; n < clusters; n += 1)
-      rest.operator.memory.beginObservation(`team-${String(n)}/etcd`, rest.ground.now);
+    for (let n = 1; n < clusters; n += 1) rest.operator.memory.beginObservation(`team-${String(n)}/etcd`, rest.env.now);
     for (let n = 0; n < pulses; n += 1) await rest.next();
     return rest;
   }
@@ -181,7 +180,7 @@ describe('on a replica with many clusters', () => {
 describe.each([0, 1, 2])('after a long rest and %d pulses', (pulses) => {
   test.each([0, 1, 2])('the status has killed member %d after 5 s', async (index) => {
     const rest = await Rest.of(plain, pulses);
-    rest.ground.etcd.stop((await rest.member(index)).host);
+    rest.env.etcd.stop((await rest.member(index)).host);
     expect(await rest.secondsUntil(() => rest.isUnhealthy(index))).toBeLessThanOrEqual(5);
   });
 
@@ -193,7 +192,7 @@ describe.each([0, 1, 2])('after a long rest and %d pulses', (pulses) => {
 
   test('the status has a member that is cut off from the others after 5 s', async () => {
     const rest = await Rest.of(plain, pulses);
-    rest.ground.etcd.cutOff((await rest.member(1)).host);
+    rest.env.etcd.cutOff((await rest.member(1)).host);
     expect(await rest.secondsUntil(() => rest.isUnhealthy(1))).toBe(5);
   });
 
@@ -202,20 +201,20 @@ describe.each([0, 1, 2])('after a long rest and %d pulses', (pulses) => {
     const all = await Promise.all([0, 1, 2].map((index) => rest.member(index)));
     const from = all.find(({ leader }) => leader);
     const to = all.find(({ leader }) => !leader);
-    await rest.ground.etcd.moveLeader(from?.to ?? { host: '', serverName: '' }, to?.id ?? 0n);
+    await rest.env.etcd.moveLeader(from?.to ?? { host: '', serverName: '' }, to?.id ?? 0n);
     expect(await rest.secondsUntil(async () => (await rest.status())?.leader === to?.name)).toBe(5);
   });
 
   test('the status has an alarm after 5 s', async () => {
     const rest = await Rest.of(plain, pulses);
     const { host, id } = await rest.member(1);
-    rest.ground.etcd.raiseAlarm(host, { type: 'NOSPACE', memberID: id });
+    rest.env.etcd.raiseAlarm(host, { type: 'NOSPACE', memberID: id });
     expect(await rest.secondsUntil(async () => (await rest.status())?.alarms !== undefined)).toBe(5);
   });
 
   test.each([1, 3])('the status has a learner that somebody adds to %d members after 5 s', async (size) => {
     const rest = await Rest.of({ size }, pulses);
-    await rest.ground.etcd.addLearner((await rest.member(0)).to, 'http://stranger:2380');
+    await rest.env.etcd.addLearner((await rest.member(0)).to, 'http://stranger:2380');
     expect(await rest.secondsUntil(async () => (await rest.status())?.plan?.kind !== 'Settled')).toBe(5);
   });
 });
@@ -223,13 +222,13 @@ describe.each([0, 1, 2])('after a long rest and %d pulses', (pulses) => {
 test('the status has a database that has grown after 5 s', async () => {
   const rest = await Rest.of();
   const before = (await rest.status())?.dbSize;
-  for (const index of [0, 1, 2]) rest.ground.etcd.bloat((await rest.member(index)).host);
+  for (const index of [0, 1, 2]) rest.env.etcd.bloat((await rest.member(index)).host);
   expect(await rest.secondsUntil(async () => (await rest.status())?.dbSize !== before)).toBe(5);
 });
 
 test('an edit ends the rest', async () => {
   const rest = await Rest.of();
-  await editSpec(rest.ground, { size: 5 });
+  await editSpec(rest.env, { size: 5 });
   await rest.operator.pass();
   expect((await rest.status())?.wantedSize).toBe(5);
 });
@@ -242,23 +241,21 @@ test('a gap in a watch ends the rest', async () => {
 
 test('a new password reaches etcd within 30 s', async () => {
   const rest = await Rest.of(secure);
-  await putPassword(rest.ground, 'second-password');
+  await putPassword(rest.env, 'second-password');
   // No watch reports a Secret.
-  await rest.ground.hasChanged();
-  const before = await passwordOf(rest.ground, 'app');
-  expect(await rest.secondsUntil(async () => (await passwordOf(rest.ground, 'app')) !== before)).toBeLessThanOrEqual(
-    30,
-  );
+  await rest.env.hasChanged();
+  const before = await passwordOf(rest.env, 'app');
+  expect(await rest.secondsUntil(async () => (await passwordOf(rest.env, 'app')) !== before)).toBeLessThanOrEqual(30);
 });
 
 test('a rollout that rests until its window begins on time', async () => {
   const rest = await Rest.of();
   const windows = [{ schedule: '0 1 * * *', duration: '1h' }];
-  await editSpec(rest.ground, { etcd: { snapshotCount: 20_000 }, maintenance: { windows } });
+  await editSpec(rest.env, { etcd: { snapshotCount: 20_000 }, maintenance: { windows } });
   await rest.lasts(35);
   expect(await rest.lasts(120)).toBeLessThanOrEqual(4);
   await rest.secondsUntil(async () => (await rest.status())?.plan?.reason !== 'WaitingForWindow');
-  expect(rest.ground.now - Date.parse('2026-01-01T01:00:00Z')).toBeLessThan(5_000);
+  expect(rest.env.now - Date.parse('2026-01-01T01:00:00Z')).toBeLessThan(5_000);
 });
 
 test.each<[string, Kind<KubeObject>]>([
@@ -266,10 +263,10 @@ test.each<[string, Kind<KubeObject>]>([
   ['Service', serviceKind],
 ])('a paused cluster does not rest while no watch reports its %s', async (_, kind) => {
   const rest = await Rest.of();
-  await rest.ground.others.patch(etcdClusters, at, { spec: { paused: true } });
+  await rest.env.others.patch(etcdClusters, at, { spec: { paused: true } });
   await rest.lasts(60);
   expect(await rest.lasts(30)).toBeLessThanOrEqual(2);
   const { name } = await rest.member(0);
-  await rest.ground.others.patch(kind, { ...at, name }, { metadata: { labels: { 'etcdoperator.dev/cluster': null } } });
+  await rest.env.others.patch(kind, { ...at, name }, { metadata: { labels: { 'etcdoperator.dev/cluster': null } } });
   expect(await rest.lasts(30)).toBe(6);
 });

@@ -15,27 +15,23 @@ const bad = [
 test.each(bad.flatMap((each) => [3, 1].map((size) => [...each, size] as const)))(
   'an upgrade does not start if its last image %s: %#',
   async (_, image, words, size) => {
-    const ground = new TestEnv();
-    await createSettled(ground, { size, version: '3.5.35' });
-    const before = await identityOf(ground);
-    ground.kubelet.images.is(newest, image);
-    await editSpec(ground, { version: '3.7.3' });
-    const operator = new TestOperator(ground);
-    await reconcileUntil(ground, operator, async () => {
-      const { status } = await ground.cluster();
+    const env = new TestEnv();
+    await createSettled(env, { size, version: '3.5.35' });
+    const before = await identityOf(env);
+    env.kubelet.images.is(newest, image);
+    await editSpec(env, { version: '3.7.3' });
+    const operator = new TestOperator(env);
+    await reconcileUntil(env, operator, async () => {
+      const { status } = await env.cluster();
       return status?.plan?.reason === 'RolloutStalled' && status.plan.message.includes(words);
     });
-    const { status } = await ground.cluster();
+    const { status } = await env.cluster();
     expect(status?.members?.map(({ version, healthy }) => healthy && version)).toEqual(
       Array.from({ length: size }, () => '3.5.35'),
     );
-    expect((await identityOf(ground)).claims).toEqual(before.claims);
-    await editSpec(ground, { version: '3.6.16' });
-    await reconcileUntil(
-      ground,
-      operator,
-      async () => (await isSettled(ground)) && (await specVersion(ground)) === '3.6.16',
-    );
-    await expectVersionChanged(ground, { title: '', size, from: '3.5.35', to: '3.6.16' }, 'with another');
+    expect((await identityOf(env)).claims).toEqual(before.claims);
+    await editSpec(env, { version: '3.6.16' });
+    await reconcileUntil(env, operator, async () => (await isSettled(env)) && (await specVersion(env)) === '3.6.16');
+    await expectVersionChanged(env, { title: '', size, from: '3.5.35', to: '3.6.16' }, 'with another');
   },
 );

@@ -11,47 +11,47 @@ const changed = { integrity: { checkAtBoot: false, checkInterval: '4h' } };
 const changedSettings = { gate: undefined, every: '4h' };
 
 /** The settings with which each member starts. */
-const settingsOf = async (ground: TestEnv) =>
-  (await listAll(ground, configMapKind)).map(({ data }) => ({
+const settingsOf = async (env: TestEnv) =>
+  (await listAll(env, configMapKind)).map(({ data }) => ({
     gate: data?.['ETCD_FEATURE_GATES'],
     every: data?.['ETCD_CORRUPT_CHECK_TIME'],
   }));
 
-const away = async (ground: TestEnv): Promise<number> =>
-  3 - (await listAll(ground, podKind)).filter(({ metadata }) => metadata?.deletionTimestamp === undefined).length;
+const away = async (env: TestEnv): Promise<number> =>
+  3 - (await listAll(env, podKind)).filter(({ metadata }) => metadata?.deletionTimestamp === undefined).length;
 
-async function begun(): Promise<{ ground: TestEnv; before: readonly string[] }> {
-  const ground = new TestEnv();
-  await createSettled(ground, { size: 3 });
-  expect(await settingsOf(ground)).toEqual([byDefault, byDefault, byDefault]);
-  const before = await uidsOf(ground, podKind);
-  await editSpec(ground, changed);
-  return { ground, before };
+async function begun(): Promise<{ env: TestEnv; before: readonly string[] }> {
+  const env = new TestEnv();
+  await createSettled(env, { size: 3 });
+  expect(await settingsOf(env)).toEqual([byDefault, byDefault, byDefault]);
+  const before = await uidsOf(env, podKind);
+  await editSpec(env, changed);
+  return { env, before };
 }
 
-const kept = async (ground: TestEnv, before: readonly string[]): Promise<number> =>
-  (await uidsOf(ground, podKind)).filter((uid) => before.includes(uid)).length;
+const kept = async (env: TestEnv, before: readonly string[]): Promise<number> =>
+  (await uidsOf(env, podKind)).filter((uid) => before.includes(uid)).length;
 
 test('the change reaches the members one at a time, each with a new Pod and ticket', async () => {
-  const { ground, before } = await begun();
-  const operator = new TestOperator(ground);
+  const { env, before } = await begun();
+  const operator = new TestOperator(env);
   let most = 0;
-  await reconcileUntil(ground, operator, async () => {
-    most = Math.max(most, await away(ground));
-    return isSettled(ground);
+  await reconcileUntil(env, operator, async () => {
+    most = Math.max(most, await away(env));
+    return isSettled(env);
   });
-  expect([most, await kept(ground, before), operator.errors]).toEqual([1, 0, []]);
-  expect(await settingsOf(ground)).toEqual([changedSettings, changedSettings, changedSettings]);
-  await expectCompleteCluster(ground, 3);
+  expect([most, await kept(env, before), operator.errors]).toEqual([1, 0, []]);
+  expect(await settingsOf(env)).toEqual([changedSettings, changedSettings, changedSettings]);
+  await expectCompleteCluster(env, 3);
 });
 
 test('after a change back, only the first member restarts again', async () => {
-  const { ground, before } = await begun();
-  const operator = new TestOperator(ground);
-  await reconcileUntil(ground, operator, async () => (await settingsOf(ground)).some(({ every }) => every === '4h'));
-  await editSpec(ground, { integrity: null });
-  await reconcileUntil(ground, operator, () => isSettled(ground));
-  expect([await kept(ground, before), operator.errors]).toEqual([2, []]);
-  expect(await settingsOf(ground)).toEqual([byDefault, byDefault, byDefault]);
-  await expectCompleteCluster(ground, 3);
+  const { env, before } = await begun();
+  const operator = new TestOperator(env);
+  await reconcileUntil(env, operator, async () => (await settingsOf(env)).some(({ every }) => every === '4h'));
+  await editSpec(env, { integrity: null });
+  await reconcileUntil(env, operator, () => isSettled(env));
+  expect([await kept(env, before), operator.errors]).toEqual([2, []]);
+  expect(await settingsOf(env)).toEqual([byDefault, byDefault, byDefault]);
+  await expectCompleteCluster(env, 3);
 });

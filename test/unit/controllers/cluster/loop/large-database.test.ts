@@ -6,14 +6,14 @@ import { expectCompleteCluster, untilSettled } from '../../../../support/loop/lo
 import { TestEnv, TestOperator } from '../../../../support/loop/loop.ts';
 
 /** As real etcd: until a learner has applied the raft snapshot of the leader, it has no data and answers no client. */
-function copySlowly(ground: TestEnv, copyMs: number): void {
-  const { etcd } = ground;
+function copySlowly(env: TestEnv, copyMs: number): void {
+  const { etcd } = env;
   const since = new Map<string, number>();
-  const isCopying = (host: string): boolean => ground.now - (since.get(host) ?? -Infinity) < copyMs;
+  const isCopying = (host: string): boolean => env.now - (since.get(host) ?? -Infinity) < copyMs;
   const progress = etcd.progress;
   const status = etcd.status.bind(etcd);
   jest.spyOn(etcd, 'progress').mockImplementation(async (at) => {
-    if (!since.has(at.host)) since.set(at.host, ground.now);
+    if (!since.has(at.host)) since.set(at.host, env.now);
     return isCopying(at.host) ? { applied: 0, isWaiting: false, isCopying: true } : progress(at);
   });
   jest.spyOn(etcd, 'status').mockImplementation(async (at) => {
@@ -23,25 +23,25 @@ function copySlowly(ground: TestEnv, copyMs: number): void {
 }
 
 test('the learner stays until it has the data', async () => {
-  const ground = new TestEnv();
-  await createSettled(ground, { size: 1 });
-  copySlowly(ground, 400_000);
-  await editSpec(ground, { size: 3 });
-  const operator = new TestOperator(ground);
+  const env = new TestEnv();
+  await createSettled(env, { size: 1 });
+  copySlowly(env, 400_000);
+  await editSpec(env, { size: 3 });
+  const operator = new TestOperator(env);
   const told = new Set<string>();
   const degraded = new Set<string | undefined>();
   const isWhole = async (): Promise<boolean> => {
-    const { status } = await ground.cluster();
+    const { status } = await env.cluster();
     told.add(status?.plan?.reason ?? '');
     degraded.add(status?.conditions?.find((c) => c.type === 'Degraded' && c.status === 'True')?.reason);
     return status?.size === 3;
   };
   for (let pass = 0; pass < 900 && !(await isWhole()); pass += 1) {
     await operator.pass();
-    await ground.moves();
+    await env.moves();
   }
   expect([...told]).not.toContain('RemovingLearner');
   expect([...degraded]).toContain('TwoVoters');
-  await untilSettled(ground, operator);
-  await expectCompleteCluster(ground, 3);
+  await untilSettled(env, operator);
+  await expectCompleteCluster(env, 3);
 });

@@ -32,50 +32,47 @@ const ignore = { bootstrap: { retainedClaims: 'Ignore' } } as const;
 
 /** Taken over by a new object. With its Pods, where they were left running. */
 const taken = (before: ClusterIdentity): StoryScript => ({
-  isOver: (ground) => isSettled(ground),
-  check: (ground, when) => expectAdopted(ground, before, when),
+  isOver: (env) => isSettled(env),
+  check: (env, when) => expectAdopted(env, before, when),
 });
 
-async function deletedAndApplied(
-  ground: TestEnv,
-  changes: Parameters<typeof createCluster>[1],
-): Promise<ClusterIdentity> {
-  await createSettled(ground, {});
-  const before = await identityOf(ground);
-  await deleteCluster(ground, 'Background');
-  await createCluster(ground, changes);
+async function deletedAndApplied(env: TestEnv, changes: Parameters<typeof createCluster>[1]): Promise<ClusterIdentity> {
+  await createSettled(env, {});
+  const before = await identityOf(env);
+  await deleteCluster(env, 'Background');
+  await createCluster(env, changes);
   return before;
 }
 
 const adoptions: readonly LifecycleStory[] = [
   {
     title: 'Retain, and a new object that adopts',
-    begin: async (ground) => taken(await deletedAndApplied(ground, adopt)),
+    begin: async (env) => taken(await deletedAndApplied(env, adopt)),
   },
   {
     title: 'Retain, and a new object that is told to adopt when it has asked',
-    async begin(ground) {
-      const before = await deletedAndApplied(ground, {});
+    async begin(env) {
+      const before = await deletedAndApplied(env, {});
       return {
         ...taken(before),
-        async meanwhile(ground) {
-          const { status, spec } = await ground.cluster();
+        async meanwhile(env) {
+          const { status, spec } = await env.cluster();
           if (status?.plan?.reason !== 'RetainedPVCs' || spec.bootstrap !== undefined) return;
-          expect([await listAll(ground, podKind), await uidsOf(ground, claimKind)]).toEqual([[], before.claims]);
-          await editSpec(ground, adopt);
+          expect([await listAll(env, podKind), await uidsOf(env, claimKind)]).toEqual([[], before.claims]);
+          await editSpec(env, adopt);
         },
       };
     },
   },
   {
     title: 'Retain, and a new object of size 1 that adopts all three first',
-    async begin(ground) {
-      const before = await deletedAndApplied(ground, { ...adopt, size: 1 });
+    async begin(env) {
+      const before = await deletedAndApplied(env, { ...adopt, size: 1 });
       return {
-        isOver: async (ground) => (await isSettled(ground)) && (await listAll(ground, claimKind)).length === 1,
-        async check(ground, when) {
-          await expectCompleteCluster(ground, 1, when);
-          const { clusterID, claims: left } = await identityOf(ground);
+        isOver: async (env) => (await isSettled(env)) && (await listAll(env, claimKind)).length === 1,
+        async check(env, when) {
+          await expectCompleteCluster(env, 1, when);
+          const { clusterID, claims: left } = await identityOf(env);
           expect({ when, clusterID }).toEqual({ when, clusterID: before.clusterID });
           expect(before.claims).toEqual(expect.arrayContaining([...left]));
         },
@@ -85,72 +82,72 @@ const adoptions: readonly LifecycleStory[] = [
 ];
 
 const allGone: StoryScript = {
-  isOver: async (ground) => (await isGone(ground)) && (await listAll(ground, claimKind)).length === 0,
-  check: (ground, when) => expectGone(ground, [], when),
+  isOver: async (env) => (await isGone(env)) && (await listAll(env, claimKind)).length === 0,
+  check: (env, when) => expectGone(env, [], when),
 };
 
 const goneBut = (kept: readonly string[]): StoryScript => ({
   isOver: isGone,
-  check: (ground, when) => expectGone(ground, kept, when),
+  check: (env, when) => expectGone(env, kept, when),
 });
 
 const others: readonly LifecycleStory[] = [
   {
     title: 'Retain, and a new object that ignores',
-    async begin(ground) {
-      const before = await deletedAndApplied(ground, ignore);
+    async begin(env) {
+      const before = await deletedAndApplied(env, ignore);
       return {
-        isOver: (ground) => isSettled(ground),
-        async check(ground, when) {
-          const now = await identityOf(ground);
+        isOver: (env) => isSettled(env),
+        async check(env, when) {
+          const now = await identityOf(env);
           expect({ when, count: now.claims.length, pods: now.pods.length }).toEqual({ when, count: 6, pods: 3 });
           expect(now.claims).toEqual(expect.arrayContaining([...before.claims]));
           expect(now.clusterID).not.toBe(before.clusterID);
-          const names = (await listAll(ground, podKind)).map(({ metadata }) => metadata?.name);
+          const names = (await listAll(env, podKind)).map(({ metadata }) => metadata?.name);
           expect(new Set(names).size).toBe(3);
-          expect({ when, violations: ground.etcd.violations }).toEqual({ when, violations: [] });
+          expect({ when, violations: env.etcd.violations }).toEqual({ when, violations: [] });
         },
       };
     },
   },
   ...(['Background', 'Foreground'] as const).map((propagation) => ({
     title: `Delete, ${propagation}`,
-    async begin(ground: TestEnv): Promise<StoryScript> {
-      await createSettled(ground, whenDeleted('Delete'));
-      await deleteCluster(ground, propagation);
+    async begin(env: TestEnv): Promise<StoryScript> {
+      await createSettled(env, whenDeleted('Delete'));
+      await deleteCluster(env, propagation);
       return allGone;
     },
   })),
   {
     title: 'Delete, and Retain said before the first claim went',
-    async begin(ground) {
-      await createSettled(ground, whenDeleted('Delete'));
-      const before = await identityOf(ground);
-      await deleteCluster(ground, 'Background');
-      await editSpec(ground, whenDeleted('Retain'));
+    async begin(env) {
+      await createSettled(env, whenDeleted('Delete'));
+      const before = await identityOf(env);
+      await deleteCluster(env, 'Background');
+      await editSpec(env, whenDeleted('Retain'));
       return goneBut(before.claims);
     },
   },
   {
     title: 'Retain, though Delete is said once it is being deleted in the foreground',
-    async begin(ground) {
-      await createSettled(ground, {});
-      const before = await identityOf(ground);
-      await deleteCluster(ground, 'Foreground');
-      await editSpec(ground, whenDeleted('Delete'));
+    async begin(env) {
+      await createSettled(env, {});
+      const before = await identityOf(env);
+      await deleteCluster(env, 'Foreground');
+      await editSpec(env, whenDeleted('Delete'));
       return goneBut(before.claims);
     },
   },
   {
     title: 'a birth that is to end with its claims, deleted in the middle',
-    async begin(ground) {
-      await createCluster(ground, whenDeleted('Delete'));
+    async begin(env) {
+      await createCluster(env, whenDeleted('Delete'));
       return {
         ...allGone,
-        async meanwhile(ground) {
-          const found = await clusterOf(ground);
-          if (found?.metadata?.deletionTimestamp === undefined && (await listAll(ground, claimKind)).length > 1)
-            if (found !== undefined) await deleteCluster(ground, 'Background');
+        async meanwhile(env) {
+          const found = await clusterOf(env);
+          if (found?.metadata?.deletionTimestamp === undefined && (await listAll(env, claimKind)).length > 1)
+            if (found !== undefined) await deleteCluster(env, 'Background');
         },
       };
     },
@@ -159,24 +156,24 @@ const others: readonly LifecycleStory[] = [
 
 const orphan = (is: 'Retain' | 'Delete', collector: 'is quick' | 'is behind'): LifecycleStory => ({
   title: `cascade=orphan with whenDeleted ${is}, applied again, where the garbage collector ${collector}`,
-  async begin(ground) {
-    await createSettled(ground, whenDeleted(is));
-    const before = await identityOf(ground);
-    if (collector === 'is behind') ground.kube.holdCollector();
-    await deleteCluster(ground, 'Orphan');
+  async begin(env) {
+    await createSettled(env, whenDeleted(is));
+    const before = await identityOf(env);
+    if (collector === 'is behind') env.kube.holdCollector();
+    await deleteCluster(env, 'Orphan');
     const course = taken(before);
-    const threeLooksOn = ground.now + 3 * TestEnv.moveMs;
+    const threeLooksOn = env.now + 3 * TestEnv.moveMs;
     return {
       ...course,
       /** As soon as it is gone, a user applies it again. */
-      async meanwhile(ground) {
-        if (ground.now === threeLooksOn) ground.kube.letCollectorGo();
+      async meanwhile(env) {
+        if (env.now === threeLooksOn) env.kube.letCollectorGo();
         await nextTick();
-        if ((await clusterOf(ground)) === undefined) await createCluster(ground, whenDeleted(is));
+        if ((await clusterOf(env)) === undefined) await createCluster(env, whenDeleted(is));
       },
-      async check(ground, when) {
-        await course.check(ground, when);
-        expect({ when, pods: await uidsOf(ground, podKind) }).toEqual({ when, pods: before.pods });
+      async check(env, when) {
+        await course.check(env, when);
+        expect({ when, pods: await uidsOf(env, podKind) }).toEqual({ when, pods: before.pods });
       },
     };
   },
@@ -184,61 +181,61 @@ const orphan = (is: 'Retain' | 'Delete', collector: 'is quick' | 'is behind'): L
 
 const orphans = [orphan('Retain', 'is quick'), orphan('Delete', 'is quick'), orphan('Delete', 'is behind')];
 
-async function asleep(ground: TestEnv): Promise<ClusterIdentity> {
-  await createSettled(ground, {});
-  const before = await identityOf(ground);
-  await editSpec(ground, { size: 0 });
+async function asleep(env: TestEnv): Promise<ClusterIdentity> {
+  await createSettled(env, {});
+  const before = await identityOf(env);
+  await editSpec(env, { size: 0 });
   return before;
 }
 
 const sleeps: readonly LifecycleStory[] = [
   {
     title: 'a cluster that is put to sleep while it is being born, and woken',
-    async begin(ground) {
-      await createCluster(ground, { size: 3 });
+    async begin(env) {
+      await createCluster(env, { size: 3 });
       return {
-        async meanwhile(ground) {
-          const isAsApplied = (await ground.cluster()).metadata?.generation === 1;
-          if (isAsApplied && (await listAll(ground, podKind)).length > 1) await editSpec(ground, { size: 0 });
-          if (!(await isSettled(ground, 'Hibernated'))) return;
-          expect(await listAll(ground, podKind)).toEqual([]);
-          await editSpec(ground, { size: 3 });
+        async meanwhile(env) {
+          const isAsApplied = (await env.cluster()).metadata?.generation === 1;
+          if (isAsApplied && (await listAll(env, podKind)).length > 1) await editSpec(env, { size: 0 });
+          if (!(await isSettled(env, 'Hibernated'))) return;
+          expect(await listAll(env, podKind)).toEqual([]);
+          await editSpec(env, { size: 3 });
         },
-        isOver: (ground) => isSettled(ground),
-        check: (ground, when) => expectCompleteCluster(ground, 3, when),
+        isOver: (env) => isSettled(env),
+        check: (env, when) => expectCompleteCluster(env, 3, when),
       };
     },
   },
   ...[1, 3, 5].map((size) => ({
     title: `a cluster of three that is put to sleep and woken as ${size}`,
-    async begin(ground: TestEnv): Promise<StoryScript> {
-      const before = await asleep(ground);
+    async begin(env: TestEnv): Promise<StoryScript> {
+      const before = await asleep(env);
       return {
-        async meanwhile(ground) {
-          if (!(await isSettled(ground, 'Hibernated'))) return;
-          expect(await identityOf(ground)).toEqual({ ...before, pods: [] });
-          await editSpec(ground, { size });
+        async meanwhile(env) {
+          if (!(await isSettled(env, 'Hibernated'))) return;
+          expect(await identityOf(env)).toEqual({ ...before, pods: [] });
+          await editSpec(env, { size });
         },
-        isOver: async (ground) => (await isSettled(ground)) && (await listAll(ground, claimKind)).length === size,
-        async check(ground, when) {
-          await expectCompleteCluster(ground, size, when);
-          expect((await identityOf(ground)).clusterID).toBe(before.clusterID);
+        isOver: async (env) => (await isSettled(env)) && (await listAll(env, claimKind)).length === size,
+        async check(env, when) {
+          await expectCompleteCluster(env, size, when);
+          expect((await identityOf(env)).clusterID).toBe(before.clusterID);
         },
       };
     },
   })),
   {
     title: 'a cluster that is born asleep, and woken',
-    async begin(ground) {
-      await createCluster(ground, { size: 0 });
+    async begin(env) {
+      await createCluster(env, { size: 0 });
       return {
-        async meanwhile(ground) {
-          if (!(await isSettled(ground, 'Hibernated'))) return;
-          expect([await listAll(ground, podKind), await listAll(ground, claimKind)]).toEqual([[], []]);
-          await editSpec(ground, { size: 3 });
+        async meanwhile(env) {
+          if (!(await isSettled(env, 'Hibernated'))) return;
+          expect([await listAll(env, podKind), await listAll(env, claimKind)]).toEqual([[], []]);
+          await editSpec(env, { size: 3 });
         },
-        isOver: (ground) => isSettled(ground),
-        check: (ground, when) => expectCompleteCluster(ground, 3, when),
+        isOver: (env) => isSettled(env),
+        check: (env, when) => expectCompleteCluster(env, 3, when),
       };
     },
   },
@@ -259,9 +256,9 @@ test.each([...adoptions, ...others, ...orphans, ...sleeps])(
     await course.check(whole, 'in peace');
     expect(operator.errors).toEqual([]);
     const change = operator.writes.findIndex((write) => write === 'addLearner' || write === 'removeMember');
-    for (const { ground, looked, at } of sampleOf(left.slice(0, change < 0 ? undefined : change))) {
-      await runStory(ground, await staleOperator(looked, ground), course);
-      await course.check(ground, `stopped after write ${at}`);
+    for (const { env, looked, at } of sampleOf(left.slice(0, change < 0 ? undefined : change))) {
+      await runStory(env, await staleOperator(looked, env), course);
+      await course.check(env, `stopped after write ${at}`);
     }
   },
   slowMachine,

@@ -23,23 +23,23 @@ const toFive: Story = { title: 'growth from three to five', before: 3, size: 5 }
 
 /** Up to the story's own first write. */
 async function begin({ before, size }: Story): Promise<TestEnv> {
-  const ground = new TestEnv();
-  await ground.create(before ?? size);
+  const env = new TestEnv();
+  await env.create(before ?? size);
   if (before !== undefined) {
-    await untilSettled(ground, new TestOperator(ground));
-    await ground.resize(size);
+    await untilSettled(env, new TestOperator(env));
+    await env.resize(size);
   }
-  return ground;
+  return env;
 }
 
-async function inPeace(ground: TestEnv, operator: TestOperator, { size }: Story): Promise<void> {
-  await untilSettled(ground, operator);
-  await expectCompleteCluster(ground, size);
+async function inPeace(env: TestEnv, operator: TestOperator, { size }: Story): Promise<void> {
+  await untilSettled(env, operator);
+  await expectCompleteCluster(env, size);
   expect(operator.errors).toEqual([]);
 }
 
 /** Runs it once in peace, and then once for each write that this took. */
-async function forEachWrite(story: Story, run: (n: number, ground: TestEnv) => Promise<void>): Promise<void> {
+async function forEachWrite(story: Story, run: (n: number, env: TestEnv) => Promise<void>): Promise<void> {
   const begun = await begin(story);
   const whole = new TestEnv(begun);
   const operator = new TestOperator(whole);
@@ -51,9 +51,9 @@ async function finishedByAnother(story: Story, when: 'before' | 'after'): Promis
   const whole = await begin(story);
   const { operator, left } = captureInterruptions(whole, when);
   await inPeace(whole, operator, story);
-  for (const { ground, at } of sampleOf(left)) {
-    await untilSettled(ground, new TestOperator(ground));
-    await expectCompleteCluster(ground, story.size, `stopped ${when} write ${at}`);
+  for (const { env, at } of sampleOf(left)) {
+    await untilSettled(env, new TestOperator(env));
+    await expectCompleteCluster(env, story.size, `stopped ${when} write ${at}`);
   }
 }
 
@@ -79,21 +79,21 @@ describe('stopped', () => {
       const whole = await begin(story);
       const { operator, left } = captureInterruptions(whole, 'after');
       await inPeace(whole, operator, story);
-      for (const { ground, looked, at } of sampleOf(left)) {
-        await untilSettled(ground, await staleOperator(looked, ground));
-        await expectCompleteCluster(ground, story.size, `stopped after write ${at}`);
+      for (const { env, looked, at } of sampleOf(left)) {
+        await untilSettled(env, await staleOperator(looked, env));
+        await expectCompleteCluster(env, story.size, `stopped after write ${at}`);
       }
     },
     slowMachine,
   );
 
   test('it writes nothing any more', async () => {
-    const ground = new TestEnv();
-    await ground.create(1);
-    const operator = new TestOperator(ground, stopAtWrite(2, 'before'));
-    await untilSettled(ground, operator);
+    const env = new TestEnv();
+    await env.create(1);
+    const operator = new TestOperator(env, stopAtWrite(2, 'before'));
+    await untilSettled(env, operator);
     expect(operator.errors).toEqual([expect.any(OperatorStopped)]);
-    expect(ground.kube.writes).toHaveLength(1);
+    expect(env.kube.writes).toHaveLength(1);
   });
 });
 
@@ -101,15 +101,15 @@ describe('two operators', () => {
   test.each([...births, toThree])(
     'of which one makes a whole pass before each write of the other, during $title',
     (story) =>
-      forEachWrite(story, async (n, ground) => {
-        const second = new TestOperator(ground);
-        const first: TestOperator = new TestOperator(ground, async (_, go) => {
+      forEachWrite(story, async (n, env) => {
+        const second = new TestOperator(env);
+        const first: TestOperator = new TestOperator(env, async (_, go) => {
           if (first.writes.length === n) await second.pass();
           return go();
         });
-        await untilSettled(ground, first);
+        await untilSettled(env, first);
         await expectCompleteCluster(
-          ground,
+          env,
           story.size,
           `interrupted before write ${String(n)}, ${first.writes[n - 1] ?? ''}`,
         );
@@ -121,12 +121,12 @@ describe('two operators', () => {
   test.each([...births, toThree, toFive])(
     'that look and act at the same time, during $title',
     async (story) => {
-      const ground = await begin(story);
-      const first = new TestOperator(ground);
-      const second = new TestOperator(ground);
+      const env = await begin(story);
+      const first = new TestOperator(env);
+      const second = new TestOperator(env);
       const both = { pass: async () => void (await Promise.all([first.pass(), second.pass()])), isStopped: false };
-      await untilSettled(ground, both);
-      await expectCompleteCluster(ground, story.size);
+      await untilSettled(env, both);
+      await expectCompleteCluster(env, story.size);
     },
     slowMachine,
   );
@@ -135,14 +135,14 @@ describe('two operators', () => {
 describe('growth that a slow operator began and another took over', () => {
   /** The first is held up before its n-th write, until the second has finished. */
   async function takenOver(n: number, forgetsSteps: boolean): Promise<TestEnv> {
-    const ground = await begin(toThree);
-    const second = new TestOperator(ground, (_, go) => go(), { forgetsSteps });
-    const first: TestOperator = new TestOperator(ground, async (_, go) => {
-      if (first.writes.length === n) await untilSettled(ground, second);
+    const env = await begin(toThree);
+    const second = new TestOperator(env, (_, go) => go(), { forgetsSteps });
+    const first: TestOperator = new TestOperator(env, async (_, go) => {
+      if (first.writes.length === n) await untilSettled(env, second);
       return go();
     });
-    await untilSettled(ground, first);
-    return ground;
+    await untilSettled(env, first);
+    return env;
   }
 
   test('ends the same, for both make the members that were named in the status', async () => {

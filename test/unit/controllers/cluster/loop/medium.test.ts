@@ -40,50 +40,50 @@ const moves: readonly Move[] = [
 const to = ({ from, turnAt }: Move): Medium => (turnAt === undefined ? other(from) : from);
 
 async function begun({ size, from }: Move): Promise<TestEnv> {
-  const ground = new TestEnv();
-  await createSettled(ground, { size, storage: { size: '1Gi', medium: from, updatePolicy: 'Replace' } });
-  ground.etcd.tick(3);
-  await editSpec(ground, { storage: { medium: other(from) } });
-  return ground;
+  const env = new TestEnv();
+  await createSettled(env, { size, storage: { size: '1Gi', medium: from, updatePolicy: 'Replace' } });
+  env.etcd.tick(3);
+  await editSpec(env, { storage: { medium: other(from) } });
+  return env;
 }
 
 const mediumOf = ({ spec }: Pod): Medium =>
   spec?.volumes?.some(({ emptyDir }) => emptyDir !== undefined) === true ? 'Memory' : 'Disk';
 
 /** Each member keeps the medium of its first Pod. */
-async function expectSameMedium(ground: TestEnv, known: Map<string, Medium>): Promise<void> {
-  for (const pod of await listAll(ground, podKind)) {
+async function expectSameMedium(env: TestEnv, known: Map<string, Medium>): Promise<void> {
+  for (const pod of await listAll(env, podKind)) {
     const name = pod.metadata?.name ?? '';
     expect({ name, medium: mediumOf(pod) }).toEqual({ name, medium: known.get(name) ?? mediumOf(pod) });
     known.set(name, mediumOf(pod));
   }
 }
 
-async function moved(ground: TestEnv, operator: TestOperator, move: Move): Promise<void> {
+async function moved(env: TestEnv, operator: TestOperator, move: Move): Promise<void> {
   const known = new Map<string, Medium>();
-  let hasTurned = move.turnAt === undefined || (await ground.cluster()).spec.storage.medium === move.from;
-  await reconcileUntil(ground, operator, async () => {
-    await expectSameMedium(ground, known);
-    const { status } = await ground.cluster();
-    if (!hasTurned && (status?.plan?.reason === move.turnAt || (await isSettled(ground)))) {
-      await editSpec(ground, { storage: { medium: move.from } });
+  let hasTurned = move.turnAt === undefined || (await env.cluster()).spec.storage.medium === move.from;
+  await reconcileUntil(env, operator, async () => {
+    await expectSameMedium(env, known);
+    const { status } = await env.cluster();
+    if (!hasTurned && (status?.plan?.reason === move.turnAt || (await isSettled(env)))) {
+      await editSpec(env, { storage: { medium: move.from } });
       hasTurned = true;
     }
-    return hasTurned && (await isSettled(ground));
+    return hasTurned && (await isSettled(env));
   });
 }
 
-async function checked(ground: TestEnv, move: Move, when: string): Promise<void> {
-  await expectCompleteCluster(ground, move.size, when);
-  const media = (await listAll(ground, podKind)).map(mediumOf);
+async function checked(env: TestEnv, move: Move, when: string): Promise<void> {
+  await expectCompleteCluster(env, move.size, when);
+  const media = (await listAll(env, podKind)).map(mediumOf);
   expect({ when, media: [...new Set(media)] }).toEqual({ when, media: [to(move)] });
 }
 
 test.each(moves)('$title, without interruption', async (move) => {
-  const ground = await begun(move);
-  const operator = new TestOperator(ground);
-  await moved(ground, operator, move);
-  await checked(ground, move, 'without interruption');
+  const env = await begun(move);
+  const operator = new TestOperator(env);
+  await moved(env, operator, move);
+  await checked(env, move, 'without interruption');
   expect(operator.errors).toEqual([]);
 });
 
@@ -93,12 +93,12 @@ test.each<[string, Medium, string]>([
   ['downgrade', 'Disk', '3.5.35'],
   ['downgrade', 'Memory', '3.5.35'],
 ])('together with a change of version: %s, from %s', async (_, from, version) => {
-  const ground = await begun({ title: '', size: 3, from });
-  await editSpec(ground, { version });
-  const operator = new TestOperator(ground);
-  await reconcileUntil(ground, operator, () => isSettled(ground));
-  await checked(ground, { title: '', size: 3, from }, version);
-  expect((await ground.cluster()).status?.version).toBe(version);
+  const env = await begun({ title: '', size: 3, from });
+  await editSpec(env, { version });
+  const operator = new TestOperator(env);
+  await reconcileUntil(env, operator, () => isSettled(env));
+  await checked(env, { title: '', size: 3, from }, version);
+  expect((await env.cluster()).status?.version).toBe(version);
   expect(operator.errors).toEqual([]);
 });
 
@@ -106,9 +106,9 @@ test.each<[string, Medium, string]>([
 const stride = ({ turnAt }: Move): number => (runsAllCases ? 1 : turnAt === undefined ? 13 : 41);
 
 async function writesOf(start: TestEnv, move: Move): Promise<number> {
-  const ground = new TestEnv(start);
-  const operator = new TestOperator(ground);
-  await moved(ground, operator, move);
+  const env = new TestEnv(start);
+  const operator = new TestOperator(env);
+  await moved(env, operator, move);
   return operator.writes.length;
 }
 
@@ -119,58 +119,58 @@ test.each(moves)(
   async (move) => {
     const start = await begun(move);
     await expectAnotherFinishes(start, stride(move), {
-      go: (ground, operator) => moved(ground, operator, move),
-      check: (ground, when) => checked(ground, move, when),
+      go: (env, operator) => moved(env, operator, move),
+      check: (env, when) => checked(env, move, when),
     });
   },
   slowMachine,
 );
 
-async function remove<T extends KubeObject>(ground: TestEnv, kind: Kind<T>, name: string): Promise<void> {
-  const found = (await listAll(ground, kind)).find(({ metadata }) => metadata?.name === name);
-  if (found !== undefined) await ground.others.delete(kind, { ...at, name }, found.metadata?.uid ?? '');
+async function remove<T extends KubeObject>(env: TestEnv, kind: Kind<T>, name: string): Promise<void> {
+  const found = (await listAll(env, kind)).find(({ metadata }) => metadata?.name === name);
+  if (found !== undefined) await env.others.delete(kind, { ...at, name }, found.metadata?.uid ?? '');
 }
 
 test.each([
   ['etcdoperator.dev/cluster'],
   ['etcdoperator.dev/cluster', 'etcdoperator.dev/cluster-uid', 'etcdoperator.dev/member'],
 ])('a Pod in memory without the label %s is not a lost member', async (...taken) => {
-  const ground = new TestEnv();
-  await createSettled(ground, { size: 3, storage: { size: '1Gi', medium: 'Memory' } });
-  ground.etcd.tick(3);
-  const uids = await uidsOf(ground, podKind);
-  const name = (await listAll(ground, podKind))[0]?.metadata?.name ?? '';
+  const env = new TestEnv();
+  await createSettled(env, { size: 3, storage: { size: '1Gi', medium: 'Memory' } });
+  env.etcd.tick(3);
+  const uids = await uidsOf(env, podKind);
+  const name = (await listAll(env, podKind))[0]?.metadata?.name ?? '';
   const labels = Object.fromEntries(taken.map((label) => [label, null]));
-  await ground.others.patch(podKind, { ...at, name }, { metadata: { labels } });
-  const operator = new TestOperator(ground);
+  await env.others.patch(podKind, { ...at, name }, { metadata: { labels } });
+  const operator = new TestOperator(env);
   await operator.pass();
-  await reconcileUntil(ground, operator, () => isSettled(ground));
-  await expectCompleteCluster(ground, 3);
-  expect(await uidsOf(ground, podKind)).toEqual(uids);
+  await reconcileUntil(env, operator, () => isSettled(env));
+  await expectCompleteCluster(env, 3);
+  expect(await uidsOf(env, podKind)).toEqual(uids);
   expect(operator.errors).toEqual([]);
 });
 
 type Which = 'leader' | 'moved' | 'waiting';
 
 /** The leader, a voter that has moved, or a voter that still has to move. */
-async function nameOf(ground: TestEnv, which: Which, { from }: Move): Promise<string> {
-  const { status } = await ground.cluster();
+async function nameOf(env: TestEnv, which: Which, { from }: Move): Promise<string> {
+  const { status } = await env.cluster();
   const names = (status?.members ?? []).filter(({ role }) => role === 'voter').map(({ name }) => name);
   const leader = status?.leader ?? '';
   if (which === 'leader') return leader;
-  const voters = (await listAll(ground, podKind)).filter(({ metadata }) => names.includes(metadata?.name ?? ''));
+  const voters = (await listAll(env, podKind)).filter(({ metadata }) => names.includes(metadata?.name ?? ''));
   const found = voters.find((pod) => (mediumOf(pod) === from) === (which === 'waiting'));
   return found?.metadata?.name ?? leader;
 }
 
-function interrupted(ground: TestEnv, n: number, happens: () => Promise<void>): TestOperator {
+function interrupted(env: TestEnv, n: number, happens: () => Promise<void>): TestOperator {
   const around: WriteInterceptor = async (_, go) => {
     const isNow = operator.writes.length === n;
     const result = await go();
     if (isNow) await happens();
     return result;
   };
-  const operator: TestOperator = new TestOperator(ground, around);
+  const operator: TestOperator = new TestOperator(env, around);
   return operator;
 }
 
@@ -186,15 +186,15 @@ test.each(moves.filter(({ size, turnAt }) => size === 3 && turnAt === undefined)
     for (let n = 1; n <= count; n += 1) {
       for (const [index, { which, withVolume }] of cases.entries()) {
         if (!runsAllCases && (n * cases.length + index) % 61 !== 0) continue;
-        const ground = new TestEnv(start);
-        const operator = interrupted(ground, n, async () => {
-          const name = await nameOf(ground, which, move);
-          if (withVolume) await remove(ground, claimKind, name);
-          await remove(ground, podKind, name);
+        const env = new TestEnv(start);
+        const operator = interrupted(env, n, async () => {
+          const name = await nameOf(env, which, move);
+          if (withVolume) await remove(env, claimKind, name);
+          await remove(env, podKind, name);
         });
-        await moved(ground, operator, move);
-        await moved(ground, operator, move);
-        await checked(ground, move, `${withVolume ? 'volume' : 'Pod'} of the ${which} after write ${String(n)}`);
+        await moved(env, operator, move);
+        await moved(env, operator, move);
+        await checked(env, move, `${withVolume ? 'volume' : 'Pod'} of the ${which} after write ${String(n)}`);
       }
     }
   },

@@ -13,91 +13,88 @@ const changedEtcd = { etcd: { snapshotCount: 20_000 } };
 interface Story {
   readonly title: string;
   readonly before: number;
-  readonly change: (ground: TestEnv) => Promise<void>;
+  readonly change: (env: TestEnv) => Promise<void>;
   readonly size: number;
 }
 
 const stories: readonly Story[] = [
-  { title: 'three voters become one', before: 3, change: (ground) => ground.resize(1), size: 1 },
-  { title: 'five voters become three', before: 5, change: (ground) => ground.resize(3), size: 3 },
+  { title: 'three voters become one', before: 3, change: (env) => env.resize(1), size: 1 },
+  { title: 'five voters become three', before: 5, change: (env) => env.resize(3), size: 3 },
   {
     title: 'three voters become five, and each new one misses its own announcement',
     before: 3,
-    change: (ground) => {
-      ground.etcd.missAnnouncements(4);
-      return ground.resize(5);
+    change: (env) => {
+      env.etcd.missAnnouncements(4);
+      return env.resize(5);
     },
     size: 5,
   },
-  { title: 'a follower loses its volume', before: 3, change: (ground) => loseVolume(ground, 'follower'), size: 3 },
-  { title: 'the leader loses its volume', before: 3, change: (ground) => loseVolume(ground, 'leader'), size: 3 },
+  { title: 'a follower loses its volume', before: 3, change: (env) => loseVolume(env, 'follower'), size: 3 },
+  { title: 'the leader loses its volume', before: 3, change: (env) => loseVolume(env, 'leader'), size: 3 },
   {
     title: 'the PVC of a follower is deleted under its Pod',
     before: 3,
-    change: (ground) => deleteClaim(ground, 'follower'),
+    change: (env) => deleteClaim(env, 'follower'),
     size: 3,
   },
-  { title: 'the spec changes', before: 3, change: (ground) => editSpec(ground, changedEtcd), size: 3 },
+  { title: 'the spec changes', before: 3, change: (env) => editSpec(env, changedEtcd), size: 3 },
   {
     title: 'the spec of the only voter changes',
     before: 1,
-    change: (ground) => editSpec(ground, changedEtcd),
+    change: (env) => editSpec(env, changedEtcd),
     size: 1,
   },
   {
     title: 'the PVC of the only voter is deleted',
     before: 1,
-    change: (ground) => deleteClaim(ground, 'leader'),
+    change: (env) => deleteClaim(env, 'leader'),
     size: 1,
   },
 ];
 
-async function nameOf(ground: TestEnv, which: 'leader' | 'follower'): Promise<string> {
-  const { status } = await ground.cluster();
+async function nameOf(env: TestEnv, which: 'leader' | 'follower'): Promise<string> {
+  const { status } = await env.cluster();
   const member = status?.members?.find((m) => (m.leader === true) === (which === 'leader'));
   return member?.name ?? '';
 }
 
-async function remove<T extends KubeObject>(ground: TestEnv, kind: Kind<T>, name: string): Promise<void> {
-  const { metadata } = await ground.others.get(kind, { ...at, name });
-  await ground.others.delete(kind, { ...at, name }, metadata?.uid ?? '');
+async function remove<T extends KubeObject>(env: TestEnv, kind: Kind<T>, name: string): Promise<void> {
+  const { metadata } = await env.others.get(kind, { ...at, name });
+  await env.others.delete(kind, { ...at, name }, metadata?.uid ?? '');
 }
 
-async function deleteClaim(ground: TestEnv, which: 'leader' | 'follower'): Promise<void> {
-  await remove(ground, claimKind, await nameOf(ground, which));
+async function deleteClaim(env: TestEnv, which: 'leader' | 'follower'): Promise<void> {
+  await remove(env, claimKind, await nameOf(env, which));
 }
 
-async function loseVolume(ground: TestEnv, which: 'leader' | 'follower'): Promise<void> {
-  const name = await nameOf(ground, which);
-  await remove(ground, claimKind, name);
-  await remove(ground, podKind, name);
+async function loseVolume(env: TestEnv, which: 'leader' | 'follower'): Promise<void> {
+  const name = await nameOf(env, which);
+  await remove(env, claimKind, name);
+  await remove(env, podKind, name);
 }
 
 async function begin({ before, change }: Story): Promise<TestEnv> {
-  const ground = new TestEnv();
-  await ground.create(before);
-  await untilSettled(ground, new TestOperator(ground));
-  await change(ground);
-  return ground;
+  const env = new TestEnv();
+  await env.create(before);
+  await untilSettled(env, new TestOperator(env));
+  await change(env);
+  return env;
 }
 
 /** Settled, and nothing is left of removed members. */
-async function untilEnd(ground: TestEnv, operator: TestOperator, { size }: Story): Promise<void> {
-  await untilSettled(ground, operator);
+async function untilEnd(env: TestEnv, operator: TestOperator, { size }: Story): Promise<void> {
+  await untilSettled(env, operator);
   if (operator.isStopped) return;
-  await reconcileUntil(ground, operator, async () => {
-    const [claimsLeft, podsLeft] = await Promise.all([
-      ground.others.list(claimKind, at),
-      ground.others.list(podKind, at),
-    ]);
+  await reconcileUntil(env, operator, async () => {
+    const [claimsLeft, podsLeft] = await Promise.all([env.others.list(claimKind, at), env.others.list(podKind, at)]);
     return claimsLeft.items.length === size && podsLeft.items.length === size;
   });
-  await untilSettled(ground, operator);
+  await untilSettled(env, operator);
 }
 
-async function inPeace(ground: TestEnv, operator: TestOperator, story: Story): Promise<void> {
-  await untilEnd(ground, operator, story);
-  await expectCompleteCluster(ground, story.size);
+async function inPeace(env: TestEnv, operator: TestOperator, story: Story): Promise<void> {
+  await untilEnd(env, operator, story);
+  await expectCompleteCluster(env, story.size);
   expect(operator.errors).toEqual([]);
 }
 
@@ -110,9 +107,9 @@ describe('stopped after each write', () => {
       const whole = await begin(story);
       const { operator, left } = captureInterruptions(whole, 'after');
       await inPeace(whole, operator, story);
-      for (const { ground, at } of sampleOf(left)) {
-        await untilEnd(ground, new TestOperator(ground), story);
-        await expectCompleteCluster(ground, story.size, `stopped after write ${at}`);
+      for (const { env, at } of sampleOf(left)) {
+        await untilEnd(env, new TestOperator(env), story);
+        await expectCompleteCluster(env, story.size, `stopped after write ${at}`);
       }
     },
     slowMachine,
@@ -123,13 +120,13 @@ describe('two operators at once', () => {
   test.each(stories)(
     '$title: the end is the same',
     async (story) => {
-      const ground = await begin(story);
-      const first = new TestOperator(ground);
-      const second = new TestOperator(ground);
+      const env = await begin(story);
+      const first = new TestOperator(env);
+      const second = new TestOperator(env);
       const both = { pass: async () => void (await Promise.all([first.pass(), second.pass()])), isStopped: false };
-      await untilSettled(ground, both);
-      await untilEnd(ground, first, story);
-      await expectCompleteCluster(ground, story.size);
+      await untilSettled(env, both);
+      await untilEnd(env, first, story);
+      await expectCompleteCluster(env, story.size);
     },
     slowMachine,
   );
@@ -143,15 +140,15 @@ describe('two operators at once', () => {
       await inPeace(whole, operator, story);
       for (const index of sampleOf(operator.writes.keys())) {
         const n = index + 1;
-        const ground = new TestEnv(begun);
-        const second = new TestOperator(ground);
-        const first: TestOperator = new TestOperator(ground, async (_, go) => {
+        const env = new TestEnv(begun);
+        const second = new TestOperator(env);
+        const first: TestOperator = new TestOperator(env, async (_, go) => {
           if (first.writes.length === n) await second.pass();
           return go();
         });
-        await untilEnd(ground, first, story);
+        await untilEnd(env, first, story);
         await expectCompleteCluster(
-          ground,
+          env,
           story.size,
           `interrupted before write ${String(n)}, ${first.writes[n - 1] ?? ''}`,
         );

@@ -6,29 +6,29 @@ import { expectCompleteCluster, reconcileUntil } from '../../../../support/loop/
 import { at, TestEnv, TestOperator } from '../../../../support/loop/loop.ts';
 
 test('the status has the command, and then another new member gets another volume', async () => {
-  const ground = new TestEnv();
-  await createSettled(ground, { size: 3 });
-  const before = (await listAll(ground, podKind)).map(({ metadata }) => metadata?.name);
-  await editSpec(ground, { size: 5 });
-  const operator = new TestOperator(ground);
+  const env = new TestEnv();
+  await createSettled(env, { size: 3 });
+  const before = (await listAll(env, podKind)).map(({ metadata }) => metadata?.name);
+  await editSpec(env, { size: 5 });
+  const operator = new TestOperator(env);
   const firstNew = async () =>
-    (await listAll(ground, podKind)).find(
+    (await listAll(env, podKind)).find(
       ({ metadata, status }) => !before.includes(metadata?.name) && status?.containerStatuses !== undefined,
     );
-  await reconcileUntil(ground, operator, async () => (await firstNew()) !== undefined);
+  await reconcileUntil(env, operator, async () => (await firstNew()) !== undefined);
   // Its node is drained, and never comes back.
   const { metadata } = (await firstNew()) ?? {};
   const name = metadata?.name ?? '';
-  ground.kubelet.break(name, { unschedulable: '5 node(s) had volume node affinity conflict' });
-  await ground.others.delete(podKind, { ...at, name }, metadata?.uid ?? '');
-  const actionNow = async () => (await ground.cluster()).status?.plan?.action ?? '';
-  await reconcileUntil(ground, operator, async () => {
-    ground.now += 20_000;
+  env.kubelet.break(name, { unschedulable: '5 node(s) had volume node affinity conflict' });
+  await env.others.delete(podKind, { ...at, name }, metadata?.uid ?? '');
+  const actionNow = async () => (await env.cluster()).status?.plan?.action ?? '';
+  await reconcileUntil(env, operator, async () => {
+    env.now += 20_000;
     return (await actionNow()).includes(`delete pvc ${name}`);
   });
-  const { metadata: { uid = '' } = {} } = await ground.others.get(claimKind, { ...at, name });
-  await ground.others.delete(claimKind, { ...at, name }, uid);
-  await reconcileUntil(ground, operator, () => isSettled(ground));
-  await expectCompleteCluster(ground, 5);
-  expect((await ground.cluster()).status?.members?.map((member) => member.name)).not.toContain(name);
+  const { metadata: { uid = '' } = {} } = await env.others.get(claimKind, { ...at, name });
+  await env.others.delete(claimKind, { ...at, name }, uid);
+  await reconcileUntil(env, operator, () => isSettled(env));
+  await expectCompleteCluster(env, 5);
+  expect((await env.cluster()).status?.members?.map((member) => member.name)).not.toContain(name);
 });

@@ -11,35 +11,35 @@ test.each([
   ['a new cluster', true],
   ['a cluster that runs', false],
 ])('%s names the missing permission, and continues when it is there', async (_, isNew) => {
-  const ground = new TestEnv();
-  const certificates = new CertificateControllerHarness(ground);
-  const operator = withCertificates(new TestOperator(ground), certificates);
+  const env = new TestEnv();
+  const certificates = new CertificateControllerHarness(env);
+  const operator = withCertificates(new TestOperator(env), certificates);
   const spec = exampleSpec({ size: 1, tls: tlsSpec('Disabled', 'Require') });
-  await ground.others.create(etcdClusters, { metadata: { ...at }, spec });
-  if (!isNew) await untilSettled(ground, operator);
-  for (const verb of ['get', 'create', 'patch', 'delete'] as const) ground.kube.forbid(verb, 'Secret');
-  const statusNow = async () => (await ground.cluster()).status;
-  await reconcileUntil(ground, operator, async () => (await statusNow())?.plan?.reason === 'MissingPermission');
+  await env.others.create(etcdClusters, { metadata: { ...at }, spec });
+  if (!isNew) await untilSettled(env, operator);
+  for (const verb of ['get', 'create', 'patch', 'delete'] as const) env.kube.forbid(verb, 'Secret');
+  const statusNow = async () => (await env.cluster()).status;
+  await reconcileUntil(env, operator, async () => (await statusNow())?.plan?.reason === 'MissingPermission');
   expect(await statusNow()).toMatchObject({
     phase: 'ActionNeeded',
     plan: { message: expect.stringMatching(/certificates.*"Secret"/) },
   });
   expect(certificates.events.at(-1)).toMatchObject({ type: 'Warning', reason: 'CertificatesFailed' });
-  ground.kube.permit();
-  await untilSettled(ground, operator);
+  env.kube.permit();
+  await untilSettled(env, operator);
 });
 
 test('a quota on Secrets leads to the quota, and not to roles', async () => {
-  const ground = new TestEnv();
-  const operator = withCertificates(new TestOperator(ground), new CertificateControllerHarness(ground));
+  const env = new TestEnv();
+  const operator = withCertificates(new TestOperator(env), new CertificateControllerHarness(env));
   const spec = exampleSpec({ size: 1, tls: tlsSpec('Disabled', 'Require') });
-  await ground.others.create(etcdClusters, { metadata: { ...at }, spec });
-  ground.admit = ({ kind }, object) => {
+  await env.others.create(etcdClusters, { metadata: { ...at }, spec });
+  env.admit = ({ kind }, object) => {
     if (kind === 'Secret') throw new KubeError('Forbidden', 'exceeded quota: few');
     return object;
   };
-  await reconcileUntil(ground, operator, async () => (await ground.cluster()).status?.phase === 'ActionNeeded');
-  expect((await ground.cluster()).status?.plan).toMatchObject({
+  await reconcileUntil(env, operator, async () => (await env.cluster()).status?.phase === 'ActionNeeded');
+  expect((await env.cluster()).status?.plan).toMatchObject({
     message: expect.stringContaining('certificates: exceeded quota: few'),
     action: expect.stringContaining('describe resourcequotas'),
   });

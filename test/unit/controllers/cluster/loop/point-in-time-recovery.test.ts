@@ -27,43 +27,39 @@ const newest: Restore = { ...fromSnapshot, target: 'Newest' };
 
 /** A cluster whose snapshot and history are in the store. */
 async function running(size: number) {
-  const ground = new TestEnv();
-  ground.kubelet.nodes = size + 1;
-  await addOperatorPod(ground);
-  await addSnapshot(ground);
-  await createSettled(ground, { size });
-  const { clusterID = '', members = [] } = (await ground.cluster()).status ?? {};
+  const env = new TestEnv();
+  env.kubelet.nodes = size + 1;
+  await addOperatorPod(env);
+  await addSnapshot(env);
+  await createSettled(env, { size });
+  const { clusterID = '', members = [] } = (await env.cluster()).status ?? {};
   const reported = { metadata: {}, status: { clusterID } };
-  await ground.others.patch(etcdSnapshots, { ...at, name: 'nightly' }, reported, 'status');
-  ground.kubelet.reached = { revision: '77', time, clusterID };
-  return { ground, clusterID, old: members.map(({ name }) => name) };
+  await env.others.patch(etcdSnapshots, { ...at, name: 'nightly' }, reported, 'status');
+  env.kubelet.reached = { revision: '77', time, clusterID };
+  return { env, clusterID, old: members.map(({ name }) => name) };
 }
 
-async function finish(ground: TestEnv, operator = new TestOperator(ground)) {
-  const all = withOperations(operator, new OperationControllerHarness(ground));
-  await reconcileUntil(
-    ground,
-    all,
-    async () => (await operationOf(ground, 'back'))?.status?.completionTime !== undefined,
-  );
-  return (await operationOf(ground, 'back'))?.status;
+async function finish(env: TestEnv, operator = new TestOperator(env)) {
+  const all = withOperations(operator, new OperationControllerHarness(env));
+  await reconcileUntil(env, all, async () => (await operationOf(env, 'back'))?.status?.completionTime !== undefined);
+  return (await operationOf(env, 'back'))?.status;
 }
 
-async function replayAsked(ground: TestEnv): Promise<unknown> {
-  const { items } = await ground.others.list(podKind, { namespace: at.namespace });
+async function replayAsked(env: TestEnv): Promise<unknown> {
+  const { items } = await env.others.list(podKind, { namespace: at.namespace });
   const pod = items.find(({ metadata }) => metadata?.labels?.[labels.restores] !== undefined);
   return JSON.parse(pod?.spec?.initContainers?.[0]?.env?.find(({ name }) => name === taskVariable)?.value ?? '').replay;
 }
 
-async function logOf(ground: TestEnv) {
-  const [first] = (await ground.cluster()).status?.members ?? [];
-  return (await ground.kubelet.diskOf(first?.name ?? '')).log;
+async function logOf(env: TestEnv) {
+  const [first] = (await env.cluster()).status?.members ?? [];
+  return (await env.kubelet.diskOf(first?.name ?? '')).log;
 }
 
-function loseAll(ground: TestEnv, names: readonly string[]): void {
+function loseAll(env: TestEnv, names: readonly string[]): void {
   for (const name of names) {
-    ground.others.remove(claimKind, { ...at, name });
-    ground.others.remove(podKind, { ...at, name });
+    env.others.remove(claimKind, { ...at, name });
+    env.others.remove(podKind, { ...at, name });
   }
 }
 
@@ -75,143 +71,143 @@ test.each<[Restore, string | undefined]>([
   [ofTime, 'Less.'],
   [{ ...ofTime, revisionJump: 1_000_000_000 }, 'Less.'],
 ])('a new cluster with a short jump warns of watches that miss changes: %j', async (restore, warning) => {
-  const ground = new TestEnv();
-  await addOperatorPod(ground);
-  await addSnapshot(ground);
-  await ground.create(1);
-  await editSpec(ground, { bootstrap: { restore } });
-  ground.kubelet.reached = { revision: '77', time, warning: 'Less.' };
-  await untilSettled(ground, new TestOperator(ground));
-  expect((await ground.cluster()).status?.bootstrap?.reached?.warning).toBe(warning);
+  const env = new TestEnv();
+  await addOperatorPod(env);
+  await addSnapshot(env);
+  await env.create(1);
+  await editSpec(env, { bootstrap: { restore } });
+  env.kubelet.reached = { revision: '77', time, warning: 'Less.' };
+  await untilSettled(env, new TestOperator(env));
+  expect((await env.cluster()).status?.bootstrap?.reached?.warning).toBe(warning);
 });
 
 test('a new cluster waits for a moment that the history has, and then says what it has reached', async () => {
-  const ground = new TestEnv();
-  await addOperatorPod(ground);
-  await addSnapshot(ground);
-  await ground.create(1);
-  await editSpec(ground, { bootstrap: { restore: { ...fromSnapshot, target: 'Revision', revision: 7_000_000_123 } } });
-  const operator = new TestOperator(ground);
-  await failFetching(ground, operator, 'MomentNotCovered');
-  expect(await replayAsked(ground)).toEqual({ target: 'Revision', revision: '7000000123', copy: expect.any(String) });
-  ground.kubelet.brokenRestore = undefined;
-  ground.kubelet.reached = { revision: '77', time };
-  await editSpec(ground, { bootstrap: { restore: { revision: 77 } } });
-  await untilSettled(ground, operator);
-  expect((await ground.cluster()).status?.bootstrap?.reached).toMatchObject({ revision: '77', time });
+  const env = new TestEnv();
+  await addOperatorPod(env);
+  await addSnapshot(env);
+  await env.create(1);
+  await editSpec(env, { bootstrap: { restore: { ...fromSnapshot, target: 'Revision', revision: 7_000_000_123 } } });
+  const operator = new TestOperator(env);
+  await failFetching(env, operator, 'MomentNotCovered');
+  expect(await replayAsked(env)).toEqual({ target: 'Revision', revision: '7000000123', copy: expect.any(String) });
+  env.kubelet.brokenRestore = undefined;
+  env.kubelet.reached = { revision: '77', time };
+  await editSpec(env, { bootstrap: { restore: { revision: 77 } } });
+  await untilSettled(env, operator);
+  expect((await env.cluster()).status?.bootstrap?.reached).toMatchObject({ revision: '77', time });
 });
 
 test('in place, no member stops for a moment that the history lacks', async () => {
-  const { ground, clusterID, old } = await running(3);
-  await createOperation(ground, 'back', { type: 'Restore', clusterID, restore: ofTime });
-  const operator = new TestOperator(ground);
-  await failFetching(ground, operator, 'MomentNotCovered');
-  const askedTime = (await operationOf(ground, 'back'))?.metadata?.creationTimestamp;
-  expect(await replayAsked(ground)).toMatchObject({ time, askedTime });
-  expect((await ground.cluster()).status).toMatchObject({ clusterID, readyMembers: old.length });
-  ground.kubelet.brokenRestore = undefined;
-  expect((await finish(ground, operator))?.message).toContain(`${time} up to revision 77`);
-  expect(await logOf(ground)).toEqual(expect.arrayContaining([...snapshotEntries]));
+  const { env, clusterID, old } = await running(3);
+  await createOperation(env, 'back', { type: 'Restore', clusterID, restore: ofTime });
+  const operator = new TestOperator(env);
+  await failFetching(env, operator, 'MomentNotCovered');
+  const askedTime = (await operationOf(env, 'back'))?.metadata?.creationTimestamp;
+  expect(await replayAsked(env)).toMatchObject({ time, askedTime });
+  expect((await env.cluster()).status).toMatchObject({ clusterID, readyMembers: old.length });
+  env.kubelet.brokenRestore = undefined;
+  expect((await finish(env, operator))?.message).toContain(`${time} up to revision 77`);
+  expect(await logOf(env)).toEqual(expect.arrayContaining([...snapshotEntries]));
 });
 
 test('an operation for a time in the future is refused for good', async () => {
-  const { ground, clusterID } = await running(1);
-  const now = parseTimeMs((await ground.cluster()).status?.plan?.sinceTime ?? '');
-  await createOperation(ground, 'back', {
+  const { env, clusterID } = await running(1);
+  const now = parseTimeMs((await env.cluster()).status?.plan?.sinceTime ?? '');
+  await createOperation(env, 'back', {
     type: 'Restore',
     clusterID,
     restore: { ...ofTime, time: rfc3339(now + 3_600_000) },
   });
-  expect((await finish(ground))?.message).toContain('in the future');
-  await untilSettled(ground, new TestOperator(ground));
-  expect((await ground.cluster()).status?.clusterID).toBe(clusterID);
+  expect((await finish(env))?.message).toContain('in the future');
+  await untilSettled(env, new TestOperator(env));
+  expect((await env.cluster()).status?.clusterID).toBe(clusterID);
 });
 
-async function expectAllWrites(ground: TestEnv, { clusterID, old }: Awaited<ReturnType<typeof running>>) {
-  const { status } = await ground.cluster();
+async function expectAllWrites(env: TestEnv, { clusterID, old }: Awaited<ReturnType<typeof running>>) {
+  const { status } = await env.cluster();
   expect(status?.recoveries).toMatchObject([{ clusterID, operation: 'back', survivor: expect.any(String) }]);
-  const logs = await Promise.all(old.map(async (name) => (await ground.kubelet.diskOf(name)).log));
+  const logs = await Promise.all(old.map(async (name) => (await env.kubelet.diskOf(name)).log));
   const written = logs.flat().filter(({ type }) => type === 'write');
   expect(written.length).toBeGreaterThan(3);
-  expect(await logOf(ground)).toEqual(expect.arrayContaining(written));
-  const { items } = await ground.others.list(claimKind, { namespace: at.namespace });
+  expect(await logOf(env)).toEqual(expect.arrayContaining(written));
+  const { items } = await env.others.list(claimKind, { namespace: at.namespace });
   expect(items).toHaveLength(2 * old.length);
 }
 
 test('the newest moment in place has all writes up to the end of the old members', async () => {
   const before = await running(3);
-  await createOperation(before.ground, 'back', { type: 'Restore', clusterID: before.clusterID, restore: newest });
-  expect((await finish(before.ground))?.message).toContain('all writes');
-  await expectAllWrites(before.ground, before);
+  await createOperation(before.env, 'back', { type: 'Restore', clusterID: before.clusterID, restore: newest });
+  expect((await finish(before.env))?.message).toContain('all writes');
+  await expectAllWrites(before.env, before);
 });
 
 test.each(['before', 'after'] as const)(
   'also if the operator is stopped %s any write',
   async (when) => {
     const before = await running(1);
-    await createOperation(before.ground, 'back', { type: 'Restore', clusterID: before.clusterID, restore: newest });
-    const { operator, left } = captureInterruptions(before.ground, when);
-    await finish(before.ground, operator);
-    for (const { ground } of sampleOf(left)) {
-      ground.kubelet.reached = before.ground.kubelet.reached;
-      await finish(ground);
-      await expectAllWrites(ground, before);
+    await createOperation(before.env, 'back', { type: 'Restore', clusterID: before.clusterID, restore: newest });
+    const { operator, left } = captureInterruptions(before.env, when);
+    await finish(before.env, operator);
+    for (const { env } of sampleOf(left)) {
+      env.kubelet.reached = before.env.kubelet.reached;
+      await finish(env);
+      await expectAllWrites(env, before);
     }
   },
   120_000,
 );
 
 test('the newest moment of another cluster comes from its history', async () => {
-  const { ground, clusterID } = await running(1);
-  ground.kubelet.reached = { revision: '77', time, clusterID: 'beef' };
-  await createOperation(ground, 'back', { type: 'Restore', clusterID, restore: newest });
-  await finish(ground);
-  expect(await logOf(ground)).toEqual(expect.arrayContaining([...snapshotEntries]));
+  const { env, clusterID } = await running(1);
+  env.kubelet.reached = { revision: '77', time, clusterID: 'beef' };
+  await createOperation(env, 'back', { type: 'Restore', clusterID, restore: newest });
+  await finish(env);
+  expect(await logOf(env)).toEqual(expect.arrayContaining([...snapshotEntries]));
 });
 
 test('after the loss of all members, the history is read when it has their last writes', async () => {
-  const { ground, clusterID, old } = await running(1);
-  loseAll(ground, old);
-  const operator = new TestOperator(ground);
-  await reconcileUntil(ground, operator, async () => (await ground.cluster()).status?.quorumLoss !== undefined);
-  const lostAt = parseTimeMs((await ground.cluster()).status?.quorumLoss?.sinceTime ?? '');
-  await editSpec(ground, { backup: { destination: foundSnapshot.location.destination, history: { interval: '30s' } } });
-  await createOperation(ground, 'back', { type: 'Restore', clusterID, restore: newest });
-  await finish(ground, operator);
-  const { readTime = '' } = (await ground.cluster()).status?.bootstrap?.reached ?? {};
+  const { env, clusterID, old } = await running(1);
+  loseAll(env, old);
+  const operator = new TestOperator(env);
+  await reconcileUntil(env, operator, async () => (await env.cluster()).status?.quorumLoss !== undefined);
+  const lostAt = parseTimeMs((await env.cluster()).status?.quorumLoss?.sinceTime ?? '');
+  await editSpec(env, { backup: { destination: foundSnapshot.location.destination, history: { interval: '30s' } } });
+  await createOperation(env, 'back', { type: 'Restore', clusterID, restore: newest });
+  await finish(env, operator);
+  const { readTime = '' } = (await env.cluster()).status?.bootstrap?.reached ?? {};
   expect(parseTimeMs(readTime)).toBeGreaterThan(lostAt + 30_000);
 });
 
 test('the policy Snapshot takes the newest moment, or less with a warning', async () => {
-  const { ground, clusterID, old } = await running(1);
+  const { env, clusterID, old } = await running(1);
   const backup = { destination: foundSnapshot.location.destination, history: {} };
-  await editSpec(ground, { backup, recovery: { quorumLoss: { policy: 'Snapshot', after: '1m' } } });
-  loseAll(ground, old);
-  const operator = new TestOperator(ground);
-  ground.kubelet.reached = { revision: '2', time, clusterID, warning: 'Only the snapshot was restored.' };
-  await reconcileUntil(ground, operator, () => replayAsked(ground).then(Boolean, () => false));
-  expect(await replayAsked(ground)).toMatchObject({ target: 'Newest', orLess: true });
+  await editSpec(env, { backup, recovery: { quorumLoss: { policy: 'Snapshot', after: '1m' } } });
+  loseAll(env, old);
+  const operator = new TestOperator(env);
+  env.kubelet.reached = { revision: '2', time, clusterID, warning: 'Only the snapshot was restored.' };
+  await reconcileUntil(env, operator, () => replayAsked(env).then(Boolean, () => false));
+  expect(await replayAsked(env)).toMatchObject({ target: 'Newest', orLess: true });
   await reconcileUntil(
-    ground,
+    env,
     operator,
-    async () => (await ground.cluster()).status?.recoveries?.[0]?.newClusterID !== undefined,
+    async () => (await env.cluster()).status?.recoveries?.[0]?.newClusterID !== undefined,
   );
-  expect((await ground.cluster()).status?.bootstrap?.reached).toMatchObject(ground.kubelet.reached);
+  expect((await env.cluster()).status?.bootstrap?.reached).toMatchObject(env.kubelet.reached);
 });
 
 test('after a takeover, the policy Snapshot restores nothing, and a person can', async () => {
-  const { ground, clusterID, old } = await running(1);
+  const { env, clusterID, old } = await running(1);
   const backup = { destination: foundSnapshot.location.destination, history: {} };
-  await editSpec(ground, { backup, recovery: { quorumLoss: { policy: 'Snapshot', after: '1m' } } });
+  await editSpec(env, { backup, recovery: { quorumLoss: { policy: 'Snapshot', after: '1m' } } });
   const metadata = { annotations: { [annotations.replacedBy]: `${clusterID}/beef/next` } };
-  await ground.others.patch(etcdClusters, at, { metadata });
-  loseAll(ground, old);
-  const operator = new TestOperator(ground);
-  const end = ground.now + 120_000;
-  await reconcileUntil(ground, operator, async () => ground.now > end);
-  const { plan, restore, recoveries } = (await ground.cluster()).status ?? {};
+  await env.others.patch(etcdClusters, at, { metadata });
+  loseAll(env, old);
+  const operator = new TestOperator(env);
+  const end = env.now + 120_000;
+  await reconcileUntil(env, operator, async () => env.now > end);
+  const { plan, restore, recoveries } = (await env.cluster()).status ?? {};
   expect([plan?.reason, restore, recoveries]).toEqual(['Replaced', undefined, undefined]);
-  await createOperation(ground, 'back', { type: 'Restore', clusterID, restore: newest });
-  expect(await finish(ground, operator)).toMatchObject({ result: 'Succeeded' });
-  await untilSettled(ground, operator);
+  await createOperation(env, 'back', { type: 'Restore', clusterID, restore: newest });
+  expect(await finish(env, operator)).toMatchObject({ result: 'Succeeded' });
+  await untilSettled(env, operator);
 });

@@ -20,33 +20,33 @@ import {
 import { exampleSpec } from '../desired/example.ts';
 
 test('authentication stays on, and the operator still manages the users', async () => {
-  const ground = new TestEnv();
-  ground.kubelet.nodes = 4;
-  await addOperatorPod(ground);
-  await putPassword(ground, 'secret');
+  const env = new TestEnv();
+  env.kubelet.nodes = 4;
+  await addOperatorPod(env);
+  await putPassword(env, 'secret');
   const spec = exampleSpec({ size: 3, tls: tlsSpec('Require', 'Require'), auth: authSpec() });
-  await ground.others.create(etcdClusters, { metadata: { ...at }, spec });
-  const operator = withCertificates(new TestOperator(ground), new CertificateControllerHarness(ground));
-  await untilSettled(ground, operator);
+  await env.others.create(etcdClusters, { metadata: { ...at }, spec });
+  const operator = withCertificates(new TestOperator(env), new CertificateControllerHarness(env));
+  await untilSettled(env, operator);
 
-  const { clusterID, members = [] } = (await ground.cluster()).status ?? {};
+  const { clusterID, members = [] } = (await env.cluster()).status ?? {};
   for (const { name } of members.slice(0, 2)) {
-    ground.others.remove(claimKind, { ...at, name });
-    ground.others.remove(podKind, { ...at, name });
+    env.others.remove(claimKind, { ...at, name });
+    env.others.remove(podKind, { ...at, name });
   }
-  await reconcileUntil(ground, operator, async () => (await ground.cluster()).status?.quorumLoss?.lost.length === 2);
-  await createOperation(ground, 'go-on', { type: 'RecoverQuorum', ...(clusterID === undefined ? {} : { clusterID }) });
-  const operations = new OperationControllerHarness(ground);
+  await reconcileUntil(env, operator, async () => (await env.cluster()).status?.quorumLoss?.lost.length === 2);
+  await createOperation(env, 'go-on', { type: 'RecoverQuorum', ...(clusterID === undefined ? {} : { clusterID }) });
+  const operations = new OperationControllerHarness(env);
   const all = { isStopped: false, pass: () => operator.pass().then(() => operations.pass()) };
-  await reconcileUntil(ground, all, () => isDone(ground, 'go-on'));
+  await reconcileUntil(env, all, () => isDone(env, 'go-on'));
 
-  const { status } = await ground.cluster();
+  const { status } = await env.cluster();
   expect(status?.clusterID).not.toBe(clusterID);
   expect(status?.auth).toEqual({ enabled: true });
-  expect(await usersIn(ground)).toEqual(['Enabled', ...entriesOfApp.map(formatAuthEntry).sort()]);
-  expect(await passwordOf(ground, 'app')).toBe('secret');
+  expect(await usersIn(env)).toEqual(['Enabled', ...entriesOfApp.map(formatAuthEntry).sort()]);
+  expect(await passwordOf(env, 'app')).toBe('secret');
 
-  await editSpec(ground, { auth: authSpec({ users: [] }) });
-  await untilSettled(ground, operator);
-  expect(await usersIn(ground)).not.toContain('User app');
+  await editSpec(env, { auth: authSpec({ users: [] }) });
+  await untilSettled(env, operator);
+  expect(await usersIn(env)).not.toContain('User app');
 });

@@ -23,7 +23,7 @@ import { sampleOf } from '../../../../support/sampling.ts';
 const slowMachine = 120_000;
 
 interface Lost {
-  readonly ground: TestEnv;
+  readonly env: TestEnv;
   readonly clusterID: string;
   readonly names: readonly string[];
   /** What each member had on its disk. */
@@ -32,44 +32,40 @@ interface Lost {
 
 /** A cluster that has lost the volumes of its first members. `node`: also the node of the next one does not answer. */
 async function lose(size: number, lost: number, node = 0): Promise<Lost> {
-  const ground = new TestEnv();
+  const env = new TestEnv();
   // One for each member, and for the operator.
-  ground.kubelet.nodes = size + 1;
-  await addOperatorPod(ground);
+  env.kubelet.nodes = size + 1;
+  await addOperatorPod(env);
   const storageClass = { metadata: { name: 'grows' }, provisioner: 'test', allowVolumeExpansion: true };
-  await ground.others.create(storageClassKind, storageClass);
-  await createSettled(ground, { size, storage: { storageClassName: 'grows' } });
-  const operator = new TestOperator(ground);
-  for (let second = 0; second < 5; second += 1) await ground.moves();
-  const { status } = await ground.cluster();
+  await env.others.create(storageClassKind, storageClass);
+  await createSettled(env, { size, storage: { storageClassName: 'grows' } });
+  const operator = new TestOperator(env);
+  for (let second = 0; second < 5; second += 1) await env.moves();
+  const { status } = await env.cluster();
   const names = (status?.members ?? []).map(({ name }) => name);
-  const disks = await Promise.all(names.map((name) => ground.kubelet.diskOf(name)));
+  const disks = await Promise.all(names.map((name) => env.kubelet.diskOf(name)));
   const writes = disks.map(({ log }) => log.filter(({ type }) => type === 'write'));
-  for (const name of names.slice(lost, lost + node)) await ground.kubelet.loseNode(ground.kubelet.nodeOf(name));
-  for (const name of names.slice(0, lost)) removeObjects(ground, name);
-  await reconcileUntil(ground, operator, async () => (await ground.cluster()).status?.quorumLoss?.lost.length === lost);
-  return { ground, clusterID: status?.clusterID ?? '', names, writes };
+  for (const name of names.slice(lost, lost + node)) await env.kubelet.loseNode(env.kubelet.nodeOf(name));
+  for (const name of names.slice(0, lost)) removeObjects(env, name);
+  await reconcileUntil(env, operator, async () => (await env.cluster()).status?.quorumLoss?.lost.length === lost);
+  return { env, clusterID: status?.clusterID ?? '', names, writes };
 }
 
-function removeObjects(ground: TestEnv, name: string): void {
-  ground.others.remove(claimKind, { ...at, name });
-  ground.others.remove(podKind, { ...at, name });
+function removeObjects(env: TestEnv, name: string): void {
+  env.others.remove(claimKind, { ...at, name });
+  env.others.remove(podKind, { ...at, name });
 }
 
-const recover = ({ ground, clusterID }: Lost, changes: Partial<EtcdOperationSpec> = {}): Promise<void> =>
-  createOperation(ground, 'go-on', { type: 'RecoverQuorum', clusterID, ...changes });
+const recover = ({ env, clusterID }: Lost, changes: Partial<EtcdOperationSpec> = {}): Promise<void> =>
+  createOperation(env, 'go-on', { type: 'RecoverQuorum', clusterID, ...changes });
 
-async function finish(ground: TestEnv, operator = new TestOperator(ground)): Promise<void> {
-  const all = withOperations(operator, new OperationControllerHarness(ground));
-  await reconcileUntil(
-    ground,
-    all,
-    async () => (await operationOf(ground, 'go-on'))?.status?.completionTime !== undefined,
-  );
+async function finish(env: TestEnv, operator = new TestOperator(env)): Promise<void> {
+  const all = withOperations(operator, new OperationControllerHarness(env));
+  await reconcileUntil(env, all, async () => (await operationOf(env, 'go-on'))?.status?.completionTime !== undefined);
 }
 
-async function expectRecovered({ ground, clusterID, names, writes }: Lost, survivor: string, when = ''): Promise<void> {
-  const { status } = await ground.cluster();
+async function expectRecovered({ env, clusterID, names, writes }: Lost, survivor: string, when = ''): Promise<void> {
+  const { status } = await env.cluster();
   const members = (status?.members ?? []).map(({ name }) => name);
   expect({ when, size: status?.size, old: members.filter((name) => names.includes(name)) }).toEqual({
     when,
@@ -83,16 +79,16 @@ async function expectRecovered({ ground, clusterID, names, writes }: Lost, survi
   const had = writes[names.indexOf(survivor)] ?? [];
   expect(had.length).toBeGreaterThan(3);
   for (const name of members) {
-    const { log } = await ground.kubelet.diskOf(name);
+    const { log } = await env.kubelet.diskOf(name);
     expect({ when, name, log }).toEqual({ when, name, log: expect.arrayContaining([...had]) });
   }
-  await expectKept(ground, survivor, when);
-  await expectNoOldEntry(ground, members);
+  await expectKept(env, survivor, when);
+  await expectNoOldEntry(env, members);
 }
 
 /** After the next loss of quorum, the operator reads how much data each member has then. */
-async function expectNoOldEntry(ground: TestEnv, members: readonly string[]): Promise<void> {
-  const { items } = await ground.others.list(claimKind, { namespace: at.namespace });
+async function expectNoOldEntry(env: TestEnv, members: readonly string[]): Promise<void> {
+  const { items } = await env.others.list(claimKind, { namespace: at.namespace });
   const notes = items
     .filter(({ metadata }) => members.includes(metadata?.name ?? ''))
     .map(({ metadata }) => metadata?.annotations);
@@ -101,37 +97,37 @@ async function expectNoOldEntry(ground: TestEnv, members: readonly string[]): Pr
 }
 
 /** Only a person deletes the old PVC. */
-async function expectKept(ground: TestEnv, survivor: string, when: string): Promise<void> {
-  const { items } = await ground.others.list(claimKind, { namespace: at.namespace });
+async function expectKept(env: TestEnv, survivor: string, when: string): Promise<void> {
+  const { items } = await env.others.list(claimKind, { namespace: at.namespace });
   const old = items.find(({ metadata }) => metadata?.name === survivor);
   expect({ when, note: old?.metadata?.annotations?.[annotations.removed] }).toEqual({ when, note: 'Superseded' });
-  expect(ground.etcd.violations).toEqual([]);
+  expect(env.etcd.violations).toEqual([]);
 }
 
 /** Until the status names this failure of the Pod that copies the data. Pods that read a log succeed. */
-async function failing({ ground, names }: Lost, operator: TestOperator, step: string, reason: string): Promise<void> {
-  const all = withOperations(operator, new OperationControllerHarness(ground));
+async function failing({ env, names }: Lost, operator: TestOperator, step: string, reason: string): Promise<void> {
+  const all = withOperations(operator, new OperationControllerHarness(env));
   const survivors = names.slice(-Math.floor(names.length / 2));
-  await reconcileUntil(ground, all, async () => {
-    const { items } = await ground.others.list(claimKind, { namespace: at.namespace });
+  await reconcileUntil(env, all, async () => {
+    const { items } = await env.others.list(claimKind, { namespace: at.namespace });
     const read = items.filter(({ metadata }) => metadata?.annotations?.[annotations.lastEntry] !== undefined);
     if (survivors.length === 1 || read.length === survivors.length)
-      ground.kubelet.brokenRestore = agentExitStatus(step, { ok: false, reason, message: 'No.' }, 'Failed');
-    return (await ground.cluster()).status?.plan?.reason === reason;
+      env.kubelet.brokenRestore = agentExitStatus(step, { ok: false, reason, message: 'No.' }, 'Failed');
+    return (await env.cluster()).status?.plan?.reason === reason;
   });
 }
 
 test('two of three volumes are lost: the cluster continues with the data of the third member', async () => {
   const lost = await lose(3, 2);
-  const { plan, quorumLoss } = (await lost.ground.cluster()).status ?? {};
+  const { plan, quorumLoss } = (await lost.env.cluster()).status ?? {};
   const [, , survivor = ''] = lost.names;
   expect(quorumLoss).toMatchObject({ survivors: [{ name: survivor, lastIndex: expect.any(Number) }], away: [] });
   expect(plan?.next).toContain(survivor);
   expect(plan?.action).toContain(`"type":"RecoverQuorum","clusterID":"${lost.clusterID}"`);
   await recover(lost);
-  const operator = new TestOperator(lost.ground);
-  await finish(lost.ground, operator);
-  expect((await operationOf(lost.ground, 'go-on'))?.status).toMatchObject({ result: 'Succeeded' });
+  const operator = new TestOperator(lost.env);
+  await finish(lost.env, operator);
+  expect((await operationOf(lost.env, 'go-on'))?.status).toMatchObject({ result: 'Succeeded' });
   await expectRecovered(lost, survivor);
   expect(operator.errors).toEqual([]);
 });
@@ -141,12 +137,12 @@ test.each(['before', 'after'] as const)(
   async (when) => {
     const lost = await lose(3, 2);
     await recover(lost);
-    const { operator, left } = captureInterruptions(lost.ground, when);
-    await finish(lost.ground, operator);
+    const { operator, left } = captureInterruptions(lost.env, when);
+    await finish(lost.env, operator);
     expect(left.length).toBeGreaterThan(20);
-    for (const { ground, at: write } of sampleOf(left)) {
-      await finish(ground);
-      await expectRecovered({ ...lost, ground }, lost.names[2] ?? '', `stopped ${when} write ${write}`);
+    for (const { env, at: write } of sampleOf(left)) {
+      await finish(env);
+      await expectRecovered({ ...lost, env }, lost.names[2] ?? '', `stopped ${when} write ${write}`);
     }
   },
   slowMachine,
@@ -155,108 +151,108 @@ test.each(['before', 'after'] as const)(
 test('of several members that are left, the one with the longest log decides', async () => {
   const lost = await lose(5, 3);
   const [, , , behind = '', ahead = ''] = lost.names;
-  const disk = await lost.ground.kubelet.diskOf(behind);
+  const disk = await lost.env.kubelet.diskOf(behind);
   // As if the last entries had not reached it: its Pod ends before etcd starts again.
   disk.log = disk.log.slice(0, -2);
   await recover(lost);
-  await finish(lost.ground);
+  await finish(lost.env);
   await expectRecovered(lost, ahead);
 });
 
 test('the data needs more room: the new volume grows after an edit of storage.size', async () => {
   const lost = await lose(3, 2);
-  const { ground } = lost;
+  const { env } = lost;
   await recover(lost);
-  const operator = new TestOperator(ground);
+  const operator = new TestOperator(env);
   await failing(lost, operator, 'copy', 'VolumeTooSmall');
-  await editSpec(ground, { storage: { size: '64Gi' } });
+  await editSpec(env, { storage: { size: '64Gi' } });
   const sizeOfFirst = async (): Promise<unknown> => {
-    const [name = ''] = (await ground.cluster()).status?.bootstrap?.members ?? [];
-    return (await ground.others.get(claimKind, { ...at, name })).status?.capacity?.['storage'];
+    const [name = ''] = (await env.cluster()).status?.bootstrap?.members ?? [];
+    return (await env.others.get(claimKind, { ...at, name })).status?.capacity?.['storage'];
   };
-  await reconcileUntil(ground, operator, async () => (await sizeOfFirst()) === '64Gi');
-  ground.kubelet.brokenRestore = undefined;
-  await finish(ground, operator);
+  await reconcileUntil(env, operator, async () => (await sizeOfFirst()) === '64Gi');
+  env.kubelet.brokenRestore = undefined;
+  await finish(env, operator);
   await expectRecovered(lost, lost.names[2] ?? '');
 });
 
 test('the last error stays in the status while the recovery is tried again', async () => {
   const lost = await lose(3, 2);
-  const { ground } = lost;
+  const { env } = lost;
   await recover(lost);
-  const operator = new TestOperator(ground);
+  const operator = new TestOperator(env);
   await failing(lost, operator, 'copy', 'VolumeTooSmall');
-  ground.kubelet.brokenRestore = { phase: 'Pending' };
-  ground.now += 60_000;
-  await reconcileUntil(ground, operator, async () => (await ground.cluster()).status?.plan?.kind === 'Wait');
-  expect((await ground.cluster()).status?.plan?.next).toMatch(/failed.*: No\.$/);
+  env.kubelet.brokenRestore = { phase: 'Pending' };
+  env.now += 60_000;
+  await reconcileUntil(env, operator, async () => (await env.cluster()).status?.plan?.kind === 'Wait');
+  expect((await env.cluster()).status?.plan?.next).toMatch(/failed.*: No\.$/);
 });
 
 test('data that etcd cannot use: a person chooses another member', async () => {
   const lost = await lose(5, 3);
   const [, , , first = '', second = ''] = lost.names;
   await recover(lost);
-  const operator = new TestOperator(lost.ground);
+  const operator = new TestOperator(lost.env);
   await failing(lost, operator, 'save', 'SnapshotInterrupted');
-  const { action = '' } = (await lost.ground.cluster()).status?.plan ?? {};
+  const { action = '' } = (await lost.env.cluster()).status?.plan ?? {};
   const [, chosen = ''] = /annotate pvc (\S+) --overwrite etcdoperator[.]dev\/last-entry=0\/0/.exec(action) ?? [];
   expect([first, second]).toContain(chosen);
   const metadata = { annotations: { [annotations.lastEntry]: '0/0' } };
-  await lost.ground.others.patch(claimKind, { ...at, name: chosen }, { metadata });
-  lost.ground.kubelet.brokenRestore = undefined;
-  await finish(lost.ground, operator);
+  await lost.env.others.patch(claimKind, { ...at, name: chosen }, { metadata });
+  lost.env.kubelet.brokenRestore = undefined;
+  await finish(lost.env, operator);
   await expectRecovered(lost, chosen === first ? second : first);
 });
 
 test('no old member has a Pod beside that of the new one', async () => {
   const lost = await lose(5, 3);
   await recover(lost);
-  const all = withOperations(new TestOperator(lost.ground), new OperationControllerHarness(lost.ground));
+  const all = withOperations(new TestOperator(lost.env), new OperationControllerHarness(lost.env));
   const podsNow = async (): Promise<readonly (string | undefined)[]> => {
-    const { items } = await lost.ground.others.list(podKind, { namespace: at.namespace });
+    const { items } = await lost.env.others.list(podKind, { namespace: at.namespace });
     return items.filter(({ metadata }) => metadata?.labels?.[labels.role]).map(({ metadata }) => metadata?.name);
   };
   const old = await podsNow();
-  await reconcileUntil(lost.ground, all, async () => {
+  await reconcileUntil(lost.env, all, async () => {
     const areOld = (await podsNow()).map((name) => old.includes(name));
     expect(new Set(areOld).size).toBeLessThan(2);
-    return (await operationOf(lost.ground, 'go-on'))?.status?.completionTime !== undefined;
+    return (await operationOf(lost.env, 'go-on'))?.status?.completionTime !== undefined;
   });
 });
 
 test('the new member gets another volume if it loses the first one before its start', async () => {
   const lost = await lose(3, 2);
-  const { ground } = lost;
+  const { env } = lost;
   await recover(lost);
-  const operator = new TestOperator(ground);
-  const all = withOperations(operator, new OperationControllerHarness(ground));
-  const firstOf = async () => (await ground.cluster()).status?.bootstrap?.members[0] ?? '';
-  await reconcileUntil(ground, all, async () => {
-    const { items } = await ground.others.list(podKind, { namespace: at.namespace });
+  const operator = new TestOperator(env);
+  const all = withOperations(operator, new OperationControllerHarness(env));
+  const firstOf = async () => (await env.cluster()).status?.bootstrap?.members[0] ?? '';
+  await reconcileUntil(env, all, async () => {
+    const { items } = await env.others.list(podKind, { namespace: at.namespace });
     return items.some(({ metadata }) => metadata?.labels?.[labels.restores] !== undefined);
   });
   const name = await firstOf();
   expect(lost.names).not.toContain(name);
-  ground.others.remove(podKind, { ...at, name: `${name}-restore` });
-  ground.others.remove(claimKind, { ...at, name });
-  await finish(ground, operator);
+  env.others.remove(podKind, { ...at, name: `${name}-restore` });
+  env.others.remove(claimKind, { ...at, name });
+  await finish(env, operator);
   await expectRecovered(lost, lost.names[2] ?? '');
 });
 
 test('the first new member loses its data before another one has a copy: the old PVC still has everything', async () => {
   const lost = await lose(3, 2);
-  const { ground, clusterID } = lost;
+  const { env, clusterID } = lost;
   await recover(lost);
-  const operator = new TestOperator(ground);
-  const all = withOperations(operator, new OperationControllerHarness(ground));
-  const statusNow = async (): Promise<Partial<EtcdClusterStatus>> => (await ground.cluster()).status ?? {};
-  await reconcileUntil(ground, all, async () => ![undefined, clusterID].includes((await statusNow()).clusterID));
+  const operator = new TestOperator(env);
+  const all = withOperations(operator, new OperationControllerHarness(env));
+  const statusNow = async (): Promise<Partial<EtcdClusterStatus>> => (await env.cluster()).status ?? {};
+  await reconcileUntil(env, all, async () => ![undefined, clusterID].includes((await statusNow()).clusterID));
   const { members: [first = { name: '' }] = [], clusterID: second = '' } = await statusNow();
-  removeObjects(ground, first.name);
+  removeObjects(env, first.name);
 
   const [, , survivor = ''] = lost.names;
   const command = `"type":"RecoverQuorum","clusterID":"${second}","survivor":"${survivor}"`;
-  await reconcileUntil(ground, operator, async () => JSON.stringify((await statusNow()).plan).includes(survivor));
+  await reconcileUntil(env, operator, async () => JSON.stringify((await statusNow()).plan).includes(survivor));
   const { quorumLoss, plan } = await statusNow();
   expect({ ...quorumLoss, action: plan?.action }).toMatchObject({
     survivors: [],
@@ -265,42 +261,42 @@ test('the first new member loses its data before another one has a copy: the old
     action: expect.stringContaining(command),
   });
 
-  await createOperation(ground, 'again', { type: 'RecoverQuorum', clusterID: second, survivor });
-  await reconcileUntil(ground, all, async () => (await operationOf(ground, 'again'))?.status?.result === 'Succeeded');
+  await createOperation(env, 'again', { type: 'RecoverQuorum', clusterID: second, survivor });
+  await reconcileUntil(env, all, async () => (await operationOf(env, 'again'))?.status?.result === 'Succeeded');
   const { recoveries = [], members = [] } = await statusNow();
   expect(recoveries.map((each) => each.survivor)).toEqual([survivor, survivor]);
   expect(members).toHaveLength(3);
   for (const { name } of members) {
-    const { log } = await ground.kubelet.diskOf(name);
+    const { log } = await env.kubelet.diskOf(name);
     expect(log).toEqual(expect.arrayContaining([...(lost.writes[2] ?? [])]));
   }
-  await expectKept(ground, survivor, 'after the second recovery');
+  await expectKept(env, survivor, 'after the second recovery');
 });
 
 test('a node that does not answer is waited for, however long it takes, until a person gives its member up', async () => {
   const lost = await lose(3, 1, 1);
   const [, away = '', survivor = ''] = lost.names;
-  const { ground } = lost;
-  await editSpec(ground, { recovery: { quorumLoss: { policy: 'Survivor', after: '1m' } } });
-  const operator = new TestOperator(ground);
+  const { env } = lost;
+  await editSpec(env, { recovery: { quorumLoss: { policy: 'Survivor', after: '1m' } } });
+  const operator = new TestOperator(env);
   for (let pass = 0; pass < 100; pass += 1) {
     await operator.pass();
-    await ground.moves();
+    await env.moves();
   }
-  expect((await ground.cluster()).status).toMatchObject({ clusterID: lost.clusterID, quorumLoss: { away: [away] } });
+  expect((await env.cluster()).status).toMatchObject({ clusterID: lost.clusterID, quorumLoss: { away: [away] } });
   await recover(lost, { givenUp: [away] });
-  await finish(ground, operator);
+  await finish(env, operator);
   await expectRecovered(lost, survivor);
 });
 
 test('the spec decides after its time', async () => {
   const lost = await lose(3, 2);
-  const { ground } = lost;
-  await editSpec(ground, { recovery: { quorumLoss: { policy: 'Survivor', after: '1m' } } });
-  const operator = new TestOperator(ground);
-  const began = ground.now;
-  await reconcileUntil(ground, operator, async () => (await ground.cluster()).status?.recoveries !== undefined);
-  expect(ground.now - began).toBeGreaterThan(40_000);
-  await untilSettled(ground, operator);
+  const { env } = lost;
+  await editSpec(env, { recovery: { quorumLoss: { policy: 'Survivor', after: '1m' } } });
+  const operator = new TestOperator(env);
+  const began = env.now;
+  await reconcileUntil(env, operator, async () => (await env.cluster()).status?.recoveries !== undefined);
+  expect(env.now - began).toBeGreaterThan(40_000);
+  await untilSettled(env, operator);
   await expectRecovered(lost, lost.names[2] ?? '');
 });

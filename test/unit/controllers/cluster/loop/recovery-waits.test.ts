@@ -15,75 +15,89 @@ import {
 import { addOperatorPod } from '../../../../support/loop/restored.ts';
 
 async function healthy() {
-  const ground = new TestEnv();
-  await addOperatorPod(ground);
-  await createSettled(ground, { size: 3 });
-  const { clusterID = '', members = [] } = (await ground.cluster()).status ?? {};
-  const operator = new TestOperator(ground);
-  const operations = new OperationControllerHarness(ground);
+  const env = new TestEnv();
+  await addOperatorPod(env);
+  await createSettled(env, { size: 3 });
+  const { clusterID = '', members = [] } = (await env.cluster()).status ?? {};
+  const operator = new TestOperator(env);
+  const operations = new OperationControllerHarness(env);
   const doomed = members.slice(0, 2).map(({ name }) => name);
-  return { ground, clusterID, doomed, operator, operations, all: withOperations(operator, operations) };
+  return { env, clusterID, doomed, operator, operations, all: withOperations(operator, operations) };
 }
 
-function lose(ground: TestEnv, names: readonly string[]): void {
+function lose(env: TestEnv, names: readonly string[]): void {
   for (const name of names) {
-    ground.others.remove(claimKind, { ...at, name });
-    ground.others.remove(podKind, { ...at, name });
+    env.others.remove(claimKind, { ...at, name });
+    env.others.remove(podKind, { ...at, name });
   }
 }
 
-async function forAMinute(ground: TestEnv, controller: { readonly pass: () => Promise<void> }): Promise<void> {
-  const end = ground.now + 60_000;
-  while (ground.now < end) {
+async function forAMinute(env: TestEnv, controller: { readonly pass: () => Promise<void> }): Promise<void> {
+  const end = env.now + 60_000;
+  while (env.now < end) {
     await controller.pass();
-    await ground.moves();
+    await env.moves();
   }
 }
 
 test('an operation that is faster than the status recovers the cluster', async () => {
-  const { ground, clusterID, doomed, operations, all } = await healthy();
-  lose(ground, doomed);
-  await createOperation(ground, 'go-on', { type: 'RecoverQuorum', clusterID });
+  const { env, clusterID, doomed, operations, all } = await healthy();
+  lose(env, doomed);
+  await createOperation(env, 'go-on', { type: 'RecoverQuorum', clusterID });
   await operations.pass();
-  await reconcileUntil(ground, all, () => isDone(ground, 'go-on'));
-  expect((await ground.cluster()).status?.recoveries).toMatchObject([{ clusterID, operation: 'go-on' }]);
+  await reconcileUntil(env, all, () => isDone(env, 'go-on'));
+  expect((await env.cluster()).status?.recoveries).toMatchObject([{ clusterID, operation: 'go-on' }]);
 });
 
 test('a policy that refuses requests of zero holds up no recovery', async () => {
-  const { ground, clusterID, doomed, operator, all } = await healthy();
-  ground.admit = (_, object) => {
+  const { env, clusterID, doomed, operator, all } = await healthy();
+  env.admit = (_, object) => {
     if (!JSON.stringify(object).includes('"memory":"0"')) return object;
     throw new KubeError('Forbidden', 'minimum memory usage per Container is 64Mi, but request is 0');
   };
-  lose(ground, doomed);
-  await createOperation(ground, 'go-on', { type: 'RecoverQuorum', clusterID });
-  await reconcileUntil(ground, all, () => isDone(ground, 'go-on'));
+  lose(env, doomed);
+  await createOperation(env, 'go-on', { type: 'RecoverQuorum', clusterID });
+  await reconcileUntil(env, all, () => isDone(env, 'go-on'));
   expect(operator.errors).toEqual([]);
 });
 
 test('a volume that still exists without its PVC is not lost, and the operation waits until it is', async () => {
-  const { ground, clusterID, doomed, all } = await healthy();
-  const left = await Promise.all(doomed.map((name) => ground.others.get(claimKind, { ...at, name })));
-  ground.driver.reclaims = 'Retain';
-  lose(ground, doomed);
-  await createOperation(ground, 'go-on', { type: 'RecoverQuorum', clusterID });
-  await forAMinute(ground, all);
-  const { status } = (await operationOf(ground, 'go-on')) ?? {};
+  const { env, clusterID, doomed, all } = await healthy();
+  const left = await Promise.all(doomed.map((name) => env.others.get(claimKind, { ...at, name })));
+  env.driver.reclaims = 'Retain';
+  lose(env, doomed);
+  await createOperation(env, 'go-on', { type: 'RecoverQuorum', clusterID });
+  await forAMinute(env, all);
+  const { status } = (await operationOf(env, 'go-on')) ?? {};
   expect([status?.result, status?.message]).toEqual([undefined, expect.stringContaining(doomed.join(' and '))]);
-  expect((await ground.cluster()).status?.clusterID).toBe(clusterID);
-  for (const { spec } of left) ground.others.remove(volumeKind, { name: spec?.volumeName ?? '' });
-  await reconcileUntil(ground, all, () => isDone(ground, 'go-on'));
-  expect(ground.etcd.violations).toEqual([]);
+  expect((await env.cluster()).status?.clusterID).toBe(clusterID);
+  for (const { spec } of left) env.others.remove(volumeKind, { name: spec?.volumeName ?? '' });
+  await reconcileUntil(env, all, () => isDone(env, 'go-on'));
+  expect(env.etcd.violations).toEqual([]);
 });
 
 test('an operation from the time with a quorum never recovers, also if its controller has missed that time', async () => {
-  const { ground, clusterID, doomed, operator, operations } = await healthy();
-  await createOperation(ground, 'go-on', { type: 'RecoverQuorum', clusterID });
+  const { env, clusterID, doomed, operator, operations } = await healthy();
+  await createOperation(env, 'go-on', { type: 'RecoverQuorum', clusterID });
   await operations.pass();
-  await forAMinute(ground, operator);
-  lose(ground, doomed);
-  await forAMinute(ground, operator);
-  expect((await ground.cluster()).status).toMatchObject({ clusterID, quorumLoss: { lost: doomed } });
+  await forAMinute(env, operator);
+  lose(env, doomed);
+  await forAMinute(env, operator);
+  expect((await env.cluster()).status).toMatchObject({ clusterID, quorumLoss: { lost: doomed } });
   await operations.pass();
-  expect((await operationOf(ground, 'go-on'))?.status?.result).toBe('Refused');
+  expect((await operationOf(env, 'go-on'))?.status?.result).toBe('Refused');
+});
+
+test('the status says at once that the last survivor is lost during the recovery', async () => {
+  const { env, clusterID, doomed, all } = await healthy();
+  lose(env, doomed);
+  await createOperation(env, 'go-on', { type: 'RecoverQuorum', clusterID });
+  const survivors = async () => (await env.cluster()).status?.bootstrap?.survivors ?? [];
+  await reconcileUntil(env, all, async () => (await survivors()).length > 0);
+  lose(env, await survivors());
+  await forAMinute(env, all);
+  expect((await env.cluster()).status?.plan).toMatchObject({
+    kind: 'Stalled',
+    message: expect.stringContaining('is gone'),
+  });
 });

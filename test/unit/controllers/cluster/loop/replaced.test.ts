@@ -9,39 +9,39 @@ import { listAll, editSpec, createSettled } from '../../../../support/loop/lifec
 import { at, TestEnv, TestOperator } from '../../../../support/loop/loop.ts';
 
 async function source(has: { role: boolean; alarm: boolean; names?: bigint }): Promise<TestEnv> {
-  const ground = new TestEnv();
-  await createSettled(ground, { size: 3 });
-  const [host = ''] = ground.etcd.truth().serving;
+  const env = new TestEnv();
+  await createSettled(env, { size: 3 });
+  const [host = ''] = env.etcd.truth().serving;
   const role = { kind: 'Role', role: `${fenceRolePrefix}beef` } as const;
-  if (has.role) await ground.etcd.changeAuthentication({ host, serverName: host }, role, true);
-  if (has.alarm) ground.etcd.raiseAlarm(host, { type: 'CORRUPT', memberID: has.names ?? 0xbeefn });
-  return ground;
+  if (has.role) await env.etcd.changeAuthentication({ host, serverName: host }, role, true);
+  if (has.alarm) env.etcd.raiseAlarm(host, { type: 'CORRUPT', memberID: has.names ?? 0xbeefn });
+  return env;
 }
 
-async function afterAWhile(ground: TestEnv, operator = new TestOperator(ground)) {
+async function afterAWhile(env: TestEnv, operator = new TestOperator(env)) {
   for (let passes = 0; passes < 12; passes += 1) {
-    await ground.moves();
+    await env.moves();
     await operator.pass();
   }
-  const { plan, alarms, conditions } = (await ground.cluster()).status ?? {};
+  const { plan, alarms, conditions } = (await env.cluster()).status ?? {};
   const available = conditions?.find(({ type }) => type === 'Available')?.reason;
   return {
     reason: plan?.reason,
     message: plan?.message,
     alarms,
     available,
-    pods: (await listAll(ground, podKind)).length,
+    pods: (await listAll(env, podKind)).length,
   };
 }
 
 const fence = { role: true, alarm: true };
 
 test.each([false, true])('the operator never ends a fence, and says who takes over (paused: %s)', async (paused) => {
-  const ground = await source(fence);
-  await editSpec(ground, { paused });
+  const env = await source(fence);
+  await editSpec(env, { paused });
   const message = expect.stringContaining('beef');
   const said = { reason: 'Replaced', message, alarms: ['CORRUPT (beef)'], available: 'Replaced' };
-  expect(await afterAWhile(ground)).toMatchObject(said);
+  expect(await afterAWhile(env)).toMatchObject(said);
 });
 
 test.each([
@@ -53,16 +53,16 @@ test.each([
 });
 
 test('the alarm stays while etcd does not list its roles', async () => {
-  const ground = await source(fence);
-  Object.assign(ground.etcd, { authentication: () => Promise.reject(new EtcdError('Unavailable', 'no answer')) });
-  expect(await afterAWhile(ground)).toMatchObject({ reason: 'ComparingData', alarms: ['CORRUPT (beef)'] });
+  const env = await source(fence);
+  Object.assign(env.etcd, { authentication: () => Promise.reject(new EtcdError('Unavailable', 'no answer')) });
+  expect(await afterAWhile(env)).toMatchObject({ reason: 'ComparingData', alarms: ['CORRUPT (beef)'] });
 });
 
 test('size 0 stops the members of a fenced cluster, and leaves the fence', async () => {
-  const ground = await source(fence);
-  const operator = new TestOperator(ground);
-  await editSpec(ground, { size: 0 });
-  expect(await afterAWhile(ground, operator)).toMatchObject({ pods: 0 });
+  const env = await source(fence);
+  const operator = new TestOperator(env);
+  await editSpec(env, { size: 0 });
+  expect(await afterAWhile(env, operator)).toMatchObject({ pods: 0 });
   expect(operator.writes).not.toContain('disarm');
 });
 
@@ -70,9 +70,9 @@ test.each([
   ['starts no member again', (id: string) => id, { reason: 'Replaced', pods: 0 }],
   ['counts only for the data that it names', () => 'abc', { pods: 3 }],
 ])('the annotation of a takeover %s', async (_, idOf, said) => {
-  const ground = await source({ role: false, alarm: false });
-  const note = `${idOf((await ground.cluster()).status?.clusterID ?? '')}/beef/next`;
-  await ground.others.patch(etcdClusters, at, { metadata: { annotations: { [annotations.replacedBy]: note } } });
-  await ground.deletePods();
-  expect(await afterAWhile(ground)).toMatchObject(said);
+  const env = await source({ role: false, alarm: false });
+  const note = `${idOf((await env.cluster()).status?.clusterID ?? '')}/beef/next`;
+  await env.others.patch(etcdClusters, at, { metadata: { annotations: { [annotations.replacedBy]: note } } });
+  await env.deletePods();
+  expect(await afterAWhile(env)).toMatchObject(said);
 });

@@ -23,37 +23,33 @@ import { sampleOf } from '../../../../support/sampling.ts';
 const slowMachine = 120_000;
 
 interface Began {
-  readonly ground: TestEnv;
+  readonly env: TestEnv;
   readonly clusterID: string;
   readonly old: readonly string[];
 }
 
 /** A cluster with data, and an operation that asks for a restore. */
 async function begin(size: number, clusterID?: string): Promise<Began> {
-  const ground = new TestEnv();
-  await addOperatorPod(ground);
-  await addSnapshot(ground);
-  await ground.create(size);
-  await untilSettled(ground, new TestOperator(ground));
-  const { status } = await ground.cluster();
+  const env = new TestEnv();
+  await addOperatorPod(env);
+  await addSnapshot(env);
+  await env.create(size);
+  await untilSettled(env, new TestOperator(env));
+  const { status } = await env.cluster();
   const id = status?.clusterID ?? '';
-  await createOperation(ground, 'back', { type: 'Restore', clusterID: clusterID ?? id, restore: fromSnapshot });
-  return { ground, clusterID: id, old: (status?.members ?? []).map(({ name }) => name) };
+  await createOperation(env, 'back', { type: 'Restore', clusterID: clusterID ?? id, restore: fromSnapshot });
+  return { env, clusterID: id, old: (status?.members ?? []).map(({ name }) => name) };
 }
 
-const claimsOf = async (ground: TestEnv) => (await ground.others.list(claimKind, { namespace: at.namespace })).items;
+const claimsOf = async (env: TestEnv) => (await env.others.list(claimKind, { namespace: at.namespace })).items;
 
-async function finish(ground: TestEnv, operator = new TestOperator(ground)): Promise<void> {
-  const all = withOperations(operator, new OperationControllerHarness(ground));
-  await reconcileUntil(
-    ground,
-    all,
-    async () => (await operationOf(ground, 'back'))?.status?.completionTime !== undefined,
-  );
+async function finish(env: TestEnv, operator = new TestOperator(env)): Promise<void> {
+  const all = withOperations(operator, new OperationControllerHarness(env));
+  await reconcileUntil(env, all, async () => (await operationOf(env, 'back'))?.status?.completionTime !== undefined);
 }
 
-async function expectReplaced({ ground, clusterID, old }: Began, when = ''): Promise<void> {
-  const { status } = await ground.cluster();
+async function expectReplaced({ env, clusterID, old }: Began, when = ''): Promise<void> {
+  const { status } = await env.cluster();
   expect({ when, id: status?.clusterID, size: status?.size, left: status?.restore }).toEqual({
     when,
     id: expect.not.stringMatching(clusterID),
@@ -63,83 +59,83 @@ async function expectReplaced({ ground, clusterID, old }: Began, when = ''): Pro
   const members = (status?.members ?? []).map(({ name }) => name);
   expect(members.filter((name) => old.includes(name))).toEqual([]);
   for (const name of members) {
-    const { log } = await ground.kubelet.diskOf(name);
+    const { log } = await env.kubelet.diskOf(name);
     expect({ when, name, log }).toEqual({ when, name, log: expect.arrayContaining([...snapshotEntries]) });
   }
-  const kept = (await claimsOf(ground)).filter(({ metadata }) => old.includes(metadata?.name ?? ''));
+  const kept = (await claimsOf(env)).filter(({ metadata }) => old.includes(metadata?.name ?? ''));
   const notes = kept.map(({ metadata }) => metadata?.annotations?.[annotations.removed]);
   expect({ when, notes }).toEqual({ when, notes: old.map(() => 'Superseded') });
-  expect(ground.etcd.violations).toEqual([]);
+  expect(env.etcd.violations).toEqual([]);
 }
 
 test.each([1, 3])('the data of %s members is replaced', async (size) => {
   const began = await begin(size);
-  const operator = new TestOperator(began.ground);
-  await finish(began.ground, operator);
-  expect(await isDone(began.ground, 'back')).toBe(true);
+  const operator = new TestOperator(began.env);
+  await finish(began.env, operator);
+  expect(await isDone(began.env, 'back')).toBe(true);
   await expectReplaced(began);
   expect(operator.errors).toEqual([]);
 });
 
 test('the cluster is not Available while the old members are being stopped, although they still answer', async () => {
-  const { ground } = await begin(3);
-  const all = withOperations(new TestOperator(ground), new OperationControllerHarness(ground));
-  await reconcileUntil(ground, all, async () => (await ground.cluster()).status?.clusterID === undefined);
+  const { env } = await begin(3);
+  const all = withOperations(new TestOperator(env), new OperationControllerHarness(env));
+  await reconcileUntil(env, all, async () => (await env.cluster()).status?.clusterID === undefined);
   await all.pass();
-  expect((await ground.cluster()).status?.conditions).toContainEqual(
+  expect((await env.cluster()).status?.conditions).toContainEqual(
     expect.objectContaining({ type: 'Available', status: 'False', reason: 'Recovering' }),
   );
 });
 
 test('without a version in the spec, the cluster keeps its version under an operator with another default', async () => {
-  const { ground } = await begin(1);
-  await editSpec(ground, { version: null });
-  await finish(ground, new TestOperator(ground, undefined, { defaultVersion: '3.6.17' }));
-  expect(await isDone(ground, 'back')).toBe(true);
-  expect((await ground.cluster()).status?.version).toBe('3.6.16');
+  const { env } = await begin(1);
+  await editSpec(env, { version: null });
+  await finish(env, new TestOperator(env, undefined, { defaultVersion: '3.6.17' }));
+  expect(await isDone(env, 'back')).toBe(true);
+  expect((await env.cluster()).status?.version).toBe('3.6.16');
 });
 
 test.each(['before', 'after'] as const)(
   'also if the operator is stopped %s any write, and another one continues',
   async (when) => {
     const began = await begin(1);
-    const { operator, left } = captureInterruptions(began.ground, when);
-    await finish(began.ground, operator);
-    for (const { ground, at: write } of sampleOf(left)) {
-      await finish(ground);
-      await expectReplaced({ ...began, ground }, `stopped ${when} write ${write}`);
+    const { operator, left } = captureInterruptions(began.env, when);
+    await finish(began.env, operator);
+    for (const { env, at: write } of sampleOf(left)) {
+      await finish(env);
+      await expectReplaced({ ...began, env }, `stopped ${when} write ${write}`);
     }
   },
   slowMachine,
 );
 
 test('the old members serve until the new data is complete', async () => {
-  const { ground, clusterID, old } = await begin(3);
-  const operator = new TestOperator(ground);
-  await failFetching(ground, operator, 'StoreRefused');
+  const { env, clusterID, old } = await begin(3);
+  const operator = new TestOperator(env);
+  await failFetching(env, operator, 'StoreRefused');
   for (let pass = 0; pass < 40; pass += 1) {
     await operator.pass();
-    await ground.moves();
-    const { status } = await ground.cluster();
+    await env.moves();
+    const { status } = await env.cluster();
     expect([status?.clusterID, status?.readyMembers]).toEqual([clusterID, old.length]);
   }
-  expect(ground.etcd.missingWrites()).toEqual([]);
+  expect(env.etcd.missingWrites()).toEqual([]);
 });
 
 test('with an invalid spec, the old members keep serving until somebody corrects it', async () => {
   const began = await begin(1);
-  const { ground, clusterID } = began;
+  const { env, clusterID } = began;
   // The CRD accepts such a size once it is stored.
-  await editSpec(ground, { size: 2 });
-  const operator = new TestOperator(ground);
+  await editSpec(env, { size: 2 });
+  const operator = new TestOperator(env);
   for (let pass = 0; pass < 20; pass += 1) {
     await operator.pass();
-    await ground.moves();
+    await env.moves();
   }
-  const { status } = await ground.cluster();
+  const { status } = await env.cluster();
   expect([status?.clusterID, status?.readyMembers, status?.plan?.reason]).toEqual([clusterID, 1, 'InvalidSpec']);
-  await editSpec(ground, { size: 1 });
-  await finish(ground, operator);
+  await editSpec(env, { size: 1 });
+  await finish(env, operator);
   await expectReplaced(began);
 });
 
@@ -147,80 +143,87 @@ test.each([{ version: '3.7.3' }, { storage: { size: '20Gi' } }])(
   'if the snapshot does not fit, the spec can be corrected: %j',
   async (spec) => {
     const began = await begin(1);
-    const { ground } = began;
-    const operator = new TestOperator(ground);
-    await failFetching(ground, operator, 'SnapshotTooNew');
-    await editSpec(ground, spec);
-    await reconcileUntil(ground, operator, async () => {
-      const { version, storage } = (await ground.cluster()).status?.restore?.bootstrap ?? {};
+    const { env } = began;
+    const operator = new TestOperator(env);
+    await failFetching(env, operator, 'SnapshotTooNew');
+    await editSpec(env, spec);
+    await reconcileUntil(env, operator, async () => {
+      const { version, storage } = (await env.cluster()).status?.restore?.bootstrap ?? {};
       return version === spec.version || (storage !== undefined && storage.size === spec.storage?.size);
     });
-    ground.kubelet.brokenRestore = undefined;
-    await finish(ground, operator);
+    env.kubelet.brokenRestore = undefined;
+    await finish(env, operator);
     await expectReplaced(began);
   },
 );
 
 test('the operation keeps the last error while the restore is tried again', async () => {
-  const { ground } = await begin(1);
-  const operator = new TestOperator(ground);
-  await failFetching(ground, operator, 'StoreRefused', 'The key has ended.');
-  ground.kubelet.brokenRestore = { phase: 'Pending' };
-  ground.now += 60_000;
-  await reconcileUntil(ground, operator, async () => (await ground.cluster()).status?.plan?.kind === 'Wait');
-  await new OperationControllerHarness(ground).pass();
-  const { items } = await ground.others.list(etcdOperations, {});
+  const { env } = await begin(1);
+  const operator = new TestOperator(env);
+  await failFetching(env, operator, 'StoreRefused', 'The key has ended.');
+  env.kubelet.brokenRestore = { phase: 'Pending' };
+  env.now += 60_000;
+  await reconcileUntil(env, operator, async () => (await env.cluster()).status?.plan?.kind === 'Wait');
+  await new OperationControllerHarness(env).pass();
+  const { items } = await env.others.list(etcdOperations, {});
   expect(items[0]?.status?.message).toContain('The key has ended');
 });
 
 test('without the operation, what was prepared is deleted', async () => {
-  const { ground, clusterID, old } = await begin(1);
-  const operator = new TestOperator(ground);
-  await failFetching(ground, operator, 'StoreRefused');
-  const { metadata } = await ground.others.get(etcdOperations, { ...at, name: 'back' });
-  await ground.others.delete(etcdOperations, { ...at, name: 'back' }, metadata?.uid ?? '');
-  await untilSettled(ground, operator);
-  const { status } = await ground.cluster();
+  const { env, clusterID, old } = await begin(1);
+  const operator = new TestOperator(env);
+  await failFetching(env, operator, 'StoreRefused');
+  const { metadata } = await env.others.get(etcdOperations, { ...at, name: 'back' });
+  await env.others.delete(etcdOperations, { ...at, name: 'back' }, metadata?.uid ?? '');
+  await untilSettled(env, operator);
+  const { status } = await env.cluster();
   expect([status?.clusterID, status?.restore]).toEqual([clusterID, undefined]);
-  expect((await claimsOf(ground)).map((claim) => claim.metadata?.name)).toEqual(old);
-  expect((await ground.others.list(podKind, { namespace: at.namespace })).items).toHaveLength(1);
+  expect((await claimsOf(env)).map((claim) => claim.metadata?.name)).toEqual(old);
+  expect((await env.others.list(podKind, { namespace: at.namespace })).items).toHaveLength(1);
 });
 
 test('no old member has a Pod beside that of the restored one', async () => {
-  const { ground, old } = await begin(3);
-  const all = withOperations(new TestOperator(ground), new OperationControllerHarness(ground));
-  await reconcileUntil(ground, all, async () => {
-    const { items } = await ground.others.list(podKind, { namespace: at.namespace });
+  const { env, old } = await begin(3);
+  const all = withOperations(new TestOperator(env), new OperationControllerHarness(env));
+  await reconcileUntil(env, all, async () => {
+    const { items } = await env.others.list(podKind, { namespace: at.namespace });
     const names = items
       .filter(({ metadata }) => metadata?.labels?.[labels.role])
       .map(({ metadata }) => metadata?.name ?? '');
     expect(names.some((name) => old.includes(name)) && names.some((name) => !old.includes(name))).toBe(false);
-    return isDone(ground, 'back');
+    return isDone(env, 'back');
   });
 });
 
 test('an operation for another etcd cluster is refused for good', async () => {
-  const { ground, clusterID } = await begin(1, 'cafe');
-  const operator = new TestOperator(ground);
+  const { env, clusterID } = await begin(1, 'cafe');
+  const operator = new TestOperator(env);
   for (let pass = 0; pass < 5; pass += 1) await operator.pass();
-  expect((await ground.cluster()).status?.restore).toBeUndefined();
-  await finish(ground);
-  expect((await operationOf(ground, 'back'))?.status).toMatchObject({ result: 'Refused' });
-  expect((await ground.cluster()).status?.clusterID).toBe(clusterID);
+  expect((await env.cluster()).status?.restore).toBeUndefined();
+  await finish(env);
+  expect((await operationOf(env, 'back'))?.status).toMatchObject({ result: 'Refused' });
+  expect((await env.cluster()).status?.clusterID).toBe(clusterID);
 });
 
 test('the old PVCs stay when the cluster is deleted with its PVCs', async () => {
-  const { ground, old } = await begin(1);
-  await finish(ground);
-  const operator = new TestOperator(ground);
+  const { env, old } = await begin(1);
+  await finish(env);
+  const operator = new TestOperator(env);
   const retention = { whenDeleted: 'Delete', whenScaled: 'Delete', whenReplaced: 'Delete' };
-  await ground.others.patch(etcdClusters, at, { metadata: {}, spec: { storage: { retention } } });
-  await untilSettled(ground, operator);
-  const { metadata } = await ground.cluster();
-  await ground.others.delete(etcdClusters, at, metadata?.uid ?? '');
+  await env.others.patch(etcdClusters, at, { metadata: {}, spec: { storage: { retention } } });
+  await untilSettled(env, operator);
+  const { metadata } = await env.cluster();
+  await env.others.delete(etcdClusters, at, metadata?.uid ?? '');
   for (let pass = 0; pass < 10; pass += 1) {
     await operator.pass();
-    await ground.moves();
+    await env.moves();
   }
-  expect((await claimsOf(ground)).map((claim) => claim.metadata?.name)).toEqual(old);
+  expect((await claimsOf(env)).map((claim) => claim.metadata?.name)).toEqual(old);
+});
+
+test('a restore that works has no Warning Event', async () => {
+  const { env } = await begin(3);
+  const operator = new TestOperator(env);
+  await finish(env, operator);
+  expect(operator.events.filter(({ type }) => type === 'Warning').map(({ reason }) => reason)).toEqual([]);
 });

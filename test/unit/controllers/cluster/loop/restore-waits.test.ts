@@ -40,57 +40,57 @@ const retrying = (reason: string): Status => ({ ...taking, lastFailure: { attemp
 const { manifest = '' } = foundSnapshot.location;
 const complete: Status = { result: 'Succeeded', location: { ...foundSnapshot.location, manifest } };
 
-async function createSnapshot(ground: TestEnv, status: Status, clusterName = 'old'): Promise<void> {
+async function createSnapshot(env: TestEnv, status: Status, clusterName = 'old'): Promise<void> {
   const metadata = { ...at, name: 'first', labels: { [labels.schedule]: 'nightly' } };
-  await ground.others.create(etcdSnapshots, { metadata, spec: snapshotSpec({ clusterName }) });
-  await report(ground, status);
+  await env.others.create(etcdSnapshots, { metadata, spec: snapshotSpec({ clusterName }) });
+  await report(env, status);
 }
 
-const report = (ground: TestEnv, status: Status) => {
+const report = (env: TestEnv, status: Status) => {
   const patch = { metadata: {}, status };
-  return ground.others.patch(etcdSnapshots, { ...at, name: 'first' }, patch, 'status');
+  return env.others.patch(etcdSnapshots, { ...at, name: 'first' }, patch, 'status');
 };
 
-async function createSchedule(ground: TestEnv, reason: string, clusterName: string): Promise<void> {
+async function createSchedule(env: TestEnv, reason: string, clusterName: string): Promise<void> {
   const metadata = { ...at, name: 'nightly' };
-  await ground.others.create(etcdSnapshotSchedules, { metadata, spec: scheduleSpec({ clusterName }) });
+  await env.others.create(etcdSnapshotSchedules, { metadata, spec: scheduleSpec({ clusterName }) });
   const patch = { metadata: {}, status: { conditions: [is('Ready', 'True', reason)] } };
-  await ground.others.patch(etcdSnapshotSchedules, metadata, patch, 'status');
+  await env.others.patch(etcdSnapshotSchedules, metadata, patch, 'status');
 }
 
 const isStalled = (conditions: readonly Condition[] = []): boolean =>
   conditions.some(({ type, status }) => type === 'Stalled' && status === 'True');
 
 /** The kind and the reason of the plan, these minutes later. */
-async function planAfter(ground: TestEnv, controller: { readonly pass: () => Promise<void> }, minutes: number) {
-  ground.now += minutes * 60_000;
+async function planAfter(env: TestEnv, controller: { readonly pass: () => Promise<void> }, minutes: number) {
+  env.now += minutes * 60_000;
   for (let pass = 0; pass < 6; pass += 1) await controller.pass();
-  const { plan, conditions } = (await ground.cluster()).status ?? {};
+  const { plan, conditions } = (await env.cluster()).status ?? {};
   expect([isStalled(conditions), lintMessages(plan)]).toEqual([plan?.kind === 'Stalled', []]);
   return `${plan?.kind ?? ''} ${plan?.reason ?? ''}`;
 }
 
 describe('a new cluster', () => {
   async function created(restore: Restore): Promise<TestEnv> {
-    const ground = new TestEnv();
-    await addOperatorPod(ground);
-    await ground.others.create(etcdClusters, {
+    const env = new TestEnv();
+    await addOperatorPod(env);
+    await env.others.create(etcdClusters, {
       metadata: { ...at },
       spec: exampleSpec({ size: 1, bootstrap: { restore } }),
     });
-    return ground;
+    return env;
   }
 
   test.each([byName, bySchedule])('waits for a $source that comes later, and starts with it', async (restore) => {
-    const ground = await created(restore);
-    const operator = new TestOperator(ground);
-    expect(await planAfter(ground, operator, 4)).toBe('Wait SnapshotNotFound');
-    await createSnapshot(ground, taking);
-    expect(await planAfter(ground, operator, 30)).toBe('Wait WaitingForSource');
-    expect((await ground.others.list(claimKind, {})).items).toEqual([]);
-    await report(ground, complete);
-    await untilSettled(ground, operator);
-    expect((await ground.cluster()).status?.bootstrap?.restoredSnapshot).toBe(manifest);
+    const env = await created(restore);
+    const operator = new TestOperator(env);
+    expect(await planAfter(env, operator, 4)).toBe('Wait SnapshotNotFound');
+    await createSnapshot(env, taking);
+    expect(await planAfter(env, operator, 30)).toBe('Wait WaitingForSource');
+    expect((await env.others.list(claimKind, {})).items).toEqual([]);
+    await report(env, complete);
+    await untilSettled(env, operator);
+    expect((await env.cluster()).status?.bootstrap?.restoredSnapshot).toBe(manifest);
   });
 
   test.each<[string, Status | undefined, string, string?]>([
@@ -102,92 +102,91 @@ describe('a new cluster', () => {
     ['has failed', { result: 'Failed', message: 'No.' }, 'Stalled RestoreFailed'],
     ['is to be taken of this very cluster', taking, 'Stalled RestoreFailed', at.name],
   ])('whose snapshot %s', async (_, status, says, clusterName = 'old') => {
-    const ground = await created(byName);
-    if (status !== undefined) await createSnapshot(ground, status, clusterName);
-    expect(await planAfter(ground, new TestOperator(ground), 6)).toBe(says);
+    const env = await created(byName);
+    if (status !== undefined) await createSnapshot(env, status, clusterName);
+    expect(await planAfter(env, new TestOperator(env), 6)).toBe(says);
   });
 
   test('waits until the newest snapshot of its schedule has found its data again', async () => {
-    const ground = await created(bySchedule);
+    const env = await created(bySchedule);
     const older = { ...at, name: 'earlier', labels: { [labels.schedule]: 'nightly' } };
-    await ground.others.create(etcdSnapshots, { metadata: older, spec: snapshotSpec() });
+    await env.others.create(etcdSnapshots, { metadata: older, spec: snapshotSpec() });
     const patch = { metadata: {}, status: complete };
-    await ground.others.patch(etcdSnapshots, older, patch, 'status');
+    await env.others.patch(etcdSnapshots, older, patch, 'status');
     const conditions = [is('Ready', 'False', 'FindingSnapshot'), is('Complete', 'False', 'CameBack')];
-    await createSnapshot(ground, { conditions }, at.name);
-    const operator = new TestOperator(ground);
-    expect(await planAfter(ground, operator, 6)).toBe('Wait WaitingForSource');
-    await report(ground, { result: 'Failed' });
-    await untilSettled(ground, operator);
+    await createSnapshot(env, { conditions }, at.name);
+    const operator = new TestOperator(env);
+    expect(await planAfter(env, operator, 6)).toBe('Wait WaitingForSource');
+    await report(env, { result: 'Failed' });
+    await untilSettled(env, operator);
   });
 
   /** A run of the schedule with data from this time, whose EtcdSnapshot is created now. */
-  async function createRun(ground: TestEnv, name: string, startTime: string): Promise<void> {
+  async function createRun(env: TestEnv, name: string, startTime: string): Promise<void> {
     const metadata = { ...at, name, labels: { [labels.schedule]: 'nightly' } };
-    await ground.others.create(etcdSnapshots, { metadata, spec: snapshotSpec() });
+    await env.others.create(etcdSnapshots, { metadata, spec: snapshotSpec() });
     const location = { ...foundSnapshot.location, manifest: name };
     const patch = { metadata: {}, status: { ...complete, location, startTime, completionTime: startTime } };
-    await ground.others.patch(etcdSnapshots, metadata, patch, 'status');
+    await env.others.patch(etcdSnapshots, metadata, patch, 'status');
   }
 
   test('waits while a tool brings the snapshots of its schedule back, the oldest first', async () => {
-    const ground = await created(bySchedule);
-    const operator = new TestOperator(ground);
+    const env = await created(bySchedule);
+    const operator = new TestOperator(env);
     for (const day of ['28', '29', '30']) {
-      await createRun(ground, `nightly-202512${day}-0200`, `2025-12-${day}T02:00:00Z`);
-      expect(await planAfter(ground, operator, 0.9)).toBe('Wait WaitingForSource');
+      await createRun(env, `nightly-202512${day}-0200`, `2025-12-${day}T02:00:00Z`);
+      expect(await planAfter(env, operator, 0.9)).toBe('Wait WaitingForSource');
     }
-    const restoring = async () =>
-      JSON.stringify((await ground.others.list(podKind, { namespace: at.namespace })).items);
-    await reconcileUntil(ground, operator, async () => (await restoring()).includes('nightly-'));
+    const restoring = async () => JSON.stringify((await env.others.list(podKind, { namespace: at.namespace })).items);
+    await reconcileUntil(env, operator, async () => (await restoring()).includes('nightly-'));
     expect(await restoring()).toContain('nightly-20251230-0200');
   });
 
   test('does not wait after a snapshot that its schedule has just taken', async () => {
-    const ground = await created(bySchedule);
-    await createRun(ground, 'nightly-20260101-0000', time);
-    await planAfter(ground, new TestOperator(ground), 0);
-    expect((await ground.others.list(claimKind, {})).items).toHaveLength(1);
+    const env = await created(bySchedule);
+    await createRun(env, 'nightly-20260101-0000', time);
+    await planAfter(env, new TestOperator(env), 0);
+    expect((await env.others.list(claimKind, {})).items).toHaveLength(1);
   });
 
   test.each([
     ['Scheduled', 'Wait WaitingForSource'],
     ['Suspended', 'Stalled SnapshotNotFound'],
   ])('whose schedule is %s, and has no snapshot yet', async (reason, says) => {
-    const ground = await created(bySchedule);
-    await createSchedule(ground, reason, 'old');
-    expect(await planAfter(ground, new TestOperator(ground), 60)).toBe(says);
+    const env = await created(bySchedule);
+    await createSchedule(env, reason, 'old');
+    expect(await planAfter(env, new TestOperator(env), 60)).toBe(says);
   });
 });
 
 describe('a restore in place', () => {
   async function asked(restore = byName) {
-    const ground = new TestEnv();
-    await addOperatorPod(ground);
-    await createSettled(ground, { size: 1 });
-    ground.now += 3_600_000;
-    const clusterID = (await ground.cluster()).status?.clusterID ?? '';
-    await createOperation(ground, 'back', { type: 'Restore', clusterID, restore });
-    const all = withOperations(new TestOperator(ground), new OperationControllerHarness(ground));
+    const env = new TestEnv();
+    await addOperatorPod(env);
+    await createSettled(env, { size: 1 });
+    env.now += 3_600_000;
+    const clusterID = (await env.cluster()).status?.clusterID ?? '';
+    await createOperation(env, 'back', { type: 'Restore', clusterID, restore });
+    const all = withOperations(new TestOperator(env), new OperationControllerHarness(env));
     const after = async (minutes: number) => [
-      await planAfter(ground, all, minutes),
-      isStalled((await operationOf(ground, 'back'))?.status?.conditions),
+      await planAfter(env, all, minutes),
+      isStalled((await operationOf(env, 'back'))?.status?.conditions),
     ];
-    return { ground, all, after };
+    return { env, all, after };
   }
 
   test('waits for a snapshot that comes later', async () => {
-    const { ground, all, after } = await asked();
+    const { env, all, after } = await asked();
     expect(await after(4)).toEqual(['Wait SnapshotNotFound', false]);
-    await createSnapshot(ground, taking, at.name);
+    await createSnapshot(env, taking, at.name);
     expect(await after(30)).toEqual(['Wait WaitingForSource', false]);
-    await report(ground, complete);
-    await reconcileUntil(ground, all, () => isDone(ground, 'back'));
+    await report(env, complete);
+    await reconcileUntil(env, all, () => isDone(env, 'back'));
   });
 
   test('needs a person if it would go back to a later run of its own schedule', async () => {
-    const { ground, after } = await asked(bySchedule);
-    await createSchedule(ground, 'Scheduled', at.name);
+    const { env, after } = await asked(bySchedule);
+    await createSchedule(env, 'Scheduled', at.name);
     expect(await after(6)).toEqual(['Stalled SnapshotNotFound', true]);
   });
 

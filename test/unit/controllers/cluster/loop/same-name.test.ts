@@ -20,71 +20,70 @@ import { addOperatorPod, addSnapshot, failFetching } from '../../../../support/l
 const corrected: Restore = { source: 'Snapshot', snapshotName: 'right' };
 const slowMachine = 60_000;
 
-const controllersOf = (ground: TestEnv) =>
-  withOperations(new TestOperator(ground), new OperationControllerHarness(ground));
-const statusOf = async (ground: TestEnv): Promise<Partial<EtcdClusterStatus>> => (await ground.cluster()).status ?? {};
-const isReplaced = async (ground: TestEnv): Promise<boolean> => (await statusOf(ground)).recoveries !== undefined;
+const controllersOf = (env: TestEnv) => withOperations(new TestOperator(env), new OperationControllerHarness(env));
+const statusOf = async (env: TestEnv): Promise<Partial<EtcdClusterStatus>> => (await env.cluster()).status ?? {};
+const isReplaced = async (env: TestEnv): Promise<boolean> => (await statusOf(env)).recoveries !== undefined;
 
 async function healthy(size: number) {
-  const ground = new TestEnv();
-  await addOperatorPod(ground);
-  await addSnapshot(ground);
-  await addSnapshot(ground, 'right');
-  await createSettled(ground, { size });
-  const { clusterID = '', members = [] } = await statusOf(ground);
-  return { ground, clusterID, names: members.map(({ name }) => name) };
+  const env = new TestEnv();
+  await addOperatorPod(env);
+  await addSnapshot(env);
+  await addSnapshot(env, 'right');
+  await createSettled(env, { size });
+  const { clusterID = '', members = [] } = await statusOf(env);
+  return { env, clusterID, names: members.map(({ name }) => name) };
 }
 
 async function restoring() {
-  const { ground, clusterID } = await healthy(1);
+  const { env, clusterID } = await healthy(1);
   const spec = { type: 'Restore', clusterID, restore: fromSnapshot } as const;
-  await createOperation(ground, 'back', spec);
-  return { ground, spec };
+  await createOperation(env, 'back', spec);
+  return { env, spec };
 }
 
-async function applyAgain(ground: TestEnv, spec: Partial<EtcdOperationSpec>): Promise<void> {
-  ground.others.remove(etcdOperations, { ...at, name: 'back' });
-  await createOperation(ground, 'back', spec);
+async function applyAgain(env: TestEnv, spec: Partial<EtcdOperationSpec>): Promise<void> {
+  env.others.remove(etcdOperations, { ...at, name: 'back' });
+  await createOperation(env, 'back', spec);
 }
 
 /** Resolves when the operation has ended, and the cluster has settled. */
-async function resultOf(ground: TestEnv): Promise<string | undefined> {
-  const result = async () => (await operationOf(ground, 'back'))?.status?.result;
-  await reconcileUntil(ground, controllersOf(ground), async () => (await result()) !== undefined);
-  await untilSettled(ground, new TestOperator(ground));
+async function resultOf(env: TestEnv): Promise<string | undefined> {
+  const result = async () => (await operationOf(env, 'back'))?.status?.result;
+  await reconcileUntil(env, controllersOf(env), async () => (await result()) !== undefined);
+  await untilSettled(env, new TestOperator(env));
   return result();
 }
 
-const claimUIDs = async (ground: TestEnv) =>
-  (await ground.others.list(claimKind, { namespace: at.namespace })).items.map(({ metadata }) => metadata?.uid);
+const claimUIDs = async (env: TestEnv) =>
+  (await env.others.list(claimKind, { namespace: at.namespace })).items.map(({ metadata }) => metadata?.uid);
 
 /** Resolves to the UID of the PVC that gets the data. */
-async function preparedClaim(ground: TestEnv): Promise<string | undefined> {
-  const { restore, bootstrap } = await statusOf(ground);
+async function preparedClaim(env: TestEnv): Promise<string | undefined> {
+  const { restore, bootstrap } = await statusOf(env);
   const [name = ''] = (restore?.bootstrap ?? bootstrap)?.members ?? [];
-  return (await ground.others.get(claimKind, { ...at, name })).metadata?.uid;
+  return (await env.others.get(claimKind, { ...at, name })).metadata?.uid;
 }
 
 /** Makes the notes those of an operator that wrote only names. */
-async function withoutUIDs(ground: TestEnv): Promise<void> {
-  const { restore, recoveries } = await statusOf(ground);
+async function withoutUIDs(env: TestEnv): Promise<void> {
+  const { restore, recoveries } = await statusOf(env);
   const status = {
     ...(restore && { restore: { operationUID: null } }),
     ...(recoveries && { recoveries: recoveries.map((each) => ({ ...each, operationUID: undefined })) }),
   };
   const patch = { metadata: {}, status };
-  await ground.others.patch(etcdClusters, at, patch, 'status');
-  expect(JSON.stringify(await statusOf(ground))).not.toContain('operationUID');
+  await env.others.patch(etcdClusters, at, patch, 'status');
+  expect(JSON.stringify(await statusOf(env))).not.toContain('operationUID');
 }
 
-/** A copy of the ground after each pass of the operation. */
-async function* eachPhase(ground: TestEnv, isOlder: boolean): AsyncGenerator<TestEnv> {
-  const all = controllersOf(ground);
-  for (await all.pass(); (await operationOf(ground, 'back'))?.status?.result === undefined; await all.pass()) {
-    const copy = new TestEnv(ground);
+/** A copy of the environment after each pass of the operation. */
+async function* eachPhase(env: TestEnv, isOlder: boolean): AsyncGenerator<TestEnv> {
+  const all = controllersOf(env);
+  for (await all.pass(); (await operationOf(env, 'back'))?.status?.result === undefined; await all.pass()) {
+    const copy = new TestEnv(env);
     if (isOlder) await withoutUIDs(copy);
     yield copy;
-    await ground.moves();
+    await env.moves();
   }
 }
 
@@ -95,9 +94,9 @@ describe.each([
   test(
     'gives way to a corrected one in each phase, and from the point of no return on, the corrected one is refused',
     async () => {
-      const { ground, spec } = await restoring();
+      const { env, spec } = await restoring();
       const results = new Set<string | undefined>();
-      for await (const copy of eachPhase(ground, isOlder)) {
+      for await (const copy of eachPhase(env, isOlder)) {
         const wanted = (await isReplaced(copy)) ? ['Refused', fromSnapshot] : ['Succeeded', corrected];
         await applyAgain(copy, { ...spec, restore: corrected });
         const result = await resultOf(copy);
@@ -112,7 +111,7 @@ describe.each([
   test(
     'finishes from each phase, on the PVC that it began with',
     async () => {
-      for await (const copy of eachPhase((await restoring()).ground, isOlder)) {
+      for await (const copy of eachPhase((await restoring()).env, isOlder)) {
         const { restore, bootstrap } = await statusOf(copy);
         const { members } = restore?.bootstrap ?? bootstrap ?? {};
         expect([await resultOf(copy), (await statusOf(copy)).bootstrap?.members]).toEqual(['Succeeded', members]);
@@ -122,40 +121,40 @@ describe.each([
   );
 
   test('does not leave its PVC to a later one with the same spec', async () => {
-    const { ground, spec } = await restoring();
-    await failFetching(ground, new TestOperator(ground), 'StoreRefused');
-    const prepared = await preparedClaim(ground);
-    if (isOlder) await withoutUIDs(ground);
-    await applyAgain(ground, spec);
-    ground.kubelet.brokenRestore = undefined;
-    expect(await resultOf(ground)).toBe('Succeeded');
-    expect(await claimUIDs(ground)).not.toContain(prepared);
+    const { env, spec } = await restoring();
+    await failFetching(env, new TestOperator(env), 'StoreRefused');
+    const prepared = await preparedClaim(env);
+    if (isOlder) await withoutUIDs(env);
+    await applyAgain(env, spec);
+    env.kubelet.brokenRestore = undefined;
+    expect(await resultOf(env)).toBe('Succeeded');
+    expect(await claimUIDs(env)).not.toContain(prepared);
   });
 });
 
 test('a corrected Restore never reports the failure of the deleted one', async () => {
-  const { ground, spec } = await restoring();
-  await failFetching(ground, new TestOperator(ground), 'StoreRefused');
-  await applyAgain(ground, { ...spec, restore: corrected });
-  await new OperationControllerHarness(ground).pass();
-  const { conditions = [] } = (await operationOf(ground, 'back'))?.status ?? {};
+  const { env, spec } = await restoring();
+  await failFetching(env, new TestOperator(env), 'StoreRefused');
+  await applyAgain(env, { ...spec, restore: corrected });
+  await new OperationControllerHarness(env).pass();
+  const { conditions = [] } = (await operationOf(env, 'back'))?.status ?? {};
   expect(conditions.map(({ reason }) => reason)).not.toContain('StoreRefused');
 });
 
 test.each([false, true])(
   'a RecoverQuorum does not claim the recovery of a deleted one. Noted by an older operator: %s',
   async (isOlder) => {
-    const { ground, clusterID, names } = await healthy(3);
+    const { env, clusterID, names } = await healthy(3);
     const doomed = names.slice(0, 2);
     for (const name of doomed) {
-      ground.others.remove(claimKind, { ...at, name });
-      ground.others.remove(podKind, { ...at, name });
+      env.others.remove(claimKind, { ...at, name });
+      env.others.remove(podKind, { ...at, name });
     }
-    await createOperation(ground, 'back', { type: 'RecoverQuorum', clusterID });
-    await reconcileUntil(ground, controllersOf(ground), () => isReplaced(ground));
-    if (isOlder) await withoutUIDs(ground);
-    const untouched = new TestEnv(ground);
-    await applyAgain(ground, { type: 'RecoverQuorum', clusterID, survivor: doomed[0] ?? '' });
-    expect([await resultOf(untouched), await resultOf(ground)]).toEqual(['Succeeded', 'Refused']);
+    await createOperation(env, 'back', { type: 'RecoverQuorum', clusterID });
+    await reconcileUntil(env, controllersOf(env), () => isReplaced(env));
+    if (isOlder) await withoutUIDs(env);
+    const untouched = new TestEnv(env);
+    await applyAgain(env, { type: 'RecoverQuorum', clusterID, survivor: doomed[0] ?? '' });
+    expect([await resultOf(untouched), await resultOf(env)]).toEqual(['Succeeded', 'Refused']);
   },
 );

@@ -12,20 +12,20 @@ const isMember = ({ metadata }: Pod): boolean => metadata?.name?.endsWith('-imag
 /** Members whose container has these words end as soon as they start. */
 class Sick {
   readonly names = new Set<string>();
-  readonly #ground: TestEnv;
+  readonly #env: TestEnv;
   readonly #words: string;
 
-  constructor(ground: TestEnv, words: string) {
-    this.#ground = ground;
-    this.#words = words;
+  constructor(env: TestEnv, text: string) {
+    this.#env = env;
+    this.#words = text;
   }
 
   async look(): Promise<void> {
-    for (const pod of (await listAll(this.#ground, podKind)).filter(isMember)) {
+    for (const pod of (await listAll(this.#env, podKind)).filter(isMember)) {
       const name = pod.metadata?.name ?? '';
       const isSick = containerOf(pod).includes(this.#words);
-      if (isSick && !this.names.has(name)) this.#ground.kubelet.crash(name, { message: 'panic', exitCode: 2 });
-      if (!isSick && this.names.has(name)) this.#ground.kubelet.mend(name);
+      if (isSick && !this.names.has(name)) this.#env.kubelet.crash(name, { message: 'panic', exitCode: 2 });
+      if (!isSick && this.names.has(name)) this.#env.kubelet.mend(name);
       this.names[isSick ? 'add' : 'delete'](name);
     }
   }
@@ -76,60 +76,60 @@ test.each<Mistake>([
     back: noFlag,
   },
 ])('$title', async ({ spec, edit: change, words, back }) => {
-  const ground = new TestEnv();
-  ground.kubelet.nodes = 3;
-  await createSettled(ground, spec);
-  ground.etcd.tick(3);
-  await editSpec(ground, change);
-  const operator = new TestOperator(ground);
-  const sick = new Sick(ground, words);
+  const env = new TestEnv();
+  env.kubelet.nodes = 3;
+  await createSettled(env, spec);
+  env.etcd.tick(3);
+  await editSpec(env, change);
+  const operator = new TestOperator(env);
+  const sick = new Sick(env, words);
   const both = { isStopped: false, pass: () => operator.pass().then(() => sick.look()) };
   for (let since = 0; since < 30; since += sick.names.size > 0 ? 1 : 0) {
     await both.pass();
-    await ground.moves();
+    await env.moves();
   }
-  await editSpec(ground, back);
+  await editSpec(env, back);
   for (let pass = 0; pass < 300; pass += 1) {
     await both.pass();
-    await ground.moves();
+    await env.moves();
   }
-  await untilSettled(ground, both);
-  await expectCompleteCluster(ground, (await ground.cluster()).spec.size);
+  await untilSettled(env, both);
+  await expectCompleteCluster(env, (await env.cluster()).spec.size);
 });
 
 test('a spec that nobody ran reaches only the first member that loses its Pod', async () => {
-  const ground = new TestEnv();
-  ground.kubelet.nodes = 3;
-  await createSettled(ground, { size: 3 });
-  await editSpec(ground, { ...flag, rollout: { paused: true } });
-  const operator = new TestOperator(ground);
-  const sick = new Sick(ground, 'bad-flag');
-  for (const { metadata } of (await listAll(ground, podKind)).slice(0, 2)) {
-    await ground.others.delete(podKind, { ...at, name: metadata?.name ?? '' }, metadata?.uid ?? '');
+  const env = new TestEnv();
+  env.kubelet.nodes = 3;
+  await createSettled(env, { size: 3 });
+  await editSpec(env, { ...flag, rollout: { paused: true } });
+  const operator = new TestOperator(env);
+  const sick = new Sick(env, 'bad-flag');
+  for (const { metadata } of (await listAll(env, podKind)).slice(0, 2)) {
+    await env.others.delete(podKind, { ...at, name: metadata?.name ?? '' }, metadata?.uid ?? '');
     for (let pass = 0; pass < 30; pass += 1) {
       await operator.pass();
       await sick.look();
-      await ground.moves();
+      await env.moves();
     }
   }
   expect(sick.names.size).toBe(1);
-  expect((await ground.cluster()).status?.readyMembers).toBe(2);
+  expect((await env.cluster()).status?.readyMembers).toBe(2);
 });
 
 test('the operator knows its own downgrade again after all Pods were lost', async () => {
-  const ground = new TestEnv();
-  await createSettled(ground, { size: 3, version: '3.6.16' });
-  ground.etcd.tick(3);
-  await editSpec(ground, { version: '3.5.35' });
-  const operator = new TestOperator(ground);
-  while ((await ground.cluster()).status?.plan?.reason !== 'EnablingDowngrade') {
+  const env = new TestEnv();
+  await createSettled(env, { size: 3, version: '3.6.16' });
+  env.etcd.tick(3);
+  await editSpec(env, { version: '3.5.35' });
+  const operator = new TestOperator(env);
+  while ((await env.cluster()).status?.plan?.reason !== 'EnablingDowngrade') {
     await operator.pass();
-    await ground.moves();
+    await env.moves();
   }
-  await ground.deletePods();
+  await env.deletePods();
   await operator.pass();
-  await ground.moves();
-  await editSpec(ground, { version: '3.6.16' });
-  await untilSettled(ground, operator);
-  await expectCompleteCluster(ground, 3);
+  await env.moves();
+  await editSpec(env, { version: '3.6.16' });
+  await untilSettled(env, operator);
+  await expectCompleteCluster(env, 3);
 });

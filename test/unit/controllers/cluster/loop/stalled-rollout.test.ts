@@ -6,32 +6,32 @@ import { reconcileUntil } from '../../../../support/loop/loop-end.ts';
 import { TestEnv, TestOperator, type WriteInterceptor } from '../../../../support/loop/loop.ts';
 
 /** Members that restart cannot start with their new spec. */
-function refusingNewPods(ground: TestEnv): WriteInterceptor {
+function refusingNewPods(env: TestEnv): WriteInterceptor {
   const refused = { reason: 'CreateContainerConfigError', message: 'image will run as root' };
   return async (write, go) => {
-    const { step, members = [] } = (await ground.cluster()).status ?? {};
+    const { step, members = [] } = (await env.cluster()).status ?? {};
     const restarting = members.find(({ name }) => name === step?.target);
-    if (write.endsWith(' Pod') && restarting !== undefined) ground.kubelet.break(restarting.name, refused);
+    if (write.endsWith(' Pod') && restarting !== undefined) env.kubelet.break(restarting.name, refused);
     return go();
   };
 }
 
 test('a full database accepts writes again', async () => {
-  const ground = new TestEnv();
-  await createSettled(ground, { size: 3 });
-  const statusNow = async () => (await ground.cluster()).status;
+  const env = new TestEnv();
+  await createSettled(env, { size: 3 });
+  const statusNow = async () => (await env.cluster()).status;
   const reasonNow = async () => (await statusNow())?.plan?.reason;
-  const running = await listAll(ground, podKind);
-  const operator = new TestOperator(ground, refusingNewPods(ground));
-  await editSpec(ground, { pod: { containerSecurityContext: { runAsUser: 0 } } });
-  await reconcileUntil(ground, operator, async () => (await reasonNow()) === 'RolloutStalled');
+  const running = await listAll(env, podKind);
+  const operator = new TestOperator(env, refusingNewPods(env));
+  await editSpec(env, { pod: { containerSecurityContext: { runAsUser: 0 } } });
+  await reconcileUntil(env, operator, async () => (await reasonNow()) === 'RolloutStalled');
   const healthy = ((await statusNow())?.members ?? []).filter((member) => member.healthy).map(({ name }) => name);
   expect(healthy).toHaveLength(2);
   const serving = running.filter(({ metadata }) => healthy.includes(metadata?.name ?? ''));
-  for (const { status } of serving) ground.etcd.bloat(status?.podIP ?? '');
-  await reconcileUntil(ground, operator, async () => (await statusNow())?.alarms !== undefined);
-  await reconcileUntil(ground, operator, async () => (await statusNow())?.alarms === undefined);
+  for (const { status } of serving) env.etcd.bloat(status?.podIP ?? '');
+  await reconcileUntil(env, operator, async () => (await statusNow())?.alarms !== undefined);
+  await reconcileUntil(env, operator, async () => (await statusNow())?.alarms === undefined);
   // The last member that was defragmented returns to the client Service.
-  await reconcileUntil(ground, operator, async () => (await reasonNow()) !== 'UpdatingPods');
+  await reconcileUntil(env, operator, async () => (await reasonNow()) !== 'UpdatingPods');
   expect(await reasonNow()).toBe('RolloutStalled');
 });

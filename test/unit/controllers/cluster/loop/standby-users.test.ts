@@ -27,22 +27,22 @@ test.each<[string, SpecChanges, true | undefined]>([
   ['over https, without certificates', { tls: clientTLS(false), auth }, true],
 ])('clients that log in %s', async (_, spec, withoutCertificates) => {
   const all = new PasswordOnlyCluster();
-  const { ground } = all;
-  ground.feeders.source = { ...ground.feeders.source, hasAuth: true };
-  await addOperatorPod(ground);
-  await putPassword(ground, 'of root', 'old');
-  await ground.others.create(etcdClusters, {
+  const { env } = all;
+  env.feeders.source = { ...env.feeders.source, hasAuth: true };
+  await addOperatorPod(env);
+  await putPassword(env, 'of root', 'old');
+  await env.others.create(etcdClusters, {
     metadata: { ...at },
     spec: exampleSpec({ standby: standbySpec, ...spec }),
   });
-  await untilSettled(ground, all);
+  await untilSettled(env, all);
   const members = async () => (await all.pods()).filter(({ tls }) => tls !== undefined);
   const before = (await members()).map(({ uid }) => ({ uid, inQuorum: true, withoutCertificates }));
-  const disks = await Promise.all((await namesIn(ground)).map((name) => ground.kubelet.diskOf(name)));
+  const disks = await Promise.all((await namesIn(env)).map((name) => env.kubelet.diskOf(name)));
   const users = ofSource.map((change) => ({ type: 'auth', change }) as const);
   for (const disk of disks) disk.log = [...disk.log, ...users];
-  await promoteStandby(ground);
-  await reconcileUntil(ground, all, async () => (await statusIn(ground)).phase === 'Healthy');
+  await promoteStandby(env);
+  await reconcileUntil(env, all, async () => (await statusIn(env)).phase === 'Healthy');
   await all.settle();
   const after = (await members()).map((pod) => ({
     uid: pod.uid,
@@ -52,5 +52,5 @@ test.each<[string, SpecChanges, true | undefined]>([
   expect([after.length, after]).toEqual([3, before]);
   expect(authOf(disks[0]?.log ?? [])).toEqual(expect.arrayContaining(entries));
   expect(passwordsOf(disks[0]?.log ?? [])).toMatchObject(passwords);
-  expect((await statusIn(ground)).auth).toEqual({ enabled: true });
+  expect((await statusIn(env)).auth).toEqual({ enabled: true });
 });

@@ -15,33 +15,32 @@ import { requestSwitch, sourceRef, readyStandbyTestEnv } from '../../../../suppo
 import { sampleOf } from '../../../../support/sampling.ts';
 import { exampleSpec } from '../desired/example.ts';
 
-const resultOf = async (ground: TestEnv, name = 'go') => (await operationOf(ground, name))?.status;
-const phaseOf = async (ground: TestEnv) => (await statusIn(ground)).standby?.phase;
-const selectorOf = async (ground: TestEnv) => (await ground.others.get(serviceKind, sourceRef)).spec?.selector;
-const isEarly = async (ground: TestEnv) =>
-  (await ground.others.get(serviceKind, sourceRef)).spec?.publishNotReadyAddresses;
-const oldPods = async (ground: TestEnv) => (await ground.others.list(podKind, { labels: sourceLabels })).items;
+const resultOf = async (env: TestEnv, name = 'go') => (await operationOf(env, name))?.status;
+const phaseOf = async (env: TestEnv) => (await statusIn(env)).standby?.phase;
+const selectorOf = async (env: TestEnv) => (await env.others.get(serviceKind, sourceRef)).spec?.selector;
+const isEarly = async (env: TestEnv) => (await env.others.get(serviceKind, sourceRef)).spec?.publishNotReadyAddresses;
+const oldPods = async (env: TestEnv) => (await env.others.list(podKind, { labels: sourceLabels })).items;
 
-const openGates = async (ground: TestEnv) =>
-  (await memberPods(ground)).filter(({ status }) =>
+const openGates = async (env: TestEnv) =>
+  (await memberPods(env)).filter(({ status }) =>
     status?.conditions?.some((c) => c.type === inQuorumGate && c.status === 'True'),
   );
 
-async function untilOver(ground: TestEnv, operator = new TestOperator(ground), name = 'go'): Promise<void> {
-  const isOver = async () => (await resultOf(ground, name))?.result !== undefined;
-  await reconcileUntil(ground, withOperations(operator, new OperationControllerHarness(ground)), isOver);
-  await untilSettled(ground, operator);
+async function untilOver(env: TestEnv, operator = new TestOperator(env), name = 'go'): Promise<void> {
+  const isOver = async () => (await resultOf(env, name))?.result !== undefined;
+  await reconcileUntil(env, withOperations(operator, new OperationControllerHarness(env)), isOver);
+  await untilSettled(env, operator);
 }
 
 /** No time passes. */
-async function passUntil(ground: TestEnv, phase: string, operator = new TestOperator(ground)): Promise<void> {
-  for (let count = 0; count < 5 && (await phaseOf(ground)) !== phase; count += 1) await operator.pass();
-  expect(await phaseOf(ground)).toBe(phase);
+async function passUntil(env: TestEnv, phase: string, operator = new TestOperator(env)): Promise<void> {
+  for (let count = 0; count < 5 && (await phaseOf(env)) !== phase; count += 1) await operator.pass();
+  expect(await phaseOf(env)).toBe(phase);
 }
 
-async function endOf(ground: TestEnv, when: string) {
-  const { isFenced, isPromoted, violations } = ground.feeders.switch;
-  const { metadata, status } = await ground.cluster();
+async function endOf(env: TestEnv, when: string) {
+  const { isFenced, isPromoted, violations } = env.feeders.switch;
+  const { metadata, status } = await env.cluster();
   return {
     when,
     phase: status?.standby?.phase,
@@ -49,46 +48,46 @@ async function endOf(ground: TestEnv, when: string) {
     isPromoted,
     violations,
     finalizers: metadata?.finalizers ?? [],
-    selector: await selectorOf(ground),
-    gates: (await openGates(ground)).length,
-    oldPods: (await oldPods(ground)).length,
+    selector: await selectorOf(env),
+    gates: (await openGates(env)).length,
+    oldPods: (await oldPods(env)).length,
   };
 }
 
-async function expectTakenOver(ground: TestEnv, when = ''): Promise<void> {
+async function expectTakenOver(env: TestEnv, when = ''): Promise<void> {
   const selector = { [labels.name]: 'etcd', [labels.cluster]: 'shop', [labels.role]: 'voter' };
   const end = { isFenced: true, isPromoted: true, violations: [], finalizers: [], gates: 3, oldPods: 0 };
-  expect(await endOf(ground, when)).toEqual({ ...end, when, phase: 'TakenOver', selector });
-  const names = [...(await namesIn(ground, serviceKind)), ...(await namesIn(ground, secretKind))];
+  expect(await endOf(env, when)).toEqual({ ...end, when, phase: 'TakenOver', selector });
+  const names = [...(await namesIn(env, serviceKind)), ...(await namesIn(env, secretKind))];
   expect(names.filter((name) => name.includes('feeder'))).toEqual([]);
-  expect(await isEarly(ground)).toBeUndefined();
-  await expectCompleteCluster(ground, 3, when);
+  expect(await isEarly(env)).toBeUndefined();
+  await expectCompleteCluster(env, 3, when);
 }
 
-async function expectTakenBack(ground: TestEnv, when = ''): Promise<void> {
+async function expectTakenBack(env: TestEnv, when = ''): Promise<void> {
   const end = { isFenced: false, isPromoted: false, violations: [], finalizers: [], gates: 0, oldPods: 2 };
-  expect(await endOf(ground, when)).toEqual({ ...end, when, phase: 'Following', selector: sourceLabels });
+  expect(await endOf(env, when)).toEqual({ ...end, when, phase: 'Following', selector: sourceLabels });
 }
 
 test('one pass after the fence brings the clients to the members, and no pass waits', async () => {
-  const ground = await readyStandbyTestEnv();
-  expect((await statusIn(ground)).conditions).toContainEqual(
+  const env = await readyStandbyTestEnv();
+  expect((await statusIn(env)).conditions).toContainEqual(
     expect.objectContaining({ type: 'ReadyToSwitch', status: 'True' }),
   );
-  await requestSwitch(ground);
-  const operator = new TestOperator(ground);
-  await passUntil(ground, 'Fencing', operator);
-  expect([ground.feeders.switch.isFenced, operator.nextMs]).toEqual([true, 0]);
+  await requestSwitch(env);
+  const operator = new TestOperator(env);
+  await passUntil(env, 'Fencing', operator);
+  expect([env.feeders.switch.isFenced, operator.nextMs]).toEqual([true, 0]);
   await operator.pass();
-  expect(await selectorOf(ground)).toMatchObject({ [labels.cluster]: 'shop' });
-  expect(await isEarly(ground)).toBe(true);
-  expect(await openGates(ground)).toHaveLength(3);
-  expect((await oldPods(ground)).map(({ metadata }) => metadata?.deletionGracePeriodSeconds)).toEqual([1, 1]);
+  expect(await selectorOf(env)).toMatchObject({ [labels.cluster]: 'shop' });
+  expect(await isEarly(env)).toBe(true);
+  expect(await openGates(env)).toHaveLength(3);
+  expect((await oldPods(env)).map(({ metadata }) => metadata?.deletionGracePeriodSeconds)).toEqual([1, 1]);
   const { length } = operator.writes;
-  await untilOver(ground, operator);
-  await expectTakenOver(ground);
+  await untilOver(env, operator);
+  await expectTakenOver(env);
   expect(operator.writes.slice(length)).not.toContain('apply Pod/status');
-  expect([await resultOf(ground), operator.errors]).toMatchObject([{ result: 'Succeeded' }, []]);
+  expect([await resultOf(env), operator.errors]).toMatchObject([{ result: 'Succeeded' }, []]);
 });
 
 describe.each(['before', 'after'] as const)(
@@ -99,9 +98,9 @@ describe.each(['before', 'after'] as const)(
       await requestSwitch(whole);
       const { operator, left } = captureInterruptions(whole, when);
       await untilOver(whole, operator);
-      for (const { ground, at: write } of sampleOf(left)) {
-        await untilOver(ground);
-        await expectTakenOver(ground, write);
+      for (const { env, at: write } of sampleOf(left)) {
+        await untilOver(env);
+        await expectTakenOver(env, write);
       }
     }, 120_000);
 
@@ -111,10 +110,10 @@ describe.each(['before', 'after'] as const)(
       await requestSwitch(whole);
       const { operator, left } = captureInterruptions(whole, when);
       await untilOver(whole, operator);
-      for (const { ground, at: write } of sampleOf(left)) {
-        await untilOver(ground);
-        await expectTakenBack(ground, write);
-        expect(await resultOf(ground)).toMatchObject({
+      for (const { env, at: write } of sampleOf(left)) {
+        await untilOver(env);
+        await expectTakenBack(env, write);
+        expect(await resultOf(env)).toMatchObject({
           result: 'Refused',
           message: expect.stringContaining('hashes differ'),
         });
@@ -128,149 +127,149 @@ test('the feeder ends at any write, and the switch ends in one of its two ways',
   await requestSwitch(whole);
   const { operator, left } = captureInterruptions(whole, 'before');
   await untilOver(whole, operator);
-  for (const { ground, at: write } of sampleOf(left)) {
-    for (const { metadata } of (await allIn(ground, podKind)).filter(isFeederPod))
-      await deleteNamed(ground, podKind, metadata?.name ?? '');
-    await untilOver(ground);
-    await ((await resultOf(ground))?.result === 'Succeeded' ? expectTakenOver : expectTakenBack)(ground, write);
+  for (const { env, at: write } of sampleOf(left)) {
+    for (const { metadata } of (await allIn(env, podKind)).filter(isFeederPod))
+      await deleteNamed(env, podKind, metadata?.name ?? '');
+    await untilOver(env);
+    await ((await resultOf(env))?.result === 'Succeeded' ? expectTakenOver : expectTakenBack)(env, write);
   }
 }, 120_000);
 
 async function fenced(outcome: 'Equal' | 'Fencing' = 'Equal'): Promise<TestEnv> {
-  const ground = await readyStandbyTestEnv();
-  ground.feeders.switch.outcome = outcome;
-  await requestSwitch(ground);
-  await passUntil(ground, 'Fencing');
-  return ground;
+  const env = await readyStandbyTestEnv();
+  env.feeders.switch.outcome = outcome;
+  await requestSwitch(env);
+  await passUntil(env, 'Fencing');
+  return env;
 }
 
 test('a switch is taken back after 10 s, and another operation can try again', async () => {
-  const ground = await fenced('Fencing');
-  await untilOver(ground);
-  await expectTakenBack(ground);
-  expect((await resultOf(ground))?.message).toContain('within 10 s');
-  ground.feeders.switch.outcome = 'Equal';
-  await deleteNamed(ground, etcdOperations, 'go');
-  await requestSwitch(ground);
-  await untilOver(ground);
-  await expectTakenOver(ground);
+  const env = await fenced('Fencing');
+  await untilOver(env);
+  await expectTakenBack(env);
+  expect((await resultOf(env))?.message).toContain('within 10 s');
+  env.feeders.switch.outcome = 'Equal';
+  await deleteNamed(env, etcdOperations, 'go');
+  await requestSwitch(env);
+  await untilOver(env);
+  await expectTakenOver(env);
 });
 
 test('an operator with an old view does not promote what another one has taken back', async () => {
-  const ground = await fenced();
-  const looked = new TestEnv(ground);
-  ground.now += 10_000;
-  await passUntil(ground, 'TakingBack');
-  await staleOperator(looked, ground);
-  await untilOver(ground);
-  await expectTakenBack(ground);
+  const env = await fenced();
+  const looked = new TestEnv(env);
+  env.now += 10_000;
+  await passUntil(env, 'TakingBack');
+  await staleOperator(looked, env);
+  await untilOver(env);
+  await expectTakenBack(env);
 });
 
 test('an old Pod that gets an owner during the fence is not deleted', async () => {
-  const ground = await readyStandbyTestEnv();
-  await requestSwitch(ground);
-  const operator = new TestOperator(ground);
-  await passUntil(ground, 'Fencing', operator);
-  const { metadata } = await ground.others.get(serviceKind, sourceRef);
+  const env = await readyStandbyTestEnv();
+  await requestSwitch(env);
+  const operator = new TestOperator(env);
+  await passUntil(env, 'Fencing', operator);
+  const { metadata } = await env.others.get(serviceKind, sourceRef);
   const ownerReferences = [{ apiVersion: 'v1', kind: 'Service', name: 'old', uid: metadata?.uid ?? '' }];
-  await ground.others.patch(podKind, { ...at, name: 'old-1' }, { metadata: { ownerReferences } });
-  await passUntil(ground, 'TakingOver', operator);
-  expect((await oldPods(ground)).map((pod) => pod.metadata?.deletionTimestamp !== undefined)).toEqual([true, false]);
+  await env.others.patch(podKind, { ...at, name: 'old-1' }, { metadata: { ownerReferences } });
+  await passUntil(env, 'TakingOver', operator);
+  expect((await oldPods(env)).map((pod) => pod.metadata?.deletionTimestamp !== undefined)).toEqual([true, false]);
 });
 
 test('size 0 stops no member while the takeover waits for them', async () => {
-  const ground = await fenced();
-  ground.feeders.switch.isSlow = true;
-  await passUntil(ground, 'TakingOver');
-  await editSpec(ground, { size: 0 });
-  const operator = new TestOperator(ground);
+  const env = await fenced();
+  env.feeders.switch.isSlow = true;
+  await passUntil(env, 'TakingOver');
+  await editSpec(env, { size: 0 });
+  const operator = new TestOperator(env);
   for (let count = 0; count < 3; count += 1) await operator.pass();
   expect(operator.writes).not.toContain('delete Pod');
 });
 
 test('no client is let in before the members have taken over', async () => {
-  const ground = await fenced();
-  ground.feeders.switch.isSlow = true;
-  const operator = new TestOperator(ground);
+  const env = await fenced();
+  env.feeders.switch.isSlow = true;
+  const operator = new TestOperator(env);
   for (let count = 0; count < 4; count += 1) await operator.pass();
-  expect(await endOf(ground, '')).toMatchObject({ phase: 'TakingOver', gates: 0, selector: sourceLabels, oldPods: 2 });
+  expect(await endOf(env, '')).toMatchObject({ phase: 'TakingOver', gates: 0, selector: sourceLabels, oldPods: 2 });
 });
 
 describe.each([
-  ['a pause', (ground: TestEnv) => editSpec(ground, { paused: true }), 'Paused'],
-  ['size 0', (ground: TestEnv) => editSpec(ground, { size: 0 }), 'Hibernated'],
-  ['a deletion', (ground: TestEnv) => deleteCluster(ground, 'Background'), undefined],
-  ['the deletion of the operation', (ground: TestEnv) => deleteNamed(ground, etcdOperations, 'go'), 'any'],
+  ['a pause', (env: TestEnv) => editSpec(env, { paused: true }), 'Paused'],
+  ['size 0', (env: TestEnv) => editSpec(env, { size: 0 }), 'Hibernated'],
+  ['a deletion', (env: TestEnv) => deleteCluster(env, 'Background'), undefined],
+  ['the deletion of the operation', (env: TestEnv) => deleteNamed(env, etcdOperations, 'go'), 'any'],
 ])('%s, while the feeder must be replaced', (_, interrupt, reason) => {
-  async function interrupted(ground: TestEnv): Promise<void> {
-    await deleteNamed(ground, podKind, 'shop-feeder-1');
-    await interrupt(ground);
-    await reconcileUntil(ground, new TestOperator(ground), async () => {
-      const { plan, switch: note } = (await clusterOf(ground))?.status ?? {};
+  async function interrupted(env: TestEnv): Promise<void> {
+    await deleteNamed(env, podKind, 'shop-feeder-1');
+    await interrupt(env);
+    await reconcileUntil(env, new TestOperator(env), async () => {
+      const { plan, switch: note } = (await clusterOf(env))?.status ?? {};
       return reason === 'any' ? note?.completionTime !== undefined : plan?.reason === reason;
     });
   }
 
   test('first takes the switch back', async () => {
-    const ground = await fenced();
-    await interrupted(ground);
-    expect(ground.feeders.switch).toMatchObject({ isFenced: false, isPromoted: false, violations: [] });
+    const env = await fenced();
+    await interrupted(env);
+    expect(env.feeders.switch).toMatchObject({ isFenced: false, isPromoted: false, violations: [] });
   });
 
   test('first finishes a takeover', async () => {
-    const ground = await fenced();
-    ground.feeders.switch.isSlow = true;
-    await passUntil(ground, 'TakingOver');
-    ground.feeders.switch.isSlow = false;
-    await interrupted(ground);
-    expect(ground.feeders.switch).toMatchObject({ isFenced: true, isPromoted: true, violations: [] });
-    expect([await oldPods(ground), await selectorOf(ground)]).toMatchObject([[], { [labels.cluster]: 'shop' }]);
+    const env = await fenced();
+    env.feeders.switch.isSlow = true;
+    await passUntil(env, 'TakingOver');
+    env.feeders.switch.isSlow = false;
+    await interrupted(env);
+    expect(env.feeders.switch).toMatchObject({ isFenced: true, isPromoted: true, violations: [] });
+    expect([await oldPods(env), await selectorOf(env)]).toMatchObject([[], { [labels.cluster]: 'shop' }]);
   });
 });
 
 test('the switch stays open while the source answers, and names what was written there', async () => {
-  const ground = await readyStandbyTestEnv();
-  ground.feeders.switch.outside = ['192.0.2.7'];
-  await requestSwitch(ground);
-  const operator = new TestOperator(ground);
+  const env = await readyStandbyTestEnv();
+  env.feeders.switch.outside = ['192.0.2.7'];
+  await requestSwitch(env);
+  const operator = new TestOperator(env);
   const isStalled = async () =>
-    (await resultOf(ground))?.message?.includes('192.0.2.7') === true && ground.feeders.switch.isPromoted;
-  await reconcileUntil(ground, withOperations(operator, new OperationControllerHarness(ground)), isStalled);
-  expect((await statusIn(ground)).plan).toMatchObject({ kind: 'Stalled', reason: 'SourceStillAnswers' });
-  ground.feeders.source = { ...ground.feeders.source, revision: '103' };
-  ground.feeders.switch.outside = [];
-  await untilOver(ground, operator);
-  await expectTakenOver(ground);
-  expect((await resultOf(ground))?.message).toContain('101 to 103');
+    (await resultOf(env))?.message?.includes('192.0.2.7') === true && env.feeders.switch.isPromoted;
+  await reconcileUntil(env, withOperations(operator, new OperationControllerHarness(env)), isStalled);
+  expect((await statusIn(env)).plan).toMatchObject({ kind: 'Stalled', reason: 'SourceStillAnswers' });
+  env.feeders.source = { ...env.feeders.source, revision: '103' };
+  env.feeders.switch.outside = [];
+  await untilOver(env, operator);
+  await expectTakenOver(env);
+  expect((await resultOf(env))?.message).toContain('101 to 103');
 });
 
 test('a cluster that is orphaned after the takeover, and created again without standby, deletes its feeder', async () => {
-  const ground = await fenced();
-  ground.feeders.switch.outside = ['192.0.2.7'];
-  await untilReason(ground, new TestOperator(ground), 'SourceStillAnswers');
-  await ground.others.patch(etcdClusters, at, { metadata: { finalizers: [] } });
-  await deleteCluster(ground, 'Orphan');
-  await createCluster(ground, {});
-  await untilSettled(ground, new TestOperator(ground));
-  const names = await Promise.all([podKind, serviceKind, secretKind].map((kind) => namesIn(ground, kind)));
+  const env = await fenced();
+  env.feeders.switch.outside = ['192.0.2.7'];
+  await untilReason(env, new TestOperator(env), 'SourceStillAnswers');
+  await env.others.patch(etcdClusters, at, { metadata: { finalizers: [] } });
+  await deleteCluster(env, 'Orphan');
+  await createCluster(env, {});
+  await untilSettled(env, new TestOperator(env));
+  const names = await Promise.all([podKind, serviceKind, secretKind].map((kind) => namesIn(env, kind)));
   expect(names.flat().filter((name) => name.includes('feeder'))).toEqual([]);
-  expect((await statusIn(ground)).standby).toBeUndefined();
+  expect((await statusIn(env)).standby).toBeUndefined();
 });
 
 test('a selector that Helm puts back is corrected, also by an operator that relies on its watches', async () => {
-  const ground = await fenced();
-  const operator = new TestOperator(ground, undefined, { hears: true });
-  await untilOver(ground, operator);
+  const env = await fenced();
+  const operator = new TestOperator(env, undefined, { hears: true });
+  await untilOver(env, operator);
   await operator.pass();
-  await ground.others.patch(serviceKind, sourceRef, { spec: { selector: { ...sourceLabels, [labels.role]: null } } });
+  await env.others.patch(serviceKind, sourceRef, { spec: { selector: { ...sourceLabels, [labels.role]: null } } });
   // No watch reports this Service.
-  await ground.hasChanged();
+  await env.hasChanged();
   await operator.pass();
-  await expectTakenOver(ground);
+  await expectTakenOver(env);
 });
 
 test('one of our clusters must be paused, loses its Service, and says who has taken over', async () => {
-  const ground = await readyStandbyTestEnv(async ({ others }) => {
+  const env = await readyStandbyTestEnv(async ({ others }) => {
     const {
       apiVersion = '',
       kind = '',
@@ -280,19 +279,19 @@ test('one of our clusters must be paused, loses its Service, and says who has ta
     await others.patch(etcdClusters, sourceRef, known, 'status');
     return { ownerReferences: [{ apiVersion, kind, name: 'old', uid: metadata?.uid ?? '' }] };
   });
-  await requestSwitch(ground, 'early');
-  await untilOver(ground, undefined, 'early');
-  expect(await resultOf(ground, 'early')).toMatchObject({
+  await requestSwitch(env, 'early');
+  await untilOver(env, undefined, 'early');
+  expect(await resultOf(env, 'early')).toMatchObject({
     result: 'Refused',
     message: expect.stringContaining('paused=true'),
   });
-  expect(ground.feeders.orders).not.toContain('Fence');
-  await ground.others.patch(etcdClusters, sourceRef, { spec: { paused: true } });
-  await requestSwitch(ground);
-  await untilOver(ground);
-  const { metadata } = await ground.others.get(etcdClusters, sourceRef);
-  expect(metadata?.annotations?.[annotations.replacedBy]).toBe(`abc/${(await statusIn(ground)).clusterID ?? ''}/shop`);
-  await deleteNamed(ground, etcdClusters, 'old');
-  await ground.moves();
-  await expectTakenOver(ground);
+  expect(env.feeders.orders).not.toContain('Fence');
+  await env.others.patch(etcdClusters, sourceRef, { spec: { paused: true } });
+  await requestSwitch(env);
+  await untilOver(env);
+  const { metadata } = await env.others.get(etcdClusters, sourceRef);
+  expect(metadata?.annotations?.[annotations.replacedBy]).toBe(`abc/${(await statusIn(env)).clusterID ?? ''}/shop`);
+  await deleteNamed(env, etcdClusters, 'old');
+  await env.moves();
+  await expectTakenOver(env);
 });

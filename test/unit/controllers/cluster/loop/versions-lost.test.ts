@@ -18,52 +18,52 @@ import { runsAllCases, sampleOf } from '../../../../support/sampling.ts';
 type Which = 'changed' | 'follower' | 'leader';
 const each: readonly Which[] = ['changed', 'follower', 'leader'];
 
-async function nameOf(ground: TestEnv, which: Which): Promise<string> {
-  const { status } = await ground.cluster();
+async function nameOf(env: TestEnv, which: Which): Promise<string> {
+  const { status } = await env.cluster();
   const names = (status?.members ?? []).map(({ name }) => name);
   const leader = status?.leader ?? names[0] ?? '';
   const changed = status?.rollout?.member ?? leader;
   return { changed, leader, follower: names.find((name) => ![leader, changed].includes(name)) ?? leader }[which];
 }
 
-async function remove<T extends KubeObject>(ground: TestEnv, kind: Kind<T>, name: string): Promise<void> {
-  const found = (await listAll(ground, kind)).find(({ metadata }) => metadata?.name === name);
-  if (found !== undefined) await ground.others.delete(kind, { ...at, name }, found.metadata?.uid ?? '');
+async function remove<T extends KubeObject>(env: TestEnv, kind: Kind<T>, name: string): Promise<void> {
+  const found = (await listAll(env, kind)).find(({ metadata }) => metadata?.name === name);
+  if (found !== undefined) await env.others.delete(kind, { ...at, name }, found.metadata?.uid ?? '');
 }
 
 /** Something happens after the n-th write. Each new Pod must have the version that its PVC notes. */
-function interrupted(ground: TestEnv, n: number, happens: () => Promise<void>): TestOperator {
+function interrupted(env: TestEnv, n: number, happens: () => Promise<void>): TestOperator {
   const around: WriteInterceptor = async (write, go) => {
     const isNow = operator.writes.length === n;
     const result = await go();
-    if (write === 'create Pod') await expectNotedVersions(ground);
+    if (write === 'create Pod') await expectNotedVersions(env);
     if (isNow) await happens();
     return result;
   };
-  const operator: TestOperator = new TestOperator(ground, around);
+  const operator: TestOperator = new TestOperator(env, around);
   return operator;
 }
 
 /** Checks new Pods only: those without a node. */
-async function expectNotedVersions(ground: TestEnv): Promise<void> {
+async function expectNotedVersions(env: TestEnv): Promise<void> {
   const noted = new Map(
-    (await listAll(ground, claimKind)).map(({ metadata }) => [
+    (await listAll(env, claimKind)).map(({ metadata }) => [
       metadata?.name,
       metadata?.annotations?.['etcdoperator.dev/version'],
     ]),
   );
-  for (const { metadata, spec } of await listAll(ground, podKind)) {
+  for (const { metadata, spec } of await listAll(env, podKind)) {
     if (spec?.nodeName !== undefined) continue;
     expect(spec?.containers[0]?.image).toBe(`gcr.io/etcd-development/etcd:v${noted.get(metadata?.name) ?? 'none'}`);
   }
 }
 
 /** Runs to the end twice: the failure can come after the last write. */
-async function ended(ground: TestEnv, operator: TestOperator, walk: VersionChange, when: string): Promise<void> {
-  await runVersionChange(ground, operator, walk);
-  await runVersionChange(ground, operator, walk);
-  await expectVersionChanged(ground, walk, when);
-  const unfit = ground.etcd.failedStarts.filter((words) => /downgrade|unmarshal|incompatible/.test(words));
+async function ended(env: TestEnv, operator: TestOperator, walk: VersionChange, when: string): Promise<void> {
+  await runVersionChange(env, operator, walk);
+  await runVersionChange(env, operator, walk);
+  await expectVersionChanged(env, walk, when);
+  const unfit = env.etcd.failedStarts.filter((words) => /downgrade|unmarshal|incompatible/.test(words));
   expect({ when, unfit }).toEqual({ when, unfit: [] });
 }
 
@@ -80,9 +80,9 @@ function* points<T>(count: number, all: readonly T[]): Generator<readonly [n: nu
 
 /** The number of writes without a failure. */
 async function writesOf(start: TestEnv, walk: VersionChange): Promise<number> {
-  const ground = new TestEnv(start);
-  const operator = new TestOperator(ground);
-  await runVersionChange(ground, operator, walk);
+  const env = new TestEnv(start);
+  const operator = new TestOperator(env);
+  await runVersionChange(env, operator, walk);
   return operator.writes.length;
 }
 
@@ -94,14 +94,9 @@ test.each(versionChanges)(
     const start = await beginVersionChange(walk);
     const count = await writesOf(start, walk);
     for (const [n, which] of sampleOf(points(count, each))) {
-      const ground = new TestEnv(start);
-      const operator = interrupted(ground, n, async () => remove(ground, podKind, await nameOf(ground, which)));
-      await ended(
-        ground,
-        operator,
-        walk,
-        `Pod of the ${which} after write ${String(n)}, ${operator.writes[n - 1] ?? ''}`,
-      );
+      const env = new TestEnv(start);
+      const operator = interrupted(env, n, async () => remove(env, podKind, await nameOf(env, which)));
+      await ended(env, operator, walk, `Pod of the ${which} after write ${String(n)}, ${operator.writes[n - 1] ?? ''}`);
     }
   },
   slowMachine,
@@ -113,14 +108,14 @@ test.each(versionChanges.filter(({ size }) => size > 1))(
     const start = await beginVersionChange(walk);
     const count = await writesOf(start, walk);
     for (const [n, which] of sampleOf(points(count, each))) {
-      const ground = new TestEnv(start);
-      const operator = interrupted(ground, n, async () => {
-        const name = await nameOf(ground, which);
-        await remove(ground, claimKind, name);
-        await remove(ground, podKind, name);
+      const env = new TestEnv(start);
+      const operator = interrupted(env, n, async () => {
+        const name = await nameOf(env, which);
+        await remove(env, claimKind, name);
+        await remove(env, podKind, name);
       });
       await ended(
-        ground,
+        env,
         operator,
         walk,
         `volume of the ${which} after write ${String(n)}, ${operator.writes[n - 1] ?? ''}`,
@@ -139,17 +134,17 @@ test.each(versionChanges.filter(({ turn }) => turn === undefined))(
     const start = await beginVersionChange(walk);
     const count = await writesOf(start, walk);
     for (const [n, other] of sampleOf(points(count, [...new Set([walk.from, ...others])]))) {
-      const ground = new TestEnv(start);
-      const operator = interrupted(ground, n, () => editSpec(ground, { version: other }));
+      const env = new TestEnv(start);
+      const operator = interrupted(env, n, () => editSpec(env, { version: other }));
       const when = `to ${other} after write ${String(n)}, ${operator.writes[n - 1] ?? ''}`;
-      await reconcileUntil(ground, operator, async () => {
-        const { status, metadata } = await ground.cluster();
+      await reconcileUntil(env, operator, async () => {
+        const { status, metadata } = await env.cluster();
         if (status?.observedGeneration !== metadata?.generation) return false;
         // Two minors down, or down to 3.4, is invalid: the plan says so, and the spec can be set back.
-        if (status?.plan?.reason === 'InvalidSpec') await editSpec(ground, { version: walk.to });
-        return status?.plan?.kind === 'Settled' && status.version === (await specVersion(ground));
+        if (status?.plan?.reason === 'InvalidSpec') await editSpec(env, { version: walk.to });
+        return status?.plan?.kind === 'Settled' && status.version === (await specVersion(env));
       });
-      await ended(ground, operator, walk, when);
+      await ended(env, operator, walk, when);
     }
   },
   slowMachine,

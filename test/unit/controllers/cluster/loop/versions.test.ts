@@ -16,53 +16,53 @@ import {
 import { runsAllCases } from '../../../../support/sampling.ts';
 
 test.each(versionChanges)('$title, without interruption', async (walk) => {
-  const ground = await beginVersionChange(walk);
-  const before = await identityOf(ground);
-  const operator = new TestOperator(ground);
-  await runVersionChange(ground, operator, walk);
-  await expectVersionChanged(ground, walk, 'without interruption');
-  expect([operator.errors, await specVersion(ground)]).toEqual([[], walk.turn?.to ?? walk.to]);
-  if (walk.keepsPods !== false) expect(await identityOf(ground)).toEqual(before);
+  const env = await beginVersionChange(walk);
+  const before = await identityOf(env);
+  const operator = new TestOperator(env);
+  await runVersionChange(env, operator, walk);
+  await expectVersionChanged(env, walk, 'without interruption');
+  expect([operator.errors, await specVersion(env)]).toEqual([[], walk.turn?.to ?? walk.to]);
+  if (walk.keepsPods !== false) expect(await identityOf(env)).toEqual(before);
 });
 
 test('an upgrade to 3.7 waits for raft snapshots if the spec has a higher snapshotCount', async () => {
   const walk = { title: 'rare snapshots', size: 3, from: '3.5.35', to: '3.7.3', snapshotCount: 20_000 };
-  const ground = await beginVersionChange(walk);
-  const operator = new TestOperator(ground);
-  await runVersionChange(ground, operator, walk);
-  await expectVersionChanged(ground, walk, 'without interruption');
+  const env = await beginVersionChange(walk);
+  const operator = new TestOperator(env);
+  await runVersionChange(env, operator, walk);
+  await expectVersionChanged(env, walk, 'without interruption');
   expect(operator.errors).toEqual([]);
 });
 
-const versionsIn = async (ground: TestEnv) =>
-  ((await ground.cluster()).status?.members ?? []).flatMap(({ version }) => version ?? []);
+const versionsIn = async (env: TestEnv) =>
+  ((await env.cluster()).status?.members ?? []).flatMap(({ version }) => version ?? []);
 
 test('without a version in the spec, a newer default restarts no member, and new members get the old version', async () => {
-  const ground = new TestEnv();
-  await ground.create(3);
-  await editSpec(ground, { version: null });
-  await untilSettled(ground, new TestOperator(ground));
-  const operator = new TestOperator(ground, undefined, { defaultVersion: '3.6.17' });
+  const env = new TestEnv();
+  await env.create(3);
+  await editSpec(env, { version: null });
+  await untilSettled(env, new TestOperator(env));
+  const operator = new TestOperator(env, undefined, { defaultVersion: '3.6.17' });
   await operator.pass();
   expect(operator.writes).toEqual([]);
-  await ground.resize(5);
-  await untilSettled(ground, operator);
-  expect(await versionsIn(ground)).toEqual(Array(5).fill('3.6.16'));
+  await env.resize(5);
+  await untilSettled(env, operator);
+  expect(await versionsIn(env)).toEqual(Array(5).fill('3.6.16'));
 });
 
 test('a step of an upgrade ends with the patch that it began with, although the table has a newer one', async () => {
   const walk = { title: 'an older table', size: 3, from: '3.5.35', to: '3.6.15' };
-  const ground = await beginVersionChange(walk);
-  await reconcileUntil(ground, new TestOperator(ground), async () => (await versionsIn(ground)).includes('3.6.15'));
+  const env = await beginVersionChange(walk);
+  await reconcileUntil(env, new TestOperator(env), async () => (await versionsIn(env)).includes('3.6.15'));
   // An operator with 3.6.15 in its table leaves the same state on its way to 3.7.
-  await editSpec(ground, { version: '3.7.3' });
+  await editSpec(env, { version: '3.7.3' });
   const seen = new Set<string>();
-  const operator = new TestOperator(ground, async (_, go) => {
-    for (const version of await versionsIn(ground)) seen.add(version);
+  const operator = new TestOperator(env, async (_, go) => {
+    for (const version of await versionsIn(env)) seen.add(version);
     return go();
   });
-  await runVersionChange(ground, operator, walk);
-  await expectVersionChanged(ground, walk, 'with a newer table');
+  await runVersionChange(env, operator, walk);
+  await expectVersionChanged(env, walk, 'with a newer table');
   expect([...seen].sort()).toEqual(['3.5.35', '3.6.15', '3.7.3']);
 });
 
@@ -75,8 +75,8 @@ test.each(versionChanges)(
   async (walk) => {
     const start = await beginVersionChange(walk);
     await expectAnotherFinishes(start, stride(walk), {
-      go: (ground, operator) => runVersionChange(ground, operator, walk),
-      check: (ground, when) => expectVersionChanged(ground, walk, when),
+      go: (env, operator) => runVersionChange(env, operator, walk),
+      check: (env, when) => expectVersionChanged(env, walk, when),
     });
   },
   300_000,

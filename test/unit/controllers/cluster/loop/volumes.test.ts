@@ -131,76 +131,76 @@ const moves: readonly Move[] = [
   },
 ];
 
-const classesOf = async (ground: TestEnv): Promise<void> => {
+const classesOf = async (env: TestEnv): Promise<void> => {
   for (const [name, allowVolumeExpansion] of [
     ['grows', true],
     ['fixed', false],
   ] as const)
-    await ground.others.create(storageClassKind, { metadata: { name }, provisioner: 'test', allowVolumeExpansion });
+    await env.others.create(storageClassKind, { metadata: { name }, provisioner: 'test', allowVolumeExpansion });
 };
 
 async function begun({ size, from, to, etcd, driver = 'Online' }: Move): Promise<TestEnv> {
-  const ground = new TestEnv();
-  await classesOf(ground);
+  const env = new TestEnv();
+  await classesOf(env);
   const autoCompaction = { mode: 'Periodic', period: '5m' } as const;
-  await createSettled(ground, { size, storage: from, etcd: { autoCompaction, ...etcd } });
-  ground.etcd.tick(3);
-  ground.driver.manner = driver;
-  await editSpec(ground, { storage: to });
-  return ground;
+  await createSettled(env, { size, storage: from, etcd: { autoCompaction, ...etcd } });
+  env.etcd.tick(3);
+  env.driver.manner = driver;
+  await editSpec(env, { storage: to });
+  return env;
 }
 
 /** The last edit counts. */
 const wanted = ({ from, to, turn }: Move): Storage => ({ ...from, ...to, ...turn?.to });
 
-async function moved(ground: TestEnv, operator: TestOperator, move: Move): Promise<void> {
-  await reconcileUntil(ground, operator, async () => {
-    await expectFittingQuotas(ground);
-    await expectOneToGrow(ground, move);
-    const { status, spec } = await ground.cluster();
+async function moved(env: TestEnv, operator: TestOperator, move: Move): Promise<void> {
+  await reconcileUntil(env, operator, async () => {
+    await expectFittingQuotas(env);
+    await expectOneToGrow(env, move);
+    const { status, spec } = await env.cluster();
     const reason = status?.plan?.reason;
     // Minutes pass while nothing else happens.
-    if (reason === 'WaitingForVolume') ground.now += 28_000;
+    if (reason === 'WaitingForVolume') env.now += 28_000;
     const isEdited = isSame({ ...spec.storage, ...wanted(move) }, spec.storage);
-    if (!isEdited && reason === move.turn?.at) await editSpec(ground, { storage: move.turn?.to });
-    return isEdited && (await isSettled(ground));
+    if (!isEdited && reason === move.turn?.at) await editSpec(env, { storage: move.turn?.to });
+    return isEdited && (await isSettled(env));
   });
 }
 
 const undisturbed = 'without interruption';
 
 /** A quota never grows before its volume. */
-async function expectFittingQuotas(ground: TestEnv): Promise<void> {
-  const quotas = await quotasOf(ground);
-  for (const { member, bytes } of await volumesOf(ground))
+async function expectFittingQuotas(env: TestEnv): Promise<void> {
+  const quotas = await quotasOf(env);
+  for (const { member, bytes } of await volumesOf(env))
     expect(quotas.get(member) ?? 0).toBeLessThanOrEqual(quotaForVolume(bytes));
 }
 
 /** One volume at a time, with its file system. Exception: a file system that needs a new Pod, which comes later. */
-async function expectOneToGrow(ground: TestEnv, { etcd, driver }: Move): Promise<void> {
+async function expectOneToGrow(env: TestEnv, { etcd, driver }: Move): Promise<void> {
   if (etcd !== undefined && driver === 'NewPod') return;
-  const growing = (await volumesOf(ground)).filter(({ requested, capacity }) => requested !== capacity);
+  const growing = (await volumesOf(env)).filter(({ requested, capacity }) => requested !== capacity);
   expect(growing.length).toBeLessThanOrEqual(1);
 }
 
-async function checked(ground: TestEnv, move: Move, before: ClusterIdentity, when: string): Promise<void> {
-  await expectCompleteCluster(ground, move.size, when);
+async function checked(env: TestEnv, move: Move, before: ClusterIdentity, when: string): Promise<void> {
+  await expectCompleteCluster(env, move.size, when);
   const { size = '', storageClassName: className } = wanted(move);
-  const now = await identityOf(ground);
+  const now = await identityOf(env);
   const keeps = move.turn === undefined || when === undisturbed ? move.keeps : [];
   for (const part of keeps) expect({ when, [part]: now[part] }).toEqual({ when, [part]: before[part] });
-  for (const volume of await volumesOf(ground))
+  for (const volume of await volumesOf(env))
     expect({ when, ...volume }).toMatchObject({ when, requested: size, capacity: size, className });
   const quota = move.etcd === undefined ? quotaForVolume(wholeQuantity(size) ?? 0) : wholeQuantity(given.backendQuota);
-  expect({ when, quotas: [...new Set((await quotasOf(ground)).values())] }).toEqual({ when, quotas: [quota] });
+  expect({ when, quotas: [...new Set((await quotasOf(env)).values())] }).toEqual({ when, quotas: [quota] });
 }
 
 test.each(moves)('$title, without interruption', async (move) => {
-  const ground = await begun(move);
-  const before = await identityOf(ground);
-  const operator = new TestOperator(ground);
-  await moved(ground, operator, move);
-  await checked(ground, move, before, undisturbed);
+  const env = await begun(move);
+  const before = await identityOf(env);
+  const operator = new TestOperator(env);
+  await moved(env, operator, move);
+  await checked(env, move, before, undisturbed);
   expect(operator.errors).toEqual([]);
 });
 
@@ -214,35 +214,35 @@ test.each(moves)(
     const start = await begun(move);
     const before = await identityOf(start);
     await expectAnotherFinishes(start, stride(move), {
-      go: (ground, operator) => moved(ground, operator, move),
-      check: (ground, when) => checked(ground, move, before, when),
+      go: (env, operator) => moved(env, operator, move),
+      check: (env, when) => checked(env, move, before, when),
     });
   },
   300_000,
 );
 
 test('the volume of the only voter does not grow if the voter is replaced for its quota', async () => {
-  const ground = await begun({ title: '', size: 1, from: grows, to: sixteen, keeps: [] });
-  const operator = new TestOperator(ground);
-  await untilSettled(ground, operator);
-  const { status } = await ground.cluster();
+  const env = await begun({ title: '', size: 1, from: grows, to: sixteen, keeps: [] });
+  const operator = new TestOperator(env);
+  await untilSettled(env, operator);
+  const { status } = await env.cluster();
   const reasons = (status?.history ?? []).map(({ reason }) => reason);
   expect(reasons).toContain('RemovingVoter');
   expect(reasons).not.toContain('GrowingVolume');
 });
 
 test('members whose volumes are bound to a wrong zone are replaced', async () => {
-  const ground = new TestEnv();
-  ground.kubelet.nodes = 3;
-  ground.kubelet.zones = { 'node-1': 'z1', 'node-2': 'z2', 'node-3': 'z2' };
-  await createSettled(ground, { size: 3, storage: { updatePolicy: 'Replace' } });
-  const before = (await volumesOf(ground)).map(({ member }) => member);
-  await editSpec(ground, { pod: { nodeSelector: { zone: 'z2' } } });
-  const operator = new TestOperator(ground);
-  await untilSettled(ground, operator);
-  await expectCompleteCluster(ground, 3);
-  const now = (await volumesOf(ground)).map(({ member }) => member);
-  expect(now.map((member) => ground.kubelet.nodeOf(member)).filter((node) => node === 'node-1')).toEqual([]);
+  const env = new TestEnv();
+  env.kubelet.nodes = 3;
+  env.kubelet.zones = { 'node-1': 'z1', 'node-2': 'z2', 'node-3': 'z2' };
+  await createSettled(env, { size: 3, storage: { updatePolicy: 'Replace' } });
+  const before = (await volumesOf(env)).map(({ member }) => member);
+  await editSpec(env, { pod: { nodeSelector: { zone: 'z2' } } });
+  const operator = new TestOperator(env);
+  await untilSettled(env, operator);
+  await expectCompleteCluster(env, 3);
+  const now = (await volumesOf(env)).map(({ member }) => member);
+  expect(now.map((member) => env.kubelet.nodeOf(member)).filter((node) => node === 'node-1')).toEqual([]);
   // The other members only restart.
   expect(now.filter((member) => before.includes(member))).toHaveLength(2);
   expect(operator.errors).toEqual([]);

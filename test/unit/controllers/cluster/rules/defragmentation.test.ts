@@ -146,7 +146,7 @@ describe('a restart gives space back', () => {
     expect(summarizeVerdict(rolloutRule, o)).toEqual({
       kind: 'act',
       reason: 'RestartingMember',
-      steps: ['EvictPod shop-bbbbb'],
+      steps: ['DryRunPod shop-bbbbb', 'EvictPod shop-bbbbb'],
     });
     const verdicts = clusterConditions(o, planCluster(o)).filter(({ type }) => type === 'UpToDate');
     expect(verdicts).toMatchObject([{ status: 'False' }]);

@@ -61,6 +61,7 @@ const needsMembers = [
   'leftovers',
   'health',
   'images',
+  'growth',
   'storage',
   'rollout',
   'authentication',

@@ -14,6 +14,7 @@ const says = {
     'bootstrap',
     'recover-quorum',
     'images',
+    'growth',
     'storage',
     'rollout',
     'authentication',

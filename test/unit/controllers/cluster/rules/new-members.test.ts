@@ -27,6 +27,12 @@ const three = [member('a', voter()), member('b', voter()), member('c', voter())]
 const noImage = pending('its image cannot be pulled');
 const five = withSpec({ size: 5 });
 
+const withoutNode: MemberModifier = (m) => {
+  if (m.pod === undefined) return m;
+  const { node: _, ...unscheduled } = m.pod;
+  return { ...m, pod: unscheduled };
+};
+
 /** Its Pod was created so many milliseconds ago. */
 const madeBefore = (ms: number): MemberModifier => pod({ createdAt: now - ms });
 
@@ -74,8 +80,16 @@ testRuleTable(scaleRule, {
       withSpec({ size: 1 }),
       members(
         member('a', voter(), pod({ podHash: 'old' })),
-        member('b', pending('Unschedulable'), madeBefore(300_000)),
+        member('b', pending('Unschedulable'), withoutNode, claim({ phase: 'Pending' }), madeBefore(300_000)),
       ),
+    ),
+    says: { kind: 'stalled', reason: 'NewMemberStuck', holds: [] },
+    printed: true,
+  },
+  'no restart is advised if the new Pod has a node and cannot start': {
+    given: observed(
+      withSpec({ size: 1 }),
+      members(member('a', voter(), pod({ podHash: 'old' })), member('b', noImage, madeBefore(300_000))),
     ),
     says: { kind: 'stalled', reason: 'NewMemberStuck', holds: [] },
     printed: true,

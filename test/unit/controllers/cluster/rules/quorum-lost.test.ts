@@ -1,4 +1,5 @@
 // What the user reads when the data of too many members is lost.
+import { describe, expect, test } from '@jest/globals';
 import { quorumRule } from '../../../../../src/controllers/cluster/rules/quorum/quorum.ts';
 import type { Restore } from '../../../../../src/crd/schema/restore.ts';
 import { rfc3339 } from '../../../../../src/values/time.ts';
@@ -156,4 +157,31 @@ testRuleTable(quorumRule, {
     names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
     commands: [recoverQuorumCommand('b')],
   },
+});
+
+describe('the advice if all data is lost', () => {
+  const restore: Restore = { source: 'Snapshot', snapshotName: 'last' };
+  const adviceFor = (...more: readonly Modifier[]) =>
+    quorumRule.decide(
+      observed(members(member('a', voter(), noPod(), lostVolume)), withoutQuorum, snapshotsAre(restore), ...more),
+    )?.action;
+  const encryptedSnapshot: Modifier = (o) => ({ ...o, restore: { ...o.restore, isLastResortEncrypted: true } });
+  const encryptedBackups = withSpec({ backup: { encryption: { recipients: ['age1x'] } } });
+  const knownKey = withSpec({
+    bootstrap: { fromBackup: { policy: 'Required', decryptionSecret: 'age' } },
+  });
+
+  test.each([
+    ['an encrypted snapshot', [encryptedSnapshot], 'decryption-key'],
+    ['encrypted backups', [encryptedBackups], 'decryption-key'],
+    ['a Secret in the spec', [knownKey, encryptedSnapshot], 'age'],
+  ])('names the Secret for the private key: %s', (_, modifiers, secret) => {
+    expect(adviceFor(...modifiers)).toMatch(new RegExp(`Secret ${secret}\\b.*"decryptionSecret":"${secret}"`));
+  });
+
+  test('asks for no second restore', () => {
+    const restoreAsked = { operation: 'back', restore, createdAt: now };
+    expect(adviceFor()).toContain('create -f');
+    expect(adviceFor((o) => ({ ...o, restoreAsked }))).not.toContain('create -f');
+  });
 });

@@ -1,4 +1,5 @@
 // Why the operator cannot read the membership list.
+import { runningTimers } from '../../../../../src/controllers/cluster/assess/running-timers.ts';
 import { quorumRule } from '../../../../../src/controllers/cluster/rules/quorum/quorum.ts';
 import {
   bootstrapping,
@@ -18,11 +19,12 @@ import {
   unreachable,
   voter,
   withSpec,
+  withStatus,
   withoutQuorum,
   type MemberModifier,
 } from '../../../../support/builders/observed.ts';
 import type { ObservedMember } from '../../../../../src/controllers/cluster/observed/member.ts';
-import { nodeIs } from '../../../../support/builders/leaving-members.ts';
+import { nodeIs, timerRunningFor } from '../../../../support/builders/leaving-members.ts';
 import { recoverQuorumCommand, rulesNeedingQuorum } from '../../../../support/builders/quorum-lost.ts';
 import { testRuleTable } from '../../../../support/rule-table.ts';
 
@@ -49,7 +51,59 @@ const waitsForNode = (short: string) =>
 const threeWith = (c: ObservedMember) =>
   observed(members(member('a', voter(), down()), member('b', voter(), down()), c), withoutQuorum);
 
+const startsAfterExit = (code: number) =>
+  threeWith(
+    member(
+      'c',
+      voter(),
+      refused(),
+      pod({ containersReady: false, container: { state: 'running', message: '', end: { code } } }),
+    ),
+  );
+const reportedLost = withStatus({
+  conditions: [
+    {
+      type: 'Available',
+      status: 'False',
+      reason: 'QuorumLost',
+      message: '',
+      observedGeneration: 1,
+      lastTransitionTime: '2026-01-01T00:00:00Z',
+    },
+  ],
+});
+
+function refusedFor(ms: number, ...more: readonly MemberModifier[]) {
+  const given = [members(...['a', 'b', 'c'].map((short) => member(short, voter(), refused(), ...more))), withoutQuorum];
+  return observed(...given, ...runningTimers(observed(...given)).map((timer) => timerRunningFor(timer, ms)));
+}
+
 testRuleTable(quorumRule, {
+  'ready members that refuse connections for a minute: the network rejects the operator': {
+    given: refusedFor(60_000),
+    says: { kind: 'stalled', reason: 'Unreachable', holds: rulesNeedingQuorum },
+    commands: ['kubectl -n prod get networkpolicies'],
+  },
+  'before that, their kubelets can be late': {
+    given: refusedFor(59_000),
+    says: { kind: 'wait', reason: 'WaitingForQuorum', holds: rulesNeedingQuorum },
+  },
+  'members that are not ready can refuse for longer': {
+    given: refusedFor(600_000, pod({ containersReady: false })),
+    says: { kind: 'wait', reason: 'WaitingForQuorum', holds: rulesNeedingQuorum },
+  },
+  'quorum stays lost while a crashing member runs for a moment': {
+    given: reportedLost(startsAfterExit(1)),
+    says: { kind: 'stalled', reason: 'QuorumLost', holds: rulesNeedingQuorum },
+  },
+  'a restart after a crash is no lost quorum by itself': {
+    given: startsAfterExit(1),
+    says: { kind: 'wait', reason: 'WaitingForQuorum', holds: rulesNeedingQuorum },
+  },
+  'a member starts after the reboot of its node': {
+    given: reportedLost(startsAfterExit(255)),
+    says: { kind: 'wait', reason: 'WaitingForQuorum', holds: rulesNeedingQuorum },
+  },
   'no report while the membership list is known': {
     given: observed(),
   },

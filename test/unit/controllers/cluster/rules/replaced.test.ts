@@ -38,6 +38,21 @@ testRuleTable(replacedRule, {
     says,
     mentions: ['BackedUp'],
   },
+  'with TLS, the successor can use Secrets that the deletion takes along': {
+    given: observed(
+      fenced,
+      withSpec({
+        tls: {
+          client: { mode: 'Require', requireCertificate: true, issuer: { type: 'Operator' } },
+          peer: { mode: 'Require' },
+          duration: '90d',
+          renewBefore: '30d',
+        },
+      }),
+    ),
+    says,
+    mentions: ['Secrets'],
+  },
   'a note about earlier data': { given: observed(noted('abc/beef/next')) },
   'a note that somebody has damaged': { given: observed(noted('yes')) },
 });

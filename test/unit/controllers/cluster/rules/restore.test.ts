@@ -139,11 +139,20 @@ test.each([[['shop-x']], [['shop-x', 'shop-y']]])(
       ...failed.restorePod,
       podHash: input === undefined ? '' : restorePodHash(input),
     });
-    const verdict = rule.decide({ ...o, members: [current] });
+    const retained = survivors.map((name) => retainedObject('Claim', 'x', { name }));
+    const verdict = rule.decide({ ...o, members: [current], retained });
     expect(verdict).toMatchObject({ kind: 'stalled', action: expect.stringContaining('`backup.agent`') });
     expect(Object(verdict).action).toMatchSnapshot();
   },
 );
+
+test('a recovery whose PVCs are gone creates no Pod that would wait for them', () => {
+  const bootstrap = { ...bootstrapStatus, size: 1, members: [nameOf('a')], survivors: ['shop-x'] };
+  expect(rule.decide(withStatus({ bootstrap })(born(waiting)))).toMatchObject({
+    kind: 'stalled',
+    reason: 'RestoreFailed',
+  });
+});
 
 test('the restored member uses TLS from its first start: with users in its data, the operator has no other access', () => {
   const verdict = rule.decide(withSpec({ tls: tlsSpec('Require', 'Require') })(born()));

@@ -101,7 +101,11 @@ testRuleTable(rolloutRule, {
   },
   'an operation that ignores windows also applies a pending version': {
     given: observed(closedUntil2, versions('3.6.15', '3.6.15', '3.6.15'), wantsVersion('3.6.16'), ignoring),
-    says: { ...restarts('shop-bbbbb'), reason: 'RestartingMember', steps: ['Latch shop-bbbbb', 'EvictPod shop-bbbbb'] },
+    says: {
+      ...restarts('shop-bbbbb'),
+      reason: 'RestartingMember',
+      steps: ['DryRunPod shop-bbbbb', 'Latch shop-bbbbb', 'EvictPod shop-bbbbb'],
+    },
     mentions: ['3.6.16'],
   },
   'after the operation, the rest of the upgrade waits for a window': {

@@ -25,7 +25,7 @@ const disrupted = (...names: readonly string[]): Counts => ({
 });
 
 const frozen = waits('WaitingForBudget');
-const third = (...steps: readonly string[]) => ({ ...restarts('shop-bbbbb'), steps });
+const third = (step: string) => ({ ...restarts('shop-bbbbb'), steps: [step.replace(/^\w+/, 'DryRunPod'), step] });
 const last = members(outdated('b'), upToDate('a', notReady), upToDate('c'));
 
 const waitsForFirst = waits('RollingOut');
@@ -45,7 +45,7 @@ testRuleTable(rolloutRule, {
   },
   'the first member with the new spec answers at the port of the probes, so the next one restarts': {
     given: observed(members(outdated('b'), upToDate('a', notReady), outdated('c')), budget()),
-    says: { ...restarts('shop-bbbbb'), steps: ['CountDisruption shop-bbbbb'] },
+    says: { ...restarts('shop-bbbbb'), steps: ['DryRunPod shop-bbbbb', 'CountDisruption shop-bbbbb'] },
     mentions: ['2 of 3'],
   },
   'without an answer there, its probes must succeed': {
@@ -75,7 +75,7 @@ testRuleTable(rolloutRule, {
   },
   'the operator does not wait until the kubelet reports Ready': {
     given: observed(members(upToDate('a', probed), outdated('b'), outdated('c')), budget()),
-    says: { ...restarts('shop-bbbbb'), steps: ['CountDisruption shop-bbbbb'] },
+    says: { ...restarts('shop-bbbbb'), steps: ['DryRunPod shop-bbbbb', 'CountDisruption shop-bbbbb'] },
   },
   'no restart while clients reach no other member': {
     given: observed(
@@ -103,7 +103,7 @@ testRuleTable(rolloutRule, {
   },
   'a counted Pod goes first, also if the order of the members has changed since': {
     given: observed(members(upToDate('a', probed), outdated('b'), outdated('c')), budget(disrupted('shop-ccccc'))),
-    says: { ...restarts('shop-ccccc'), steps: ['DeletePod shop-ccccc'] },
+    says: { ...restarts('shop-ccccc'), steps: ['DryRunPod shop-ccccc', 'DeletePod shop-ccccc'] },
   },
   'a counted Pod stays while another member is not well': {
     given: observed(

@@ -54,7 +54,7 @@ testRuleTable(rolloutRule, {
   },
   'an early patch of 3.4 goes to 3.5 beside a current recorder': {
     given: observed(allAt('3.4.16'), wantsVersion('3.5.35'), historyNote({ hasOutdatedRecorder: false })),
-    says: acts('RestartingMember', 'Latch shop-bbbbb', 'EvictPod shop-bbbbb'),
+    says: acts('RestartingMember', 'DryRunPod shop-bbbbb', 'Latch shop-bbbbb', 'EvictPod shop-bbbbb'),
   },
   'a late patch of 3.4 goes to 3.5 beside any recorder': {
     given: observed(allAt('3.4.31'), wantsVersion('3.5.35'), historyNote({ hasOutdatedRecorder: true })),

@@ -1,0 +1,36 @@
+// Tells the type of a file by its first bytes, as Latin-1. The extension of a name says little.
+
+export type ByteStream = AsyncIterable<Uint8Array>;
+
+export const isDatabase = (head: string): boolean => head.startsWith('\xed\xda\x0c\xed', 16);
+
+/** How many bytes at the start of a file are read to detect its type. */
+const headSize = 512;
+
+/** Reads the first bytes of a stream, and returns them with a stream that still has everything. */
+export async function peek(source: ByteStream): Promise<{ readonly head: string; readonly whole: ByteStream }> {
+  const pieces = source[Symbol.asyncIterator]();
+  let first = Buffer.alloc(0);
+  while (first.length < headSize) {
+    const next = await pieces.next();
+    if (next.done === true) break;
+    first = Buffer.concat([first, next.value]);
+  }
+  async function* whole(): AsyncGenerator<Uint8Array> {
+    yield first;
+    yield* { [Symbol.asyncIterator]: () => pieces };
+  }
+  return { head: first.toString('latin1', 0, headSize), whole: whole() };
+}
+
+/** Patterns for the first bytes of files that are no etcd database, each with its description for the error message. */
+const otherFileTypes: readonly (readonly [RegExp, string])[] = [
+  [/^$/, 'empty'],
+  [/^(BZh|.7zXZ)/s, 'compressed with bzip2 or xz. Decompress it, or use gzip or zstd'],
+  [/^\s*</, 'a page of HTML or XML. Probably its download has failed'],
+  [/^\s*\{/, 'JSON, and no database. For a manifest, set `location.manifest` instead'],
+  [/^SQLite format/, 'a database of SQLite, as kine makes it. Etcd cannot read that'],
+];
+
+export const describeFileType = (head: string): string =>
+  otherFileTypes.find(([form]) => form.test(head))?.[1] ?? 'no database of etcd';

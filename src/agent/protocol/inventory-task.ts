@@ -1,0 +1,34 @@
+// The task that lists the backups of a cluster for the plugin. Times are RFC 3339, revisions are decimal digits.
+import type { Destination } from '../../crd/schema/destination.ts';
+
+/** Changes nothing in the store. The result is a line in the log, because a termination message is too short. */
+export interface InventoryTask {
+  readonly kind: 'Inventory';
+  readonly destination: Destination;
+  readonly cluster: { readonly namespace: string; readonly name: string };
+}
+
+export interface InventoryLine {
+  /** The cluster with the newest backup comes last. */
+  readonly inventory: readonly ClusterInventory[];
+}
+
+/** What can be restored of one etcd cluster. */
+export interface ClusterInventory {
+  readonly clusterID: string;
+  /** The highest in the store. */
+  readonly revision: string;
+  readonly windows: readonly { readonly from: string; readonly until: string }[];
+  /** The newest first. */
+  readonly snapshots: readonly InventorySnapshot[];
+}
+
+export interface InventorySnapshot {
+  readonly manifest: string;
+  readonly time: string;
+  readonly revision: string;
+  /** Of the database. */
+  readonly bytes: number;
+  readonly version: string;
+  readonly isEncrypted: boolean;
+}

@@ -1,0 +1,107 @@
+// Chooses what `bootstrap.fromBackup` restores. Nobody watches, so each doubt is a refusal. Pure.
+// Danger avoided: a second cluster serves beside the original, or starts with less than the store has.
+import { rfc3339 } from '../../values/time.ts';
+import { AgentError } from '../failure.ts';
+import type { HistoryListing, ListedSnapshot } from '../history/continuous-ranges.ts';
+import { backupsByCluster, type ClusterBackups } from '../history/inventory.ts';
+import { maxSegmentDistanceMs } from '../history/runs.ts';
+import { startTimeInName } from '../protocol/names.ts';
+import type { ReplayOptions } from '../protocol/replay-task.ts';
+import { chooseRestore, filterByClusterID, type RestoreChoice } from './choose.ts';
+import { assertContinuesOthers } from './lineage.ts';
+
+/** What the store has beyond the listing. */
+interface Unlisted {
+  /** The manifests that cannot be restored, the newest first. No late object repairs one with a `defect`. */
+  readonly unusable: readonly { readonly name: string; readonly defect: string | undefined }[];
+  /** There are segments without their markers. */
+  readonly lacksIndex: boolean;
+}
+
+/** Throws an `AgentError`. */
+export function chooseFromBackup(
+  listing: HistoryListing,
+  { unusable, lacksIndex }: Unlisted,
+  replay: ReplayOptions,
+): RestoreChoice {
+  const clusters = backupsByCluster(listing);
+  assertSilent(clusters, listing.now, replay);
+  const chosen = clusters.findLast(({ snapshots }) => snapshots.length > 0);
+  const snapshot = chosen?.snapshots[0];
+  if (chosen === undefined || snapshot === undefined)
+    throw new AgentError('SnapshotNotFound', 'The store has objects of this cluster, but no whole snapshot.');
+  assertContinuesOthers(chosen, clusters);
+  const choice = hasBase(chosen)
+    ? chooseRestore(filterByClusterID(listing, chosen.clusterID), { ...replay, acceptLoss: true })
+    : { snapshot };
+  const end = endOf(choice);
+  const cutOff = clusters
+    .slice(clusters.indexOf(chosen))
+    .filter((each) => (each === chosen ? hasWritesAfter(each, end.revision) : hasWrites(each)));
+  const later = unusable.find(({ name }) => startTimeInName(name) > `${end.time.replace(/[-:]/g, '')}.json`);
+  const complete = `complete only up to ${end.time} (revision ${end.revision})`;
+  const isIncomplete = lacksIndex || later !== undefined || !cutOff.every(isBeforeFirstBase);
+  if (isIncomplete) assertLossAccepted(replay, complete, later);
+  return isIncomplete || cutOff.length > 0
+    ? { ...choice, warning: `The data is ${complete}. Any later writes are lost.` }
+    : choice;
+}
+
+/** A running recorder stores a segment at least once a minute, or once in its interval. */
+function assertSilent(clusters: readonly ClusterBackups[], now: number, { fromBackup }: ReplayOptions): void {
+  // The times of a cluster leave out a recorder whose clock is ahead. Those of a range do not.
+  const until = Math.max(0, ...clusters.flatMap((each) => [each.until, each.ranges.at(-1)?.until ?? 0]));
+  if (until - now > maxSegmentDistanceMs)
+    throw new AgentError(
+      'BackupStillGrowing',
+      `The backup has the future date ${rfc3339(until)}: a clock is wrong, so the original cluster possibly runs.`,
+    );
+  if (now - until < maxSegmentDistanceMs + (fromBackup?.intervalMs ?? 0))
+    throw stillGrowingError(`at ${rfc3339(until)}`);
+}
+
+export const stillGrowingError = (when: string): AgentError =>
+  new AgentError('BackupStillGrowing', `The backup was still written ${when}, so the original cluster possibly runs.`);
+
+function assertLossAccepted(
+  { acceptLoss }: ReplayOptions,
+  complete: string,
+  later?: Unlisted['unusable'][number],
+): void {
+  if (acceptLoss === true) return;
+  const cause =
+    later?.defect === undefined ? 'The store lacks objects' : `A later snapshot ${later.defect}: ${later.name}`;
+  throw new AgentError('BackupIncomplete', `The backup is ${complete}. ${cause}.`);
+}
+
+const endOf = ({ snapshot, restorePlan }: RestoreChoice) =>
+  restorePlan === undefined
+    ? pointOf(snapshot)
+    : { time: rfc3339(restorePlan.range.until), revision: restorePlan.range.last };
+
+const pointOf = ({ manifest }: ListedSnapshot) => ({ time: manifest.startTime, revision: BigInt(manifest.revision) });
+
+const hasBase = ({ ranges }: ClusterBackups): boolean => ranges.some(({ bases }) => bases.length > 0);
+
+/** Also true if the newest timeline has no base: after volumes went back in time, its writes have lower revisions. */
+function hasWritesAfter({ ranges, snapshots }: ClusterBackups, revision: bigint): boolean {
+  const timeline = ranges.at(-1)?.timeline;
+  const based = ranges.findLast(({ bases }) => bases.length > 0)?.timeline ?? timeline;
+  if (timeline === undefined) return false;
+  const isSaved = snapshots.some(
+    (each) => pointOf(each).revision === revision && Date.parse(pointOf(each).time) > timeline.from,
+  );
+  return timeline.last > revision || (based !== timeline && !isSaved);
+}
+
+/** For a cluster without a snapshot. Clients can have written before the first segment, so only a cluster at revision 1 has none for sure. */
+const hasWrites = ({ revision }: ClusterBackups): boolean => revision > 1n;
+
+/** How long a new cluster can need for its first base snapshot. Later, a missing base is a missing object. */
+const firstBaseMs = 900_000;
+
+/** Whether the cluster was lost before its first base. No object is missing then, and no wait brings its writes back. */
+const isBeforeFirstBase = (cluster: ClusterBackups): boolean =>
+  !hasBase(cluster) &&
+  cluster.until - cluster.from < firstBaseMs &&
+  cluster.ranges.every(({ runs }) => runs[0]?.number === 0);

@@ -1,0 +1,39 @@
+// Whether an etcd cluster continues the others that have backups in its folder. Pure.
+// Danger avoided: a restore prefers a cluster that started empty, or one of two that ran at the same time, and nobody notices.
+import { defaultRevisionJump } from '../../crd/helpers/recovery.ts';
+import { AgentError } from '../failure.ts';
+import type { ClusterBackups } from '../history/inventory.ts';
+import { maxHandoverMs } from '../history/restore-plan.ts';
+
+/** Throws SnapshotUnclear if another cluster can be the one that people want. */
+export function assertContinuesOthers(chosen: ClusterBackups, all: readonly ClusterBackups[]): void {
+  const others = all.filter((each) => each !== chosen).sort((a, b) => Number(b.revision - a.revision));
+  for (const other of others) {
+    const doubt = doubtAbout(chosen, other) ?? doubtAboutParent(chosen, other, others);
+    if (doubt !== undefined) throw new AgentError('SnapshotUnclear', `The etcd cluster ${chosen.clusterID} ${doubt}.`);
+  }
+}
+
+function doubtAbout(chosen: ClusterBackups, other: ClusterBackups): string | undefined {
+  const [earlier, later] = other.until <= chosen.until ? [other, chosen] : [chosen, other];
+  const hasJumped = later.revision > defaultRevisionJump && later.revision > earlier.revision;
+  // The clocks of a cluster and its successor can differ a little.
+  if (earlier.until - later.from > (hasJumped ? maxHandoverMs : 0)) return `ran at the same time as ${other.clusterID}`;
+  const isContinued = other === later || hasJumped || other.revision <= 1n;
+  return isContinued ? undefined : `is the newest, but possibly lacks the data of ${other.clusterID}`;
+}
+
+/** The store does not say whose data a restore or a quorum recovery took. That matters if a cluster in between started empty, and got writes. */
+function doubtAboutParent(
+  chosen: ClusterBackups,
+  other: ClusterBackups,
+  all: readonly ClusterBackups[],
+): string | undefined {
+  const between = all.find(
+    ({ until, revision }) =>
+      other.until < until && until < chosen.until && revision > 1n && revision < defaultRevisionJump,
+  );
+  return between === undefined || other.revision <= 1n
+    ? undefined
+    : `has the data of ${other.clusterID}, or that of ${between.clusterID}, which possibly started empty`;
+}

@@ -1,0 +1,66 @@
+// Lets restored data continue at a revision that follows the clock. A fixed jump gives the same revisions each time that a backup is restored.
+// Danger avoided: a client has watched a cluster that nobody remembers, and silently waits for a revision that the next one has not reached.
+import { open } from 'node:fs/promises';
+import {
+  childPageOf,
+  elementOffset,
+  keyOffsetOf,
+  inlineBucketPage,
+  readBucket,
+  readPageHeader,
+} from '../formats/bbolt.ts';
+import { keyBucket } from '../formats/bucket-facts.ts';
+import { readNewestMeta, readPage, readRootBucketPages } from '../formats/database-file.ts';
+import { editBuckets, pageValue, writePage } from './edit-database.ts';
+
+const epochMs = Date.parse('2026-01-01T00:00:00Z');
+
+/** More than any etcd writes. For 30 years, the revisions have at most 14 digits, which clients in Lua print exactly. */
+const revisionsPerMs = 100;
+
+/** The revision of the clock. Undefined if it is not above that of the data: then this clock is wrong, or an earlier one was. Pure. */
+export function clockRevision(ofData: bigint, nowMs: number): bigint | undefined {
+  const revision = BigInt(Math.floor(nowMs - epochMs) * revisionsPerMs);
+  return revision > ofData + 1n ? revision : undefined;
+}
+
+/** Changes the target of the jump that `--bump-revision --mark-compacted` has made: an empty last key, and a compaction at its revision. */
+export async function moveRevisionJump(path: string, revision: bigint): Promise<void> {
+  let jump: Buffer | undefined;
+  await editBuckets(path, {
+    meta(page) {
+      const compaction = pageValue(page, 'scheduledCompactRev');
+      jump = compaction && Buffer.from(compaction);
+      compaction?.writeBigInt64BE(revision);
+    },
+  });
+  if (jump === undefined || !(await renameLastKey(path, jump, revision)))
+    throw new Error('the restored data has no revision jump');
+}
+
+/** Also in each branch page that has the key. False if the last key is another one. */
+async function renameLastKey(path: string, expected: Buffer, revision: bigint): Promise<boolean> {
+  await using file = await open(path, 'r+');
+  const meta = await readNewestMeta(file);
+  const list = (await readRootBucketPages(file, meta)).find(({ bytes }) => pageValue(bytes, keyBucket) !== undefined);
+  const bucket = list && pageValue(list.bytes, keyBucket);
+  if (list === undefined || bucket === undefined) return false;
+  for (let number = readBucket(bucket).root; ;) {
+    const page = number === 0 ? list : await readPage(file, meta, number);
+    const { key, child } = lastElementOf(number === 0 ? inlineBucketPage(bucket) : page.bytes);
+    const isExpected = key.subarray(0, expected.length).equals(expected);
+    if (isExpected) key.writeBigInt64BE(revision);
+    await writePage(file, page);
+    if (child === undefined) return isExpected;
+    number = child;
+  }
+}
+
+/** `key`: a view from the start of the key. Only a branch page has a `child`. */
+function lastElementOf(page: Buffer): { readonly key: Buffer; readonly child?: number } {
+  const { kind, elements } = readPageHeader(page);
+  const element = elementOffset(elements - 1);
+  return kind === 'leaf'
+    ? { key: page.subarray(keyOffsetOf(page, element)) }
+    : { key: page.subarray(element + page.readUInt32LE(element)), child: childPageOf(page, element) };
+}

@@ -1,0 +1,66 @@
+// The interfaces through which the feeder's order handling and cutover reach the source, the members and the clock. A simulation implements them in memory.
+import type { FenceTarget } from '../history/fence.ts';
+import type { SourcePosition, StandbyTarget } from '../protocol/feed-task.ts';
+import { processClock, type AgentClock, type Notifier } from '../waiting.ts';
+import { BaseSnapshotter } from './base.ts';
+import type { StandbyMembers } from './members.ts';
+import type { Replicator } from './replicator.ts';
+import { StandbySession } from './session.ts';
+import type { SourceClient, SourceConnectOptions } from './source-client.ts';
+import { SourceMonitor, type MonitorContext } from './source-monitor.ts';
+import type { FeederContext } from './tools.ts';
+
+/** All I/O of `FeederService` and its cutovers. */
+export interface FeederPorts {
+  /** As in the task. */
+  readonly number: number;
+  readonly clock: AgentClock;
+  readonly notifier: Notifier;
+  readonly source: SourcePort;
+  /** Reads the source's users and roles again, among them the roles of fences. */
+  readonly refreshUsers: () => Promise<unknown>;
+  readonly createMonitor: (context: MonitorContext) => MonitorPort;
+  readonly startBase: (origin: SourcePosition | undefined) => BaseSnapshotter;
+  readonly startSession: (standby: StandbyTarget, base: BaseSnapshotter | undefined) => SessionPort;
+}
+
+/** The source client, with connections that have only the calls of a fence. */
+interface SourcePort extends Pick<SourceClient, 'isInDoubt' | 'setExpectedPosition' | 'rememberAddresses'> {
+  withConnection<T>(calls: (connection: FenceTarget) => Promise<T>): Promise<T>;
+  connect(options: SourceConnectOptions): Promise<FenceTarget & Disposable>;
+}
+
+/** Polls the source for the feeder's state. */
+export type MonitorPort = Pick<SourceMonitor, keyof SourceMonitor>;
+
+/** The session of a standby, with only those methods of its parts that a cutover calls. */
+export interface SessionPort extends Omit<StandbySession, 'members' | 'replicator'> {
+  readonly members: Pick<StandbyMembers, 'revision' | 'fatalError' | 'takeOver' | 'completeTakeover'> | undefined;
+  readonly replicator: ReplicatorPort | undefined;
+}
+
+/** The steps of replication that a cutover waits for. */
+export type ReplicatorPort = Pick<
+  Replicator,
+  | 'hasBegun'
+  | 'revision'
+  | 'enterSwitch'
+  | 'waitForBackgroundWork'
+  | 'catchUpOnLeases'
+  | 'syncUsers'
+  | 'syncToFinalRevision'
+  | 'compareWhileFenced'
+  | 'flush'
+>;
+
+/** The ports of a real feeder. */
+export const feederPorts = (tools: FeederContext): FeederPorts => ({
+  number: tools.task.number,
+  clock: processClock,
+  notifier: tools.notifier,
+  source: tools.source,
+  refreshUsers: () => tools.source.withConnection((connection) => tools.users.fingerprint(connection, true)),
+  createMonitor: (context) => new SourceMonitor(tools, context),
+  startBase: (origin) => new BaseSnapshotter(tools, origin),
+  startSession: (standby, base) => new StandbySession(standby, tools, base),
+});

@@ -1,0 +1,62 @@
+// When and how far volumes grow with `storage.maxSize`. Pure.
+import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
+import { maxQuotaBytes, quotaForVolume, volumeForQuota } from '../../../etcd/arguments.ts';
+import { formatExactBytes } from '../../../values/quantity.ts';
+import { bytesOf } from '../observed/grown-size.ts';
+import type { ObservedMember } from '../observed/member.ts';
+import type { Observed } from '../observed/observed.ts';
+import { areFirstMembersFinal } from './identity.ts';
+import { presumedVoters } from './members.ts';
+import { liveDataBytes } from './space.ts';
+import { hasReplacePolicy, storageClassObstacle } from './volumes.ts';
+
+/** Growth begins at this fraction of the quota. The rest must last until all members have restarted with the next quota. */
+const growthThreshold = 0.5;
+
+/** By the bytes in use, so free pages in the file never count. */
+export const isHalfFull = (o: Observed, quota = Infinity): boolean => liveDataBytes(o) >= growthThreshold * quota;
+
+/** By the quota that the volume can hold, also if the spec has another one. */
+export function needsGrowth(o: Observed): boolean {
+  const { size, maxSize } = o.cluster.spec.storage;
+  return maxSize !== undefined && isHalfFull(o, quotaForVolume(bytesOf(size)));
+}
+
+/** A larger volume would give no larger quota. */
+export const largestUsefulBytes = ({ etcd }: EtcdClusterSpec): number =>
+  volumeForQuota(bytesOf(etcd.backendQuota) || maxQuotaBytes);
+
+/** Twice the size, or more if this much data would fill half of that quota. Undefined at the limit, and without `maxSize`. */
+export function nextVolumeSize(spec: EtcdClusterSpec, dataBytes = 0): string | undefined {
+  const size = bytesOf(spec.storage.size);
+  const wanted = Math.max(2 * size, volumeForQuota((1.1 * dataBytes) / growthThreshold));
+  const next = Math.min(wanted, bytesOf(spec.storage.maxSize), largestUsefulBytes(spec));
+  return next > size ? formatExactBytes(next) : undefined;
+}
+
+/** Why the volumes cannot grow, as a part of a sentence. With the policy Replace, new members bring larger ones. */
+export const growthObstacle = (o: Observed): string | undefined =>
+  hasReplacePolicy(o.cluster.spec)
+    ? undefined
+    : presumedVoters(o).flatMap(({ claim }) =>
+        claim?.phase === 'Bound' ? (storageClassObstacle(o, claim.storageClassName ?? '') ?? []) : [],
+      )[0];
+
+/** The size of a backup from which a new cluster gets larger volumes at once, so that it does not begin almost full. Undefined if they cannot be larger. */
+export function backupSizeThatGrows(o: Observed): number | undefined {
+  const { spec } = o.cluster;
+  if (areFirstMembersFinal(o) || nextVolumeSize(spec) === undefined) return undefined;
+  return Math.floor(growthThreshold * quotaForVolume(bytesOf(spec.storage.size)));
+}
+
+/** The next size, if the restore to this PVC has found the present one too small. */
+export function volumeSizeForBackup(
+  { cluster: { spec } }: Observed,
+  m: ObservedMember | undefined,
+): string | undefined {
+  const { restorePod, claim } = { ...m };
+  const hasPresentSize = (claim?.requested ?? 0) >= bytesOf(spec.storage.size);
+  return restorePod?.reason === 'VolumeTooSmall' && hasPresentSize
+    ? nextVolumeSize(spec, restorePod.databaseBytes)
+    : undefined;
+}

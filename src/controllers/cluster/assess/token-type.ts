@@ -1,0 +1,53 @@
+// Keeps all members on one type of auth token. The type changes only while no member runs. Pure.
+// Danger avoided: after a login at a member with JWT, members with simple tokens accept a token that is only a dot and a raft index.
+import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
+import { normalizeArgumentName } from '../../../etcd/denied-arguments.ts';
+import { parseLastGoodSpec } from '../observed/last-good-spec.ts';
+import type { Observed } from '../observed/observed.ts';
+import { areFirstMembersFinal } from './identity.ts';
+
+const isAuthToken = ([name]: readonly [string, string]): boolean => normalizeArgumentName(name) === 'auth-token';
+
+export const authTokenOf = ({ etcd }: Pick<EtcdClusterSpec, 'etcd'>): string =>
+  Object.entries(etcd.extraArgs ?? {}).findLast(isAuthToken)?.[1] ?? 'simple';
+
+const typeOf = (authToken: string): string => authToken.replace(/,.*/s, '');
+
+/** The `auth-token` of the members, if the spec asks for another type. A rollout that an earlier release has begun goes on. */
+export function pinnedAuthToken(o: Observed): string | undefined {
+  const wanted = typeOf(authTokenOf(o.cluster.spec));
+  const running = o.members.flatMap(({ pod }) => (pod === undefined ? [] : (pod.authToken ?? 'simple')));
+  return canTypesMix(o) && running.every((each) => typeOf(each) !== wanted) ? running[0] : undefined;
+}
+
+/** Not if the only member restarts. Nor if the Pods cannot start, as with a wrong key: an edit must correct that. */
+function canTypesMix(o: Observed): boolean {
+  const { size, rollout } = o.cluster.spec;
+  const restartsAlone = size === 1 && o.members.length === 1 && rollout.onlyMember === 'Restart';
+  const isBackToLastGood = o.members.every(({ pod }) => pod?.container.state !== 'running') && hasLastGoodType(o);
+  return areFirstMembersFinal(o) && !restartsAlone && !isBackToLastGood;
+}
+
+function hasLastGoodType(o: Observed): boolean {
+  const { etcd } = parseLastGoodSpec(o);
+  return etcd !== undefined && typeOf(authTokenOf({ etcd })) === typeOf(authTokenOf(o.cluster.spec));
+}
+
+export function tokenTypeProblems(o: Observed): readonly string[] {
+  // The kubelet expands it, so an edit of `pod.env` would change the type unseen.
+  if (typeOf(authTokenOf(o.cluster.spec)).includes('$('))
+    return ['auth-token in etcd.extraArgs must begin with simple or jwt, and not with a variable.'];
+  return o.cluster.spec.size === 0 || pinnedAuthToken(o) === undefined
+    ? []
+    : [
+        'auth-token in etcd.extraArgs cannot change its type while members run. Members with both types accept guessable tokens. Set it back, or set size to 0, and raise it when the cluster is hibernated.',
+      ];
+}
+
+/** The spec with this `auth-token`, unless it has that type already. */
+export function withAuthToken(spec: EtcdClusterSpec, authToken: string): EtcdClusterSpec {
+  const given = Object.entries(spec.etcd.extraArgs ?? {});
+  if (typeOf(authTokenOf(spec)) === typeOf(authToken)) return spec;
+  const others = Object.fromEntries(given.filter((each) => !isAuthToken(each)));
+  return { ...spec, etcd: { ...spec.etcd, extraArgs: { ...others, 'auth-token': authToken } } };
+}

@@ -1,0 +1,51 @@
+// What a person can do about a failed restore. Pure.
+import { editDestinationAdvice } from '../../../../crd/helpers/same-store.ts';
+import type { Reason } from '../../../../crd/reasons.ts';
+import { clusterName } from '../../assess/identity.ts';
+import type { Observed } from '../../observed/observed.ts';
+import type { Bootstrap } from '../../steps/cluster.ts';
+import { isRestoringFromBackup } from './from-backup.ts';
+
+/** `correct`: how to name another snapshot. */
+export const restoreFailureAdvice = (
+  o: Observed,
+  reason: Reason | undefined,
+  { record, correct }: { readonly record: Bootstrap; readonly correct: string },
+): string =>
+  isRestoringFromBackup(o)
+    ? fromBackupAdvice(o, reason)
+    : `${requestedRestoreAdvice(o, reason, record)} ${correct}`.trim();
+
+/** Tells the user how to fix a failed restore, by the reason of the failure. */
+function requestedRestoreAdvice(o: Observed, reason: Reason | undefined, { restore }: Bootstrap): string {
+  if (reason === 'SnapshotUnclear') return 'Name the snapshot that you want: set `location.manifest`.';
+  if (reason === 'MomentNotCovered') return 'Set `time` or `revision` to a point in time that the history has.';
+  if (reason === 'SnapshotLacksAuth')
+    return 'Use a later snapshot, or restore into a new cluster without `auth.delegations`.';
+  const isOfStore = reason === 'StoreRefused' || reason === 'StoreUnreachable';
+  return `Fix what the message names. ${isOfStore && restore?.source !== 'Location' ? destinationEditAdvice(o) : ''}`.trim();
+}
+
+/** Tells whether editing `destination` in the EtcdSnapshot can fix a store error. */
+const destinationEditAdvice = ({ restore: { restricted } = {} }: Observed): string =>
+  restricted === undefined
+    ? editDestinationAdvice
+    : `The operator ignores \`destination\` in the EtcdSnapshot: ${restricted}.`;
+
+const fromBackupAdviceByReason: Readonly<Partial<Record<Reason, string>>> = {
+  NoBackup: 'Check `spec.backup.destination`. For a new cluster, set `spec.bootstrap.fromBackup.policy` to IfPresent.',
+  BackupStillGrowing: 'If this lasts, stop the original cluster, and check the clocks.',
+  BackupReplaced: 'Restore that cluster instead.',
+  BackupIncomplete:
+    'Wait if objects are late. Or set `spec.bootstrap.fromBackup.acceptLoss`, and lose the later writes.',
+  DecryptionFailed: 'Name the Secret with the private key in `spec.bootstrap.fromBackup.decryptionSecret`.',
+  SnapshotNotFound:
+    'Wait for a late replica. Or start empty: set another `spec.backup.destination.prefix`, and the policy IfPresent.',
+  SnapshotUnclear: 'Choose one of them.',
+};
+
+/** What a person can do about a failed restore of `fromBackup`. */
+function fromBackupAdvice(o: Observed, reason: Reason = 'RestoreFailed'): string {
+  const { namespace, name } = clusterName(o);
+  return `${fromBackupAdviceByReason[reason] ?? 'Fix what the message names.'} To choose a backup yourself, run \`kubectl etcdc backups ${name} -n ${namespace}\`.`;
+}

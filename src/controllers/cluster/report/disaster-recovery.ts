@@ -1,0 +1,65 @@
+// Warnings about a cluster that has started empty beside backups, or that can do so after a disaster. Pure.
+import { earlierBackupsWarning, fromBackupPolicy } from '../../../crd/helpers/from-backup.ts';
+import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
+import { clusterName } from '../assess/identity.ts';
+import { startsEmpty } from '../gates/new-members.ts';
+import type { Observed } from '../observed/observed.ts';
+import type { Warning } from './warning.ts';
+
+/** From the recorder, which lists often, or else from the newest snapshot of a schedule. Everybody with `edit` rights can write the recorder's note. */
+export function startedEmptyWarning(o: Observed): Warning | undefined {
+  const { bootstrap, restore } = { ...o.cluster.status };
+  if (bootstrap === undefined || !startsEmpty(bootstrap) || restore !== undefined) return undefined;
+  const clusterID = (o.history === undefined ? (o.schedules ?? []) : [o.history])
+    .map(({ earlierClusterID = '' }) => earlierClusterID)
+    .find((id) => /^[\da-f]{1,16}$/.test(id));
+  return clusterID === undefined
+    ? undefined
+    : { reason: 'EarlierBackups', ...earlierBackupsWarning(clusterName(o), clusterID) };
+}
+
+export function backupVolumeWarning({ cluster: { spec } }: Observed): Warning | undefined {
+  if (fromBackupPolicy(spec) !== 'IfPresent' || spec.backup?.destination?.type !== 'VolumeClaim') return undefined;
+  return {
+    reason: 'BackupVolumeCanBeEmpty',
+    message:
+      'After a disaster, this cluster can start empty: the PVC with its backups can come back empty, and IfPresent accepts that.',
+    action: 'After the first backup, set spec.bootstrap.fromBackup.policy to Required.',
+  };
+}
+
+/** For a cluster that runs: what in its manifest would keep `fromBackup` from restoring it. */
+export function fromBackupBlockedWarning({ cluster: { spec, status } }: Observed): Warning | undefined {
+  const { fromBackup } = { ...spec.bootstrap };
+  if (fromBackup === undefined || fromBackup.policy === 'Never' || status?.clusterID === undefined) return undefined;
+  const obstacle =
+    fromBackup.policy === undefined ? missingPolicy : (otherSourceObstacle(spec) ?? decryptionObstacle(spec));
+  return (
+    obstacle && {
+      reason: 'FromBackupBlocked',
+      message: `After a disaster, this manifest would not restore the newest backup: ${obstacle.why}.`,
+      action: obstacle.action,
+    }
+  );
+}
+
+const missingPolicy = { why: 'the default policy is Never', action: 'Set spec.bootstrap.fromBackup.policy.' };
+
+function otherSourceObstacle({ standby, bootstrap }: EtcdClusterSpec) {
+  if (standby !== undefined)
+    return { why: 'spec.standby goes first', action: 'Remove spec.standby after the cutover.' };
+  return (
+    bootstrap?.restore && {
+      why: 'spec.bootstrap.restore goes first',
+      action: 'Remove spec.bootstrap.restore. The data stays.',
+    }
+  );
+}
+
+const decryptionObstacle = ({ backup, bootstrap }: EtcdClusterSpec) =>
+  (backup?.encryption?.recipients ?? []).length === 0 || bootstrap?.fromBackup?.decryptionSecret !== undefined
+    ? undefined
+    : {
+        why: 'it names no private key',
+        action: 'Set spec.bootstrap.fromBackup.decryptionSecret. Only a restore reads that Secret.',
+      };

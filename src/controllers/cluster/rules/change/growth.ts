@@ -1,0 +1,41 @@
+// Chooses a larger volume size with `storage.maxSize`, and notes it on the PVCs. The rules `storage` and `rollout` then act as after an edit of `storage.size`.
+// Danger avoided: volumes, which never shrink, grow for space that a defragmentation would free.
+import { growthObstacle, needsGrowth, nextVolumeSize, volumeSizeForBackup } from '../../assess/growth.ts';
+import { formatBytes } from '../../../../values/quantity.ts';
+import { isDefragmentationDue } from '../../assess/restart.ts';
+import { liveDataBytes } from '../../assess/space.ts';
+import { actIfAny, withLowPriority, type Act, type Rule } from '../../gates/rule.ts';
+import { bytesOf, grownSizeOf } from '../../observed/grown-size.ts';
+import type { Observed } from '../../observed/observed.ts';
+import { latchStep } from '../../steps/claim.ts';
+
+export const growthRule: Rule = {
+  name: 'growth',
+  does: 'Chooses a larger volume size when the data fills half of the quota, up to `storage.maxSize`.',
+  avoids: 'A database reaches its quota, though its volume is allowed to grow.',
+  decide: (o) =>
+    withLowPriority(
+      noteSize(o, dueSize(o), `The data has ${formatBytes(liveDataBytes(o))}, half of the quota or more. `) ??
+        noteSize(o, volumeSizeForBackup(o, o.successor), 'The backup needs more room. ') ??
+        noteSize(o, grownSizeOf(o), ''),
+    ),
+};
+
+const dueSize = (o: Observed): string | undefined =>
+  needsGrowth(o) && growthObstacle(o) === undefined && !o.members.some((m) => isDefragmentationDue(o, m))
+    ? nextVolumeSize(o.cluster.spec, liveDataBytes(o))
+    : undefined;
+
+/** Notes the size on each PVC that has a smaller one, so that any of them is enough to remember it. */
+function noteSize(o: Observed, grownSize: string | undefined, why: string): Act | undefined {
+  if (grownSize === undefined) return undefined;
+  const behind = o.members.filter(
+    ({ claim, latch }) =>
+      claim?.deleting === false && latch.removed === undefined && bytesOf(latch.grownSize) < bytesOf(grownSize),
+  );
+  return actIfAny(
+    'GrowingVolume',
+    `${why}The volumes grow to ${grownSize}, as \`spec.storage.maxSize\` allows.`,
+    behind.flatMap((m) => latchStep(m, { grownSize })),
+  );
+}

@@ -1,0 +1,35 @@
+// Reads `spec.bootstrap.fromBackup`. Pure.
+import { withoutUndefined } from '../../values/without-undefined.ts';
+import type { EtcdCluster, EtcdClusterSpec } from '../schema/etcdcluster.ts';
+import type { Restore } from '../schema/restore.ts';
+
+export const fromBackupPolicy = ({ bootstrap }: EtcdClusterSpec) => bootstrap?.fromBackup?.policy ?? 'Never';
+
+/** Whether a cluster without data gets it by `fromBackup`. `bootstrap.restore` and `standby` go first. */
+export const startsFromBackup = (spec: EtcdClusterSpec): boolean =>
+  fromBackupPolicy(spec) !== 'Never' && spec.bootstrap?.restore === undefined && spec.standby === undefined;
+
+/** The restore with which a cluster without data begins. */
+export const bootstrapRestoreOf = (cluster: EtcdCluster): Restore | undefined =>
+  startsFromBackup(cluster.spec) ? restoreOfOwnBackup(cluster) : cluster.spec.bootstrap?.restore;
+
+function restoreOfOwnBackup({ metadata: { namespace = '', name = '' } = {}, spec }: EtcdCluster): Restore | undefined {
+  const { decryptionSecret, acceptLoss } = { ...spec.bootstrap?.fromBackup };
+  const destination = spec.backup?.destination;
+  if (destination === undefined) return undefined;
+  const location = { destination, cluster: { namespace, name } };
+  return withoutUndefined<Restore>({ source: 'Location', location, target: 'Newest', decryptionSecret, acceptLoss });
+}
+
+/** Whether restores take their revision from the clock. That outlasts the field: a fixed jump would go back below such a revision. */
+export const takesRevisionFromClock = ({ spec, status }: EtcdCluster): true | undefined =>
+  status?.revisionFromClock === true || fromBackupPolicy(spec) !== 'Never' ? true : undefined;
+
+/** The warning about the backups of an earlier etcd cluster, with the command that restores them. */
+export const earlierBackupsWarning = (
+  { namespace, name }: { readonly namespace: string; readonly name: string },
+  clusterID: string,
+) => ({
+  message: `The store also has backups of the earlier etcd cluster ${clusterID}, whose data this cluster possibly lacks.`,
+  action: `To replace the data by them, run \`kubectl etcdc restore ${name} -n ${namespace} --cluster-id ${clusterID} --in-place\`. \`kubectl etcdc backups\` lists all.`,
+});

@@ -1,0 +1,107 @@
+// Lists the backups of a cluster with a short-lived agent Pod. So the credentials of the store stay in Kubernetes, and cloud identities work.
+import { setTimeout as delay } from 'node:timers/promises';
+import type { ClusterInventory, InventoryLine } from '../../agent/protocol/inventory-task.ts';
+import { agentContainer } from '../../agent/protocol/task.ts';
+import { agentContainerOf, storeMountsOf, type AgentProgram } from '../../controllers/agent-pod/container.ts';
+import { observeAgentPod } from '../../controllers/agent-pod/observed.ts';
+import { buildAgentPod } from '../../controllers/agent-pod/pod.ts';
+import { operatorContainerName, releasedCommand } from '../../controllers/agent-pod/program.ts';
+import { describeWaitProblem } from '../../controllers/agent-pod/state.ts';
+import { labels } from '../../crd/labels.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
+import type { Pod } from '../../kube/objects.ts';
+import { namespaceFlagOf, type Invocation } from '../command.ts';
+import { CliError } from '../kubectl.ts';
+import { destinationOf } from './saved-cluster.ts';
+
+export async function readInventory(call: Invocation, cluster: EtcdCluster): Promise<readonly ClusterInventory[]> {
+  const { kubectl } = call;
+  const namespace = namespaceFlagOf(cluster);
+  const input = JSON.stringify(inventoryPod(cluster, await findAgentProgram(call)));
+  const { metadata } = await kubectl.json<Pod>(['create', namespace, '--filename=-'], { input });
+  const pod = [namespace, `pod/${metadata?.name ?? ''}`];
+  call.warn(`The Pod ${metadata?.name ?? ''} reads the store.\n`);
+  try {
+    await waitForSuccess(() => kubectl.json<Pod>(['get', ...pod]));
+    const log = await kubectl.read(['logs', ...pod, `--container=${agentContainer}`]);
+    const line = log.split('\n').find((each) => each.startsWith('{"inventory":'));
+    if (line === undefined) throw new CliError('The log of the Pod has no list of backups.');
+    const { inventory }: InventoryLine = JSON.parse(line);
+    return inventory;
+  } finally {
+    await kubectl.tryRead(['delete', ...pod, '--wait=false']);
+  }
+}
+
+/** The image gets the credentials of the store. So it comes from one namespace that the user knows, and never from a search by label in all. */
+async function findAgentProgram({ kubectl, options }: Invocation): Promise<AgentProgram> {
+  const { 'agent-image': given, 'operator-namespace': namespace = 'etcd-operator-system' } = options;
+  if (typeof given === 'string') return { image: given, command: releasedCommand, pullSecrets: [] };
+  const found = await kubectl.tryRead([
+    'get',
+    'pods',
+    `--namespace=${String(namespace)}`,
+    `--selector=${labels.name}=etcd-operator`,
+    '--output=json',
+  ]);
+  const { items }: { items: readonly Pod[] } = JSON.parse(found ?? '{"items":[]}');
+  const [program] = items.flatMap(programOf);
+  if (program !== undefined) return program;
+  throw new CliError(
+    `The plugin needs the image of the operator, and sees no Pod of it in ${String(namespace)}. Add --operator-namespace or --agent-image.`,
+  );
+}
+
+function programOf({ spec }: Pod): readonly AgentProgram[] {
+  const { containers = [], imagePullSecrets = [] } = { ...spec };
+  const pullSecrets = imagePullSecrets.flatMap(({ name }) => name ?? []);
+  return containers
+    .filter(({ name }) => name === operatorContainerName)
+    .map(({ image = '', imagePullPolicy: pullPolicy = 'IfNotPresent' }) => ({
+      image,
+      pullPolicy,
+      command: releasedCommand,
+      pullSecrets,
+    }));
+}
+
+function inventoryPod(cluster: EtcdCluster, program: AgentProgram): Pod {
+  const { spec, metadata: { namespace = '', name = '' } = {} } = cluster;
+  const task = { kind: 'Inventory', destination: destinationOf(cluster), cluster: { namespace, name } } as const;
+  const store = storeMountsOf(task.destination);
+  const container = agentContainerOf({
+    name: agentContainer,
+    program,
+    spec,
+    task,
+    mounts: store.map(({ mount }) => mount),
+  });
+  // A store on a PVC is often attached to one node only: that of the recorder.
+  const podAffinityTerm = {
+    topologyKey: 'kubernetes.io/hostname',
+    labelSelector: { matchLabels: { [labels.records]: name } },
+  };
+  const affinity = {
+    podAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, podAffinityTerm }] },
+  };
+  return buildAgentPod({
+    spec,
+    metadata: { namespace, generateName: `${name}-backups-`, labels: { [labels.name]: 'etcd-backups' } },
+    work: { containers: [container], volumes: store.map(({ volume }) => volume), affinity, activeDeadlineSeconds: 900 },
+    pullSecrets: program.pullSecrets,
+    stands: 'Apart',
+  });
+}
+
+const startTimeoutMs = 120_000;
+
+async function waitForSuccess(read: () => Promise<Pod>): Promise<void> {
+  for (const deadline = Date.now() + startTimeoutMs; ; await delay(1_000)) {
+    const { answer, end, wait } = observeAgentPod(await read(), '', [agentContainer]);
+    if (answer?.ok === true) return;
+    if (answer !== undefined) throw new CliError(answer.message);
+    if (end !== undefined) throw new CliError(`The Pod has ended without an answer: ${end}.`);
+    if (wait !== undefined && Date.now() > deadline)
+      throw new CliError(`The Pod does not start: ${describeWaitProblem(wait, Date.now())}.`);
+  }
+}

@@ -1,0 +1,30 @@
+// Finds the EtcdCluster whose backups a command is about: in Kubernetes, or with --filename in a manifest.
+import type { Destination } from '../../crd/schema/destination.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
+import { clusterDisplayKey, clustersInFile, namedOrOnlyCluster, type Invocation } from '../command.ts';
+import { CliError } from '../kubectl.ts';
+
+/** The options of commands that read the store. */
+export const storeOptions = {
+  filename: { type: 'string', short: 'f', does: 'the manifest of the cluster, which need not exist any more' },
+  'operator-namespace': { type: 'string', does: 'where the operator runs. Default: etcd-operator-system' },
+  'agent-image': { type: 'string', does: 'the image that reads the store. Default: that of the operator' },
+} as const;
+
+export async function clusterWithStore(call: Invocation): Promise<EtcdCluster> {
+  const { filename } = call.options;
+  if (typeof filename !== 'string') return namedOrOnlyCluster(call);
+  const [name] = call.words;
+  const all = await clustersInFile(call.kubectl, filename);
+  const [only, other] = all.filter(({ metadata }) => name === undefined || metadata?.name === name);
+  if (only !== undefined && other === undefined) return only;
+  throw new CliError(
+    `Name one cluster of ${filename} first. It has ${all.map(({ metadata }) => metadata?.name).join(', ')}.`,
+  );
+}
+
+export function destinationOf(cluster: EtcdCluster): Destination {
+  const destination = cluster.spec.backup?.destination;
+  if (destination === undefined) throw new CliError(`${clusterDisplayKey(cluster)} has no spec.backup.destination.`);
+  return destination;
+}

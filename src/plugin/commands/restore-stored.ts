@@ -1,0 +1,50 @@
+// Resolves `restore` with --filename, --cluster-id or --snapshot. These need only the store: no status, and no EtcdSnapshot.
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
+import type { Restore } from '../../crd/schema/restore.ts';
+import { printableLines } from '../../values/printable.ts';
+import { readInventory } from '../backups/read-inventory.ts';
+import { clusterWithStore, destinationOf } from '../backups/saved-cluster.ts';
+import { nothingStoredError, selectBackup, type SelectedBackup } from '../backups/stored-restore.ts';
+import type { Invocation } from '../command.ts';
+import { CliError } from '../kubectl.ts';
+import { formatRecoveryTarget, localZone, parseRecoveryTarget, rejectUnquotedTime } from '../recovery-target.ts';
+import { decryptionOf, restoreTargetFields, type CliRestoreSource } from './restore-at.ts';
+
+export const storedSourceOptions = ['filename', 'cluster-id', 'snapshot'];
+
+/** Reads the store, prints what it has chosen, and changes nothing. */
+export async function resolveStoredSource(call: Invocation): Promise<CliRestoreSource> {
+  const [at, clusterID, manifest] = ['at', 'cluster-id', 'snapshot'].map((name) => call.options[name]?.toString());
+  const clock = { now: Date.now(), zone: localZone };
+  if (at !== undefined) rejectUnquotedTime(at, call.words, clock);
+  const asked = at === undefined ? undefined : parseRecoveryTarget(at, clock);
+  const cluster = await clusterWithStore(call);
+  const inventory = await readInventory(call, cluster);
+  if (inventory.length === 0) throw nothingStoredError(cluster);
+  const selected = selectBackup(inventory, { clusterID, manifest, target: asked });
+  const { snapshot, target } = selected;
+  const state = target === undefined ? `the snapshot of ${snapshot.time}` : formatRecoveryTarget(target, clock);
+  call.say(printableLines([`Recovery target: ${state}, of the etcd cluster ${selected.clusterID}.`]));
+  const location = { destination: destinationOf(cluster), manifest: snapshot.manifest };
+  const restore: Restore = {
+    source: 'Location',
+    location,
+    ...(target && restoreTargetFields(target)),
+    ...decryptionFor(call, cluster, selected),
+  };
+  return { cluster, restore, data: 'that backup' };
+}
+
+/** The Secret of the command line, or else that of `fromBackup`. */
+function decryptionFor(
+  call: Invocation,
+  { spec }: EtcdCluster,
+  { snapshot }: SelectedBackup,
+): Pick<Restore, 'decryptionSecret'> {
+  const { decryptionSecret = spec.bootstrap?.fromBackup?.decryptionSecret } = decryptionOf(call);
+  if (decryptionSecret !== undefined) return { decryptionSecret };
+  if (!snapshot.isEncrypted) return {};
+  throw new CliError(
+    'The backup is encrypted. Add --decryption-secret with the name of a Secret that has the private key.',
+  );
+}

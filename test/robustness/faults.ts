@@ -1,0 +1,93 @@
+// What happens to the cluster meanwhile. Each fault ends by itself, and touches only processes and links of the local cluster.
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { PodProcesses } from '../../tools/cluster/cluster.ts';
+import { podKind } from '../support/e2e/kinds.ts';
+import { memberPods, namesOf } from '../support/e2e/members.ts';
+import { infrastructureNode, localOf, nodeNames, partitionNode } from '../support/e2e/nodes.ts';
+import { killOperator, operatorNamespace, ownerPod } from '../support/e2e/operator.ts';
+import { loseClaim, loseVolume } from '../support/e2e/volumes.ts';
+import type { Perform } from './actions.ts';
+import { pickOf, type faultNames } from './schedule.ts';
+import { patchSpec, type Subject } from './subject.ts';
+
+type FindPod = (subject: Subject, pick: number) => Promise<PodProcesses>;
+
+/** Includes the Pods of a standby. */
+const runningPod =
+  (labels: string): FindPod =>
+  async ({ api, namespace }, pick) => {
+    const running = (await api.list(podKind, { namespace, labels })).filter(({ status }) =>
+      [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])].some(
+        ({ state }) => state?.running,
+      ),
+    );
+    return { namespace, name: pickOf(namesOf(running), pick) };
+  };
+
+const member = runningPod('etcdoperator.dev/member');
+const agent = runningPod('app.kubernetes.io/name,!etcdoperator.dev/member');
+
+const kill =
+  (find: FindPod): Perform =>
+  async (subject, { pick }) => {
+    const pod = await find(subject, pick);
+    await localOf(subject).signalPod(pod, 'SIGKILL');
+    subject.logProgress(`killed ${pod.name}`);
+  };
+
+/** `begin` resolves to the function that ends the fault. */
+const temporary =
+  (begin: (subject: Subject, pick: number) => Promise<() => unknown>): Perform =>
+  async (subject, step) => {
+    const end = await begin(subject, step.pick);
+    await sleep(step.seconds * 1000);
+    await end();
+    subject.logProgress(`end of ${step.do}`);
+  };
+
+const freeze = (find: FindPod): Perform =>
+  temporary(async (subject, pick) => {
+    const pod = await find(subject, pick);
+    const send = await localOf(subject).preparePodSignal(pod);
+    send('SIGSTOP');
+    subject.logProgress(`froze ${pod.name}`);
+    return () => send('SIGCONT');
+  });
+
+/** The variable that shifts the clock inside each Node process of an agent. */
+function skewVariable(ms: number) {
+  const source = `const Real = Date;
+    globalThis.Date = class extends Real {
+      static now() { return Real.now() + ${ms}; }
+      constructor(...parts) { super(...(parts.length === 0 ? [Date.now()] : parts)); }
+    };`;
+  return { name: 'NODE_OPTIONS', value: `--import=data:text/javascript;base64,${btoa(source)}` };
+}
+
+export const faults: Readonly<Record<(typeof faultNames)[number], Perform>> = {
+  'kill-operator': killOperator,
+  'freeze-operator': freeze(async (subject) => ({ namespace: operatorNamespace, name: await ownerPod(subject) })),
+  'kill-agent': kill(agent),
+  'freeze-agent': freeze(agent),
+  'kill-member': kill(member),
+  'freeze-member': freeze(member),
+  'cut-node': temporary(async (subject, pick) => {
+    const nodes = (await nodeNames(subject)).filter((name) => name !== infrastructureNode);
+    return partitionNode(subject, pickOf(nodes, pick));
+  }),
+  async 'lose-volume'(subject, { pick }) {
+    await pickOf([loseClaim, loseVolume], pick)(
+      subject,
+      pickOf(await memberPods(subject, subject.name), (pick * 2) % 1),
+    );
+  },
+  'stop-store': freeze(({ namespace }) => Promise.resolve({ namespace, name: 's3' })),
+  'stop-api-server': temporary(async (subject) => {
+    await localOf(subject).signal('kube-apiserver', 'SIGSTOP');
+    return () => localOf(subject).signal('kube-apiserver', 'SIGCONT');
+  }),
+  'skew-clock': temporary(async (subject, pick) => {
+    await patchSpec(subject, { backup: { agent: { env: [skewVariable(pickOf([-600_000, 600_000], pick))] } } });
+    return () => patchSpec(subject, { backup: { agent: null } });
+  }),
+};

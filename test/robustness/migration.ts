@@ -1,0 +1,106 @@
+// A live migration to a second EtcdCluster, as docs/move-in.md describes it. Other steps go on meanwhile.
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { EtcdCluster } from '../../src/crd/schema/etcdcluster.ts';
+import { conditionOf, deleteCluster, getCluster, isSettled } from '../support/e2e/etcdcluster.ts';
+import { etcdClusters, etcdOperations } from '../support/e2e/kinds.ts';
+import { until } from '../support/e2e/wait.ts';
+import { phaseOf, resultOf, standbyName } from '../support/move-in/steps.ts';
+import type { Step } from './schedule.ts';
+import { createOperation, currentCluster, firstName, patchSpec, type Subject } from './subject.ts';
+
+/** A source under faults may never get ready. The user then gives up, which must leave it as it was. */
+const patienceSeconds = 240;
+
+/** Only one migration can succeed in a run: the creation of a second standby fails. */
+export async function migrate(subject: Subject, step: Step): Promise<void> {
+  const standby: object = {
+    metadata: { name: standbyName, namespace: subject.namespace },
+    spec: standbySpec(await currentCluster(subject)),
+  };
+  await subject.api.create(etcdClusters, standby);
+  const isReady = await prepare(subject).catch((error: unknown) => subject.logProgress(String(error)));
+  if (isReady === true && (await cutOver(subject, step))) {
+    subject.name = standbyName;
+    await patchSpec(subject, { standby: null, size: subject.size });
+  } else {
+    await deleteCluster(subject, standbyName);
+    await patchSpec(subject, { paused: false });
+  }
+}
+
+export async function waitForCutover(subject: Subject): Promise<void> {
+  await until('a cutover', async () => {
+    const isMigrating = [...subject.running].some((step) => step.do === 'migrate');
+    return isMigrating && (await getCluster(subject, standbyName)).status?.switch === undefined
+      ? { seen: 'none' }
+      : { is: true };
+  });
+}
+
+function standbySpec({ spec: { version, storage, tls, auth, backup }, status }: EtcdCluster): object {
+  const hasTLS = tls?.client.mode === 'Require';
+  const endpoints = {
+    urls: [status?.endpoint],
+    ...(hasTLS && { tlsSecret: `${firstName}-operator-tls` }),
+    ...(auth?.enabled === true && { username: 'root', passwordSecret: auth.rootPasswordSecret }),
+  };
+  const client = {
+    mode: 'Require',
+    issuer: { type: 'Secret', secretName: `${firstName}-server-tls` },
+    trustedCAs: [{ name: `${firstName}-client-tls` }],
+  };
+  return {
+    size: 3,
+    version,
+    storage,
+    auth,
+    // Without a clock skew that the source may have just now.
+    backup: { ...backup, agent: undefined },
+    ...(hasTLS && { tls: { client, peer: tls.peer } }),
+    standby: { endpoints, services: [`${firstName}-client`] },
+  };
+}
+
+function untilStandby(subject: Subject, what: string, holds: (standby: EtcdCluster) => boolean, seconds?: number) {
+  const look = async () => {
+    const standby = await getCluster(subject, standbyName);
+    return holds(standby) ? { is: standby } : { seen: conditionOf(standby, 'ReadyToSwitch')?.message ?? '' };
+  };
+  return until(`the standby ${what}`, look, seconds);
+}
+
+async function prepare(subject: Subject): Promise<true> {
+  await untilStandby(subject, 'to follow', (standby) => phaseOf(standby) === 'Following', patienceSeconds);
+  // A source that is paused in the middle of a change would stay so.
+  const isSourceSettled = async () => (isSettled(await currentCluster(subject)) ? { is: true } : { seen: 'a change' });
+  await until('the source to settle', isSourceSettled, patienceSeconds);
+  await patchSpec(subject, { paused: true });
+  await untilStandby(
+    subject,
+    'to be ready',
+    (standby) => conditionOf(standby, 'ReadyToSwitch')?.status === 'True',
+    patienceSeconds,
+  );
+  return true;
+}
+
+/** Resolves to whether the standby has taken over. */
+async function cutOver(subject: Subject, { at, pick, afterwards }: Step): Promise<boolean> {
+  const { clusterID } = (await getCluster(subject, standbyName)).status ?? {};
+  const name = `switch-${at}`;
+  const request = () =>
+    until(`the name ${name}`, async () => ({
+      is: await createOperation(subject, name, { clusterName: standbyName, type: 'Switch', clusterID }),
+    }));
+  await request();
+  if (afterwards !== undefined) {
+    // A cutover takes about two seconds.
+    await sleep(pick * 2000);
+    await subject.api.delete(etcdOperations, { namespace: subject.namespace, name });
+    await request();
+  }
+  await resultOf(subject, name);
+  const hasEnded = ({ status }: EtcdCluster) =>
+    status?.switch === undefined || status.switch.completionTime !== undefined;
+  return phaseOf(await untilStandby(subject, 'to end its cutover', hasEnded)) === 'TakenOver';
+}

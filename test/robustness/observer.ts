@@ -1,0 +1,125 @@
+// Follows the statuses during a run: prints their changes, and collects what they claim.
+import { setInterval } from 'node:timers/promises';
+import type { EtcdCluster } from '../../src/crd/schema/etcdcluster.ts';
+import type { EtcdSnapshot } from '../../src/crd/schema/etcdsnapshot.ts';
+import type { EtcdClusterStatus } from '../../src/crd/schema/status.ts';
+import type { Stored } from '../support/e2e/api.ts';
+import { conditionOf } from '../support/e2e/etcdcluster.ts';
+import { follow } from '../support/e2e/identities.ts';
+import { etcdClusters, etcdOperations, etcdSnapshots } from '../support/e2e/kinds.ts';
+import { offeredTimes, restoredEpoch, type Epoch, type RestoreRequest, type RestorePoint } from './claims.ts';
+import { type Subject, firstName } from './subject.ts';
+
+export class Observer {
+  readonly #subject: Subject;
+  readonly #statuses = new Map<string, EtcdClusterStatus>();
+  readonly #snapshots = new Map<string | undefined, EtcdSnapshot>();
+  /** By the UID of the EtcdOperation, and by its name, which is all that the previous release records. */
+  readonly #requests = new Map<string | undefined, RestoreRequest>();
+  readonly #epochs = new Map<string | undefined, Epoch>();
+  /** The last recovery window of each cluster ID. */
+  readonly #offers = new Map<string | undefined, readonly RestorePoint[]>();
+  readonly #healthy: { from: Date; until: Date }[] = [];
+  readonly #printed = new Map<string, string>();
+
+  constructor(subject: Subject) {
+    this.#subject = subject;
+  }
+
+  get claims() {
+    return { epochs: [...this.#epochs.values()], healthy: this.#healthy };
+  }
+
+  /** Oldest first. Includes those from before a restore or a migration. */
+  get offeredPoints(): readonly RestorePoint[] {
+    return [...this.#offers.values()].flat();
+  }
+
+  addEpoch(epoch: Epoch): void {
+    this.#epochs.set(epoch.cluster, epoch);
+  }
+
+  async run(signal: AbortSignal): Promise<void> {
+    await Promise.all([
+      this.#sampleHealth(signal),
+      follow(this.#subject, etcdClusters, signal, (cluster) => this.#seeCluster(cluster)),
+      follow(this.#subject, etcdSnapshots, signal, (snapshot) => {
+        this.#snapshots.set(snapshot.metadata.name, snapshot);
+        this.#print(snapshot.metadata.name, snapshot.status?.result, snapshot.status?.message);
+      }),
+      follow(
+        this.#subject,
+        etcdOperations,
+        signal,
+        ({ metadata: { name, uid }, spec: { clusterName, restore }, status }) => {
+          this.#print(name, status?.result, status?.message);
+          if (this.#requests.has(uid)) return;
+          const lastOfferedTime = offeredTimes(this.#statuses.get(clusterName)?.backup).at(-1);
+          const request = { restore, snapshot: this.#snapshots.get(restore?.snapshotName), lastOfferedTime };
+          this.#requests.set(uid, request).set(name, request);
+        },
+      ),
+    ]);
+  }
+
+  #seeCluster({ metadata: { name }, status }: Stored<EtcdCluster>): void {
+    if (status?.plan === undefined) return;
+    this.#statuses.set(name, status);
+    const { reason, message, action = '' } = status.plan;
+    this.#print(name, `${status.phase} ${reason}`, `${message} ${action}`);
+    const backedUp = conditionOf({ status }, 'BackedUp');
+    this.#print(`${name} BackedUp`, backedUp?.reason, backedUp?.message);
+    this.#seeRecovery(status);
+    this.#seeCutover(status);
+    this.#seeRecoveryWindow(name, status);
+  }
+
+  #seeCutover({ clusterID: cluster, standby, switch: cutover }: EtcdClusterStatus): void {
+    if (standby?.phase !== 'TakenOver' || cutover?.completionTime === undefined || this.#epochs.has(cluster)) return;
+    this.addEpoch({ cluster, parent: this.#statuses.get(firstName)?.clusterID, sourceStopped: new Date() });
+  }
+
+  #seeRecoveryWindow(name: string, { clusterID, version, backup }: EtcdClusterStatus): void {
+    if (clusterID === undefined || version === undefined || backup?.from === undefined) return;
+    this.#offers.set(
+      clusterID,
+      offeredTimes(backup).map((time) => ({ name, version, time })),
+    );
+  }
+
+  /** Only a recovery that an EtcdOperation has asked for gets an epoch, and so may lose writes. */
+  #seeRecovery(status: EtcdClusterStatus): void {
+    const { clusterID: cluster, recoveries = [] } = status;
+    const recovery = recoveries.find(({ newClusterID }) => newClusterID === cluster);
+    if (cluster === undefined || recovery === undefined || this.#epochs.has(cluster)) return;
+    const request = this.#requests.get(recovery.operationUID ?? recovery.operation);
+    if (request === undefined) return;
+    // A restore of the newest data copies a member in order to lose nothing.
+    const survived = {
+      cluster,
+      parent: recovery.clusterID,
+      mayLose: request.restore === undefined,
+      raftIndex: recovery.lastIndex,
+    };
+    this.addEpoch(recovery.survivor === undefined ? restoredEpoch(status, request) : survived);
+  }
+
+  async #sampleHealth(signal: AbortSignal): Promise<void> {
+    let span: { from: Date; until: Date } | undefined;
+    for await (const _ of setInterval(1000)) {
+      if (signal.aborted) return;
+      const { running, name } = this.#subject;
+      // Without the API server or a working operator, the status cannot change.
+      const isFrozen = [...running].some((step) => step.do === 'stop-api-server' || step.do.endsWith('-operator'));
+      if (isFrozen || this.#statuses.get(name)?.phase !== 'Healthy') span = undefined;
+      else if (span === undefined) this.#healthy.push((span = { from: new Date(), until: new Date() }));
+      else span.until = new Date();
+    }
+  }
+
+  #print(name: string, state: string | undefined, message = ''): void {
+    if (state === undefined || this.#printed.get(name) === state) return;
+    this.#printed.set(name, state);
+    this.#subject.logProgress(`  ${name} ${state}: ${message}`);
+  }
+}

@@ -1,0 +1,149 @@
+// The schedule of a robustness run: a configuration and timed steps, drawn from a seed. As a file, it can be edited and replayed.
+import { Type, type Static } from '@sinclair/typebox';
+import { Value } from '@sinclair/typebox/value';
+import { Document, parse, visit } from 'yaml';
+import { versions } from '../../tools/build/catalog.mjs';
+import { seededRandom } from '../support/sampling.ts';
+
+export const actionNames = [
+  'scale',
+  'upgrade',
+  'downgrade',
+  'replace',
+  'defragment',
+  'rotate',
+  'hibernate',
+  'snapshot',
+  'restore-time',
+  'restore-snapshot',
+  'restore-newest',
+  'recover-quorum',
+  'migrate',
+  'upgrade-operator',
+] as const;
+
+export const faultNames = [
+  'kill-operator',
+  'freeze-operator',
+  'kill-agent',
+  'freeze-agent',
+  'kill-member',
+  'freeze-member',
+  'cut-node',
+  'lose-volume',
+  'stop-store',
+  'stop-api-server',
+  'skew-clock',
+] as const;
+
+export const earlyPatch = versions.prebuilt.etcd;
+
+/** Oldest first. */
+export const etcdVersions = [earlyPatch, ...Object.values(versions.etcd)];
+
+const oneOf = <const T extends string>(values: readonly T[]) => Type.Union(values.map((value) => Type.Literal(value)));
+const closed = { additionalProperties: false };
+
+const configurationSchema = Type.Object(
+  {
+    size: Type.Integer({ minimum: 1 }),
+    version: oneOf(etcdVersions),
+    /** A login by certificate or password includes TLS. */
+    access: oneOf(['open', 'tls', 'certificate', 'password']),
+    store: oneOf(['s3', 'volume']),
+    encryption: Type.Boolean(),
+    /** The one at the start. */
+    operator: oneOf(['checkout', 'previous-release']),
+  },
+  closed,
+);
+
+const stepSchema = Type.Object(
+  {
+    /** Seconds after the start. A step does not wait for earlier ones. */
+    at: Type.Number({ minimum: 0 }),
+    do: oneOf([...actionNames, ...faultNames]),
+    /** Chooses among what exists by then: a member, a version, a point in time. */
+    pick: Type.Number({ minimum: 0, exclusiveMaximum: 1 }),
+    /** How long a fault or a hibernation lasts, or when an action is cancelled. */
+    seconds: Type.Number({ minimum: 0 }),
+    /** The step waits until a running migration fences its source, or ends. */
+    atCutover: Type.Optional(Type.Boolean()),
+    /** `reapply` cancels the action, and at once applies it again, with the same name and another pick. */
+    afterwards: Type.Optional(oneOf(['cancel', 'reapply'])),
+  },
+  closed,
+);
+
+const scheduleSchema = Type.Object(
+  { seed: Type.Integer({ minimum: 0 }), configuration: configurationSchema, steps: Type.Array(stepSchema) },
+  closed,
+);
+
+export type Configuration = Static<typeof configurationSchema>;
+export type Step = Static<typeof stepSchema>;
+export type Schedule = Static<typeof scheduleSchema>;
+
+/** The item at this fraction of the list. */
+export function pickOf<T>(items: readonly T[], pick: number): T {
+  const item = items[Math.floor(pick * items.length)];
+  if (item === undefined) throw new Error('there is nothing to pick');
+  return item;
+}
+
+/** More minutes only add steps: the start stays the same. */
+export function drawSchedule(seed: number, minutes: number): Schedule {
+  const random = seededRandom(seed);
+  const draw = <const T>(items: readonly T[]): T => pickOf(items, random());
+  const between = (least: number, most: number): number => Math.round(least + random() * (most - least));
+  const version = draw(etcdVersions);
+  const access = draw(['open', 'tls', 'certificate', 'password', 'password']);
+  const configuration: Configuration = {
+    size: draw([1, 3, 3, 3, 5]),
+    version,
+    // With the early patch, etcd's Go client does not log in again: see "What clients see" in docs/restore.md.
+    access: version === earlyPatch && access === 'password' ? 'certificate' : access,
+    store: draw(['s3', 's3', 'volume']),
+    encryption: draw([true, false]),
+    operator: draw(['checkout', 'checkout', 'checkout', 'previous-release']),
+  };
+  // The previous release has known faults, so it is replaced during the first action.
+  const steps: Step[] =
+    configuration.operator === 'checkout' ? [] : [{ at: 0, do: 'upgrade-operator', pick: 0, seconds: 0 }];
+  for (let at = 10; at < minutes * 60; at += between(5, 55)) {
+    const afterwards = draw([{}, {}, {}, {}, { afterwards: 'cancel' }, { afterwards: 'reapply' }]);
+    const action = draw(actionNames);
+    steps.push({ at, do: action, pick: between(0, 99) / 100, seconds: between(1, 15), ...afterwards });
+    // Most faults hit an action in progress. Kubernetes notices a lost node only after 40 s.
+    if (random() < 0.7)
+      steps.push({
+        at: at + between(0, 15),
+        do: draw(faultNames),
+        pick: between(0, 99) / 100,
+        seconds: draw([5, 10, 20, 30, 60]),
+        ...(action === 'migrate' && { atCutover: true }),
+      });
+  }
+  return { seed, configuration, steps: steps.sort((a, b) => a.at - b.at) };
+}
+
+/** The same schedule, with the previous release from start to end. */
+export const onPreviousRelease = ({ seed, configuration, steps }: Schedule): Schedule => ({
+  seed,
+  configuration: { ...configuration, operator: 'previous-release' },
+  steps: steps.filter((step) => step.do !== 'upgrade-operator'),
+});
+
+/** YAML with one line for each step. */
+export function formatSchedule(schedule: Schedule): string {
+  const document = new Document(schedule);
+  visit(document, { Map: (_, map) => void (map.flow = map.has('do')) });
+  return document.toString({ lineWidth: 0 });
+}
+
+export function parseSchedule(text: string): Schedule {
+  const schedule: unknown = parse(text);
+  if (Value.Check(scheduleSchema, schedule)) return schedule;
+  const { path, message, value } = Value.Errors(scheduleSchema, schedule).First() ?? {};
+  throw new Error(`the schedule has ${JSON.stringify(value)} at ${path || '/'}: ${message}`);
+}

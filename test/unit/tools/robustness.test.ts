@@ -1,0 +1,57 @@
+// The pure parts of the robustness test: schedules, arguments, and what it reads from a status.
+import { expect, test } from '@jest/globals';
+import * as fc from 'fast-check';
+import { commandIn } from '../../robustness/administrator.ts';
+import { offeredTimes } from '../../robustness/claims.ts';
+import { parseRobustnessArguments } from '../../robustness/options.ts';
+import {
+  actionNames,
+  drawSchedule,
+  etcdVersions,
+  faultNames,
+  formatSchedule,
+  parseSchedule,
+} from '../../robustness/schedule.ts';
+
+test('a saved schedule is that of its seed, and a part of a longer one', () => {
+  fc.assert(
+    fc.property(fc.nat(), fc.integer({ min: 1, max: 10 }), (seed, minutes) => {
+      const saved = parseSchedule(formatSchedule(drawSchedule(seed, minutes)));
+      expect(saved).toEqual(drawSchedule(seed, minutes));
+      expect(drawSchedule(seed, minutes + 5).steps).toEqual(expect.arrayContaining(saved.steps));
+    }),
+    { seed: 1, numRuns: 20 },
+  );
+});
+
+test('thirty seeds have each version, action and fault', () => {
+  const all = Array.from({ length: 30 }, (_, seed) => drawSchedule(seed, 10));
+  const drawn = all.flatMap(({ configuration, steps }) => [configuration.version, ...steps.map((step) => step.do)]);
+  expect(new Set(drawn)).toEqual(new Set([...etcdVersions, ...actionNames, ...faultNames]));
+});
+
+test('a mistake in an edited schedule is named', () => {
+  const edited = formatSchedule(drawSchedule(1, 1)).replace(/do: [\w-]+/, 'do: sacle');
+  expect(() => parseSchedule(edited)).toThrow('"sacle" at /steps/0/do');
+});
+
+test.each([
+  ['--minutes 5', 'either --seed or --replay'],
+  ['--seed one', '--seed needs'],
+  ['--seed 1 --minutes 121', 'from 1 to 120'],
+])('%s is refused', (args, message) => {
+  expect(() => parseRobustnessArguments(args.split(' '))).toThrow(message);
+});
+
+test('no time in a gap or a late span is offered', () => {
+  const at = (second: number) => new Date(second * 1000).toISOString();
+  const gaps = { lateSpans: [{ from: at(1), until: at(3) }], interruptions: [{ from: at(6), cause: 'Compacted' }] };
+  expect(offeredTimes({ from: at(0), until: at(9), ...gaps })).toEqual([0, 4, 5].map(at));
+  expect(offeredTimes(undefined)).toEqual([]);
+});
+
+test('the administrator skips commands that only read', () => {
+  expect(commandIn('See `kubectl -n a logs b`. Then run `kubectl -n a delete pvc b`.')).toBe(
+    'kubectl -n a delete pvc b',
+  );
+});
