@@ -1,4 +1,4 @@
-// A cluster signs JWTs with a key of the user. A broken addition stops the rollout at one member.
+// A cluster signs JWTs with a key of the user. A broken addition stops the rollout at one member, and one that Kubernetes refuses stops no member.
 import { generateKeyPairSync } from 'node:crypto';
 import { applyCluster, untilCluster, waitUntilSettled, type ClusterSpecInput } from '../support/e2e/etcdcluster.ts';
 import { assertInvariant } from '../support/e2e/failures.ts';
@@ -35,10 +35,18 @@ export const podAdditions: Scenario = {
     await putAsAdmin(run, 'with', 'a JWT');
     const before = await memberPods(run, 'etcd');
 
+    const working = withKeyIn('jwt');
+    await applyCluster(run, 'etcd', { ...working, pod: { ...working.pod, priorityClassName: 'typo' } });
+    await untilCluster(run, 'etcd', 'to name the refusal', ({ status }) => {
+      const seen = JSON.stringify(status?.plan ?? {});
+      return seen.includes('no PriorityClass') ? { is: true } : { seen };
+    });
+    assertInvariant((await remainingPods(run, 'etcd', before)).length === 3, 'a refused Pod has stopped a member');
+
     await applyCluster(run, 'etcd', withKeyIn('missing'));
     const plan = await untilCluster(run, 'etcd', 'to stop the rollout', ({ status }) => {
       const seen = JSON.stringify(status?.plan);
-      return status?.plan?.kind === 'Stalled' ? { is: seen } : { seen };
+      return status?.plan?.kind === 'Stalled' && !seen.includes('no PriorityClass') ? { is: seen } : { seen };
     });
     run.logProgress(plan);
     await applyCluster(run, 'etcd', withKeyIn('jwt'));

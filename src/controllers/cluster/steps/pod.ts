@@ -108,10 +108,12 @@ export const podSteps: StepDefinitions<PodStep> = {
   },
 };
 
-/** Rethrows, unless the old Pod explains the error: it still has the name and its share of a quota. Kubernetes checks both after all policies. */
+/** Refusals that can depend on other Pods. A webhook can count them as a quota does, and its answer does not show whether it has. */
+const countingRefusal = /exceeded quota|admission webhook "[^"]*" denied the request/;
+
+/** Rethrows, unless the old Pod can explain the error: it still has the name, and counts against limits. The canary then tries the new Pod. */
 function ignoreConflictWithOldPod(error: unknown): void {
-  if (error instanceof KubeError && (error.code === 'AlreadyExists' || error.message.includes('exceeded quota')))
-    return;
+  if (error instanceof KubeError && (error.code === 'AlreadyExists' || countingRefusal.test(error.message))) return;
   throw error;
 }
 

@@ -235,3 +235,15 @@ describe('a spec whose Pods Kubernetes refuses', () => {
     }
   });
 });
+
+test('a rollout completes under a webhook that allows only as many Pods as there are members', async () => {
+  const env = await beginVersionChange({ ...patch, to: patch.from });
+  const operator = new TestOperator(env, async (write, go) => {
+    if (/^create Pod\b/.test(write) && (await listAll(env, podKind)).length >= 3)
+      throw new KubeError('Invalid', 'create Pod: admission webhook "limits" denied the request: at most 3 Pods');
+    return go();
+  });
+  await editSpec(env, { pod: { priorityClassName: 'high' } });
+  for (let i = 0; i < 60; i += 1) await operator.pass().then(() => env.moves());
+  expect((await listAll(env, podKind)).map(({ spec }) => spec?.priorityClassName)).toEqual(['high', 'high', 'high']);
+});
