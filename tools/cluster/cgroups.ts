@@ -9,6 +9,8 @@ import { cgroupOf } from './node.ts';
 import type { HostFacts } from './settings.ts';
 
 const controllers = ['cpuset', 'cpu', 'io', 'memory', 'hugetlb', 'pids'];
+/** The CPU weight of all Pods together, in cgroup v1 and v2: six times the default, as for three nodes with two cores each. */
+const cpuWeightOfPods = { 'cpu.shares': 6144, 'cpu.weight': 600 };
 
 /** Creates each kubelet's root cgroup. It must exist in every hierarchy (v2 has one), with every controller delegated to it. */
 export async function makeCgroups(run: string, found: HostFacts): Promise<void> {
@@ -17,7 +19,14 @@ export async function makeCgroups(run: string, found: HostFacts): Promise<void> 
     if (found.cgroup === 'v2')
       await delegateControllers([hierarchy, join(hierarchy, '/etcd-operator'), join(hierarchy, cgroupOf(run))]);
     for (const node of nodes) await mkdir(join(hierarchy, cgroupOf(run, node)), { recursive: true });
+    await setCpuWeight(join(hierarchy, '/etcd-operator'));
   }
+}
+
+/** Raises the CPU weight of the Pods. By default they would share that of one process, and starve beside API servers and kubelets. */
+async function setCpuWeight(folder: string): Promise<void> {
+  for (const [file, weight] of Object.entries(cpuWeightOfPods))
+    if (existsSync(join(folder, file))) await writeFile(join(folder, file), String(weight));
 }
 
 async function delegateControllers(parents: readonly string[]): Promise<void> {

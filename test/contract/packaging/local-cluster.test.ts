@@ -45,6 +45,12 @@ test('a Pod gets a volume, cluster DNS, and an address that is dialled from insi
   ).toContain('Address: 10.96.0.1');
 }, 120_000);
 
+test('the Pods together have more CPU weight than one other process', () => {
+  const v2 = '/sys/fs/cgroup/etcd-operator/cpu.weight';
+  const [file, defaultWeight] = existsSync(v2) ? [v2, 100] : ['/sys/fs/cgroup/cpu/etcd-operator/cpu.shares', 1024];
+  expect(Number(readFileSync(file, 'utf8'))).toBeGreaterThan(defaultWeight);
+});
+
 test('commands inside find the cluster and its names', async () => {
   const lookup = `require('dns').promises.resolve4('kubernetes.default.svc.cluster.local').then(String).then(console.log)`;
   expect(await output(lookup)).toBe('10.96.0.1\n');
