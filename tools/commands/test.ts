@@ -68,15 +68,11 @@ async function prepare(options: TestOptions): Promise<{ steps: Steps; skipped: r
 
 function buildSteps(options: TestOptions, choice: TestSelection, others: readonly string[]): Steps {
   const { only, all } = options;
-  // Scenarios wait much, so one worker beside them costs little time.
-  const repeat = (version: string, workers: number) =>
-    contractSteps(`on ${minorOf(version)}`, choice.repeated, workers, { ETCD_OPERATOR_KUBERNETES: version });
-  const [oldest, ...newer] = others;
+  const repeat = (version: string) =>
+    contractSteps(`on ${minorOf(version)}`, choice.repeated, { ETCD_OPERATOR_KUBERNETES: version });
   const e2e: Step = { name: 'e2e', run: () => runE2e(options, choice, printLine) };
-  const rest: Steps = [
-    [...(oldest === undefined ? [] : repeat(oldest, 1)), ...(choice.scenarios.length > 0 ? [e2e] : [])],
-    ...newer.map((version) => repeat(version, 3)),
-  ];
+  // Nothing runs beside the scenarios: they check deadlines, and two local clusters keep two cores busy.
+  const rest: Steps = [choice.scenarios.length > 0 ? [e2e] : [], ...others.map(repeat)];
   if (only !== undefined) {
     const named = ['--passWithNoTests', '--testPathPatterns', unitTestsWith(only), ...choice.files.map(escapeRegExp)];
     return [{ name: 'files', run: () => runJest([], named) }, ...rest];
@@ -85,15 +81,15 @@ function buildSteps(options: TestOptions, choice: TestSelection, others: readonl
   // Side by side, because tests of etcd mostly wait, and API servers mostly work.
   const without = choice.files.filter((file) => !choice.ofKubernetes.includes(file));
   const contracts = [
-    contractSteps('contract', without, 3),
-    contractSteps(`on ${minorOf(chosenKubernetes())}`, choice.ofKubernetes, 3),
+    contractSteps('contract', without),
+    contractSteps(`on ${minorOf(chosenKubernetes())}`, choice.ofKubernetes),
   ];
   return [...checkSteps(false), ...(all === true ? [mutants] : []), contracts.flat(), ...rest];
 }
 
 /** The step that runs these contract tests. None without files: Jest would then run all tests. */
-function contractSteps(name: string, files: readonly string[], workers: number, env: NodeJS.ProcessEnv = {}): Step[] {
-  const run = () => runJest(files, [`--maxWorkers=${workers}`, '--runTestsByPath'], env);
+function contractSteps(name: string, files: readonly string[], env: NodeJS.ProcessEnv = {}): Step[] {
+  const run = () => runJest(files, ['--maxWorkers=3', '--runTestsByPath'], env);
   return files.length === 0 ? [] : [{ name, run }];
 }
 
