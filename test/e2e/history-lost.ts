@@ -79,7 +79,7 @@ export const historyLost: Scenario = {
     await restoreInPlace(run, { ...source, target: 'Time', time });
     const again = await readLeasesAndAuth(run, 'etcd');
     assertInvariant(again === second, `the second restore has ${again}\ninstead of ${second}`);
-    await etcdctl(run, 'svc/etcd-client', '--user=late:its-password', '--dial-timeout=60s', 'get', '/shop/price');
+    await etcdctl(run, 'svc/etcd-client', '--user=late:its-password', 'get', '/shop/price');
   },
 };
 
