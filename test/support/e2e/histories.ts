@@ -28,10 +28,10 @@ export const secureSpec: ClusterSpecInput = {
 export const adminUserFlag = '--user=admin:the-password';
 
 /** Etcd takes its time for a password, above all on a busy machine. */
-const longTimeoutFlags = ['--dial-timeout=60s', '--command-timeout=60s'];
+const commandTimeoutFlag = '--command-timeout=60s';
 
 export const etcdctlAsAdmin = (run: ScenarioRun, cluster: string, ...args: readonly string[]): Promise<string> =>
-  etcdctl(run, `svc/${cluster}-client`, adminUserFlag, ...longTimeoutFlags, ...args);
+  etcdctl(run, `svc/${cluster}-client`, adminUserFlag, commandTimeoutFlag, ...args);
 
 /** Waits for this status and reason of the condition, and for a range that reaches this time. */
 export async function waitForBackedUp(run: ScenarioRun, wanted: string, reaching = 0): Promise<BackupStatus> {
