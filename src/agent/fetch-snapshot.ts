@@ -1,6 +1,6 @@
 // The first step of a restore from a store: brings a database to the volume of the member.
 import { restorePaths } from '../etcd/restore.ts';
-import { downloadVerifiedSnapshot, recreateFolder, type FetchTools } from './restore/download.ts';
+import { downloadForRestoreTool, recreateFolder, type FetchTools } from './restore/download.ts';
 import { findSnapshot } from './restore/find-snapshot.ts';
 import { fetchPlainFile } from './restore/plain-file.ts';
 import { fetchReplayBase } from './replay/fetch-base.ts';
@@ -17,7 +17,7 @@ export async function fetchSnapshot(task: FetchTask, tools: FetchTools): Promise
   if (task.replay !== undefined) return fetchReplayBase(task, task.replay, tools);
   const found = await findSnapshot(task, tools.store);
   await recreateFolder(task.folder);
-  await downloadVerifiedSnapshot(found, restorePaths(task.folder).snapshot, tools);
+  await downloadForRestoreTool(found, restorePaths(task.folder).snapshot, tools);
   await writeRestoreSource(task, found);
   return { ok: true, ...found };
 }

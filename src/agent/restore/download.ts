@@ -1,4 +1,4 @@
-// Downloads a snapshot to the volume of the member that will be restored. Etcd's own tool reads the file only if all digests are right.
+// Downloads a snapshot to a file, and checks it against its manifest.
 import { createHash } from 'node:crypto';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { Readable, pipeline, type Transform } from 'node:stream';
@@ -26,10 +26,25 @@ export async function recreateFolder(folder: string): Promise<void> {
   await mkdir(folder, { mode: 0o700 });
 }
 
-export async function downloadVerifiedSnapshot(
+/** Downloads a snapshot, and compares the SHA-256 of its database with the manifest. */
+export const downloadVerifiedSnapshot = (found: FoundSnapshot, path: string, tools: FetchTools): Promise<void> =>
+  download(found, path, tools, 'Computed');
+
+/**
+ * Downloads a snapshot that `snapshot restore` reads next. That tool hashes the database and compares it with the digest at the end of the file, so only
+ * this digest is compared with the manifest here. The checksum of zstd still finds a damaged object. Hashing can take most of the time of a download.
+ */
+export const downloadForRestoreTool = (found: FoundSnapshot, path: string, tools: FetchTools): Promise<void> =>
+  download(found, path, tools, found.manifest.object.compression === 'Zstd' ? 'Appended' : 'Computed');
+
+/** Which digest is compared with the manifest: one that is computed from the data, or the one that etcd has appended. */
+type DigestSource = 'Computed' | 'Appended';
+
+async function download(
   { manifest, manifestName }: FoundSnapshot,
   path: string,
   tools: FetchTools,
+  source: DigestSource,
 ): Promise<void> {
   const { object, database } = manifest;
   let done = 0;
@@ -42,7 +57,7 @@ export async function downloadVerifiedSnapshot(
     }
   }
   const content = decryptAndDecompress(counted(), object, tools.identities);
-  const written = writeFile(path, verifyDigest(content, database, tools.stopping), { flag: 'wx', mode: 0o600 });
+  const written = writeFile(path, verifyDigest(content, database, source, tools.stopping), { flag: 'wx', mode: 0o600 });
   const failed = await failIfDiskFull(written, 'the snapshot').catch(catchStoreError);
   if (failed === undefined) return;
   if (failed.code === 'NotFound') throw missingDataError(name);
@@ -77,24 +92,32 @@ const digestSize = 32;
 async function* verifyDigest(
   content: AsyncIterable<Uint8Array>,
   { size, sha256 }: SnapshotManifest['database'],
+  source: DigestSource,
   stopping: AbortSignal,
 ): AsyncGenerator<Uint8Array> {
-  const hash = createHash('sha256');
+  const hash = source === 'Computed' ? createHash('sha256') : undefined;
+  let tail = Buffer.alloc(0);
   let passed = 0;
   try {
     for await (const piece of content) {
-      hash.update(piece.subarray(0, Math.max(size - passed, 0)));
+      hash?.update(piece.subarray(0, Math.max(size - passed, 0)));
+      tail = Buffer.concat([tail, piece.subarray(-digestSize)]).subarray(-digestSize);
       passed += piece.length;
       yield piece;
     }
   } catch (error) {
-    if (error instanceof AgentError || error instanceof StoreError || stopping.aborted) throw error;
-    throw damagedSnapshotError(errorMessage(error), { cause: error });
+    throw stopping.aborted ? error : classifyReadError(error);
   }
-  if (passed !== size + digestSize || hash.digest('hex') !== sha256) {
+  if (passed !== size + digestSize || (hash?.digest() ?? tail).toString('hex') !== sha256) {
     throw damagedSnapshotError('the database does not have the digest in the manifest');
   }
 }
+
+/** An error that comes neither from the store nor from the agent comes from decoding, and means damaged data. */
+const classifyReadError = (error: unknown): Error =>
+  error instanceof AgentError || error instanceof StoreError
+    ? error
+    : damagedSnapshotError(errorMessage(error), { cause: error });
 
 const damagedSnapshotError = (text: string, options?: ErrorOptions): AgentError =>
   new AgentError('SnapshotDamaged', `The snapshot in the store is damaged: ${text}.`, options);

@@ -2,6 +2,7 @@
 import { mkdir, mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { compareRestored } from '../../../src/agent/restore/compare-restored.ts';
@@ -137,6 +138,25 @@ export function restoreContract(minor: Minor): void {
       expect(await env.etcd.hashKV(place, BigInt(revision))).toMatchObject({ hash });
       expect(await countKeys(place)).toBe(String(keys));
       expect(toHex((await env.etcd.status(place)).header.clusterID)).not.toBe(manifest.cluster.id);
+    });
+
+    test('data that was changed and compressed again is not restored', async () => {
+      const source = env.place('unchanged');
+      const store = new MemoryStore();
+      env.start(source, { state: 'new', members: [source], token: 'unchanged' });
+      await ready(source);
+      await env.write(source, 'original');
+      const taken = await take(source, [], store);
+      await env.stop(source);
+      const { name } = taken.manifest.object;
+      const database = zstdDecompressSync(store.objects.get(name) ?? '');
+      database.write('modified', database.indexOf('original'));
+      const changed = zstdCompressSync(database);
+      store.objects.set(name, changed);
+      const resized = { ...taken.manifest, object: { ...taken.manifest.object, size: changed.length } };
+      store.objects.set(taken.manifestName, Buffer.from(JSON.stringify(resized)));
+      const restored = restore(env.place('changed'), 0, { ...taken, manifest: resized, store });
+      await expect(restored).rejects.toThrow('expected sha256');
     });
 
     test('the peer port proves the restored data, and shows a change', async () => {
