@@ -17,12 +17,20 @@ export async function removeNamespace(api: Api, name: string): Promise<void> {
     await api.raw('DELETE', `${pathOf(kind, { namespace: name })}?gracePeriodSeconds=1`);
   }
   await waitUntilGone(`the Pods, claims and volumes of ${name}`, async () => [
-    ...(await api.list(podKind, { namespace: name })).map(({ metadata }) => `Pod ${metadata.name}`),
+    ...(await deleteRemainingPods(api, name)),
     ...(await api.list(claimKind, { namespace: name })).map(({ metadata }) => `claim ${metadata.name}`),
     ...(await volumesOf(api, name)),
   ]);
   await api.delete(namespaces, { name });
   await waitUntilGone(`the namespace ${name}`, () => describeRemaining(api, name));
+}
+
+/** Deletes the Pods that a controller has created meanwhile, because even a failed one keeps its claim. Resolves to all that were still there. */
+async function deleteRemainingPods(api: Api, namespace: string): Promise<string[]> {
+  const pods = (await api.list(podKind, { namespace })).map(({ metadata }) => metadata);
+  for (const { name, deletionTimestamp } of pods)
+    if (deletionTimestamp === undefined) await api.delete(podKind, { namespace, name }, { gracePeriodSeconds: 1 });
+  return pods.map(({ name }) => `Pod ${name}`);
 }
 
 function waitUntilGone(what: string, left: () => Promise<string[]>): Promise<boolean> {

@@ -3,6 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import { ApiError, type Api } from '../../support/e2e/api.ts';
 import { scenarioAttemptOn } from '../../support/e2e/attempt.ts';
 import { DeadlineMissed, InvariantViolation } from '../../support/e2e/failures.ts';
+import { removeNamespace } from '../../support/e2e/namespace.ts';
 import type { Scenario, ScenarioRun } from '../../support/e2e/scenario.ts';
 
 describe('a run', () => {
@@ -43,6 +44,19 @@ describe('a run', () => {
     expect(checked).toEqual(['last', 'first']);
     expect(outcome.error).toEqual(new InvariantViolation('a write is gone'));
   });
+});
+
+test('the cleanup deletes a Pod that a controller creates after the first deletion', async () => {
+  const deleted: unknown[] = [];
+  const latePod = Object({ metadata: { name: 'late' } });
+  const answers = [[latePod]];
+  const api: Api = {
+    ...apiOf(new Set()),
+    list: (kind) => Promise.resolve((kind.kind === 'Pod' && answers.shift()) || []),
+    delete: (_kind, { name }) => Promise.resolve(void deleted.push(name)),
+  };
+  await removeNamespace(api, 'e2e');
+  expect(deleted).toEqual(['late', 'e2e']);
 });
 
 async function attempt(
