@@ -2,15 +2,16 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { buildEarlierRelease } from '../../test/support/e2e/earlier-release.ts';
 import { bundleOperator } from '../build/bundle.ts';
 import {
   measureCompactions,
   measureLargeKeyRestore,
-  measureLeases,
   measureMassDelete,
   measurePuts,
   measureStandbyDelete,
 } from './large/cases.ts';
+import { measureLeaseBaselines, measureLeases } from './large/leases.ts';
 import type { Measurement } from './page.ts';
 import { measureStandby } from './standby.ts';
 
@@ -18,6 +19,7 @@ export async function measureLarge(report: (line: string) => void): Promise<read
   const app = await mkdtemp(join(tmpdir(), 'bench-large-'));
   await using _ = { [Symbol.asyncDispose]: () => rm(app, { recursive: true, force: true }) };
   await bundleOperator(app);
+  const previousApp = join(await buildEarlierRelease(report, 'previous-release'), 'bundle');
   const cases = [
     measureMassDelete,
     measureLargeKeyRestore,
@@ -25,6 +27,7 @@ export async function measureLarge(report: (line: string) => void): Promise<read
     measurePuts,
     measureCompactions,
     measureLeases,
+    () => measureLeaseBaselines(app, previousApp),
     () => measureStandby(1, report),
   ];
   const all: Measurement[] = [];

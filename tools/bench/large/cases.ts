@@ -1,35 +1,15 @@
 // The cases of the benchmark `large`. Each one has a new member.
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { BulkClient, forEachConcurrently, type BulkPuts } from '../../../test/support/environments/bulk-client.ts';
+import { BulkClient, type BulkPuts } from '../../../test/support/environments/bulk-client.ts';
 import { gateway } from '../../../test/support/environments/gateway.ts';
 import { keysTask } from '../../../test/support/environments/keys.ts';
 import { Migration } from '../../../test/support/environments/migration.ts';
 import { operatorSettings } from '../../build/operator-image.ts';
 import { cpuSeconds, peakMemoryMB, runAgent } from '../agent.ts';
 import type { Measurement } from '../page.ts';
-import { cpuSecondsFor, intervalMs, memberOptions, RecordedMember, secondsFor } from './recorded-member.ts';
-
-/** The default memory limit of an agent, 256Mi. */
-const agentLimitMB = 268;
-
-const figure = (title: string, value: number, most?: number): Measurement => ({
-  title,
-  values: [value],
-  ...(most === undefined ? {} : { most }),
-});
-
-/** Makes values of which a quarter is random. */
-const valuesOf = (bytes: number) => () => Buffer.concat([randomBytes(Math.floor(bytes / 4))], bytes);
-
-const smallKeys = (count: number, prefix = '/bulk/'): BulkPuts => ({ prefix, count, value: valuesOf(200) });
-
-const singlePuts = (count: number, bytes: number, prefix = '/single/'): BulkPuts => ({
-  prefix,
-  count,
-  value: valuesOf(bytes),
-  perTransaction: 1,
-});
+import { cpuSecondsFor, memberOptions, RecordedMember, secondsFor } from './recorded-member.ts';
+import { agentLimitMB, figure, singlePuts, smallKeys } from './shared.ts';
 
 /** The CPU of the recorder and of `etcdctl watch` for the same writes. */
 export async function measurePuts(app: string): Promise<Measurement[]> {
@@ -153,49 +133,4 @@ export async function measureCompactions(app: string): Promise<Measurement[]> {
     figure('12 compactions: gaps of etcdctl watch', Number(watch.hasEnded())),
     figure('12 compactions: gaps of the recorder', gaps, 0),
   ];
-}
-
-/** A burst of new leases, and then a restart of the member with 100,000 of them. */
-export async function measureLeases(app: string): Promise<Measurement[]> {
-  await using member = await RecordedMember.start(app);
-  await using recorder = await member.startRecorder();
-  const { client, recording } = member;
-  await recording.takeBase();
-  const putWithLease = async (n: number) => {
-    await client.grant(BigInt(n + 1));
-    await client.putMany({ ...singlePuts(1, 330, `/leased/${n}/`), lease: BigInt(n + 1) });
-  };
-  let lag = 0;
-  const [burstCpu = 0] = await cpuSecondsFor([recorder], async () => {
-    lag = await maxLagSeconds(member, forEachConcurrently(5_000, 16, putWithLease));
-  });
-  await forEachConcurrently(95_000, 128, (n) => putWithLease(5_000 + n));
-  await member.untilStored();
-  const [reconnectCpu = 0] = await cpuSecondsFor([recorder], async () => {
-    await recording.env.quit(recording.first);
-    await recording.startMembers();
-    await recording.waitUntilStored();
-  });
-  return [
-    figure('5,000 puts with a new lease each: lag of the store at most, s', lag, intervalMs / 1000 + 1),
-    figure('5,000 puts with a new lease each: recorder, CPU s', burstCpu, 2),
-    figure('reconnect with 100,000 leases: recorder until caught up, CPU s', reconnectCpu, 3),
-    figure('100,000 leases: recorder at its peak, MB', await recorder.stop(), agentLimitMB),
-  ];
-}
-
-/** The longest time that a write waits for the store, sampled ten times a second until all of `writing` is stored. */
-async function maxLagSeconds(member: RecordedMember, writing: Promise<void>): Promise<number> {
-  const done = writing.then(() => member.untilStored()).then(() => true);
-  let waiting: { revision: bigint; time: number }[] = [];
-  let most = 0;
-  for (let isDone = false; !isDone;) {
-    isDone = await Promise.race([done, sleep(100, false)]);
-    const time = performance.now();
-    most = Math.max(most, time - (waiting[0]?.time ?? time));
-    waiting.push({ revision: member.client.revision, time });
-    const stored = await member.storedRevision();
-    waiting = waiting.filter(({ revision }) => revision > stored);
-  }
-  return most / 1000;
 }

@@ -1,0 +1,105 @@
+// The lease cases of the benchmark `large`. CPU seconds depend on the machine, so a burst also gets a baseline and a lower bound.
+import { connect } from 'node:http2';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { ByteWriter } from '../../../src/etcd/byte-writer.ts';
+import { withPrefix } from '../../../src/etcd/raw-grpc.ts';
+import { forEachConcurrently } from '../../../test/support/environments/bulk-client.ts';
+import type { Measurement } from '../page.ts';
+import { cpuSecondsFor, intervalMs, RecordedMember } from './recorded-member.ts';
+import { agentLimitMB, figure, singlePuts } from './shared.ts';
+
+const burstSize = 5_000;
+const burstTitle = '5,000 puts with a new lease each';
+
+const burstOf = (write: (n: number) => Promise<unknown>): Promise<void> => forEachConcurrently(burstSize, 16, write);
+
+async function putWithLease({ client }: RecordedMember, n: number): Promise<void> {
+  await client.grant(BigInt(n + 1));
+  await client.putMany({ ...singlePuts(1, 330, `/leased/${n}/`), lease: BigInt(n + 1) });
+}
+
+/** A burst of new leases, and then a restart of the member with 100,000 of them. */
+export async function measureLeases(app: string): Promise<Measurement[]> {
+  await using member = await RecordedMember.start(app);
+  await using recorder = await member.startRecorder();
+  const { recording } = member;
+  await recording.takeBase();
+  let lag = 0;
+  const [burstCpu = 0] = await cpuSecondsFor([recorder], async () => {
+    const writing = burstOf((n) => putWithLease(member, n));
+    lag = await maxLagSeconds(member, writing);
+  });
+  const lookupCpu = await bareLookupCpuSeconds(recording.first.host);
+  await forEachConcurrently(95_000, 128, (n) => putWithLease(member, burstSize + n));
+  await member.untilStored();
+  const [reconnectCpu = 0] = await cpuSecondsFor([recorder], async () => {
+    await recording.env.quit(recording.first);
+    await recording.startMembers();
+    await recording.waitUntilStored();
+  });
+  return [
+    figure(`${burstTitle}: lag of the store at most, s`, lag, intervalMs / 1000 + 1),
+    figure(`${burstTitle}: recorder, CPU s`, burstCpu, 2),
+    figure(`${burstTitle}: a bare HTTP/2 client for their TTLs, CPU s`, lookupCpu),
+    figure('reconnect with 100,000 leases: recorder until caught up, CPU s', reconnectCpu, 3),
+    figure('100,000 leases: recorder at its peak, MB', await recorder.stop(), agentLimitMB),
+  ];
+}
+
+/** The same burst without leases, and with the recorder of the previous release, whose bundle is in `previousApp`. */
+export async function measureLeaseBaselines(app: string, previousApp: string): Promise<Measurement[]> {
+  const plain = await burstCpuSeconds(app, ({ client }, n) => client.putMany(singlePuts(1, 330, `/plain/${n}/`)));
+  return [
+    figure('5,000 puts without a lease: recorder, CPU s', plain),
+    figure(`${burstTitle}: recorder of the previous release, CPU s`, await burstCpuSeconds(previousApp, putWithLease)),
+  ];
+}
+
+async function burstCpuSeconds(
+  app: string,
+  write: (member: RecordedMember, n: number) => Promise<unknown>,
+): Promise<number> {
+  await using member = await RecordedMember.start(app);
+  await using recorder = await member.startRecorder();
+  await member.recording.takeBase();
+  const writeAll = () => burstOf((n) => write(member, n)).then(() => member.untilStored());
+  const [seconds = 0] = await cpuSecondsFor([recorder], writeAll);
+  return seconds;
+}
+
+/** The CPU seconds of this process for the TTL lookups of a burst, without deadlines or decoding. No recorder in Node can need less. */
+async function bareLookupCpuSeconds(host: string): Promise<number> {
+  const session = connect(`http://${host}:2379`);
+  using _ = { [Symbol.dispose]: () => session.close() };
+  const writer = new ByteWriter();
+  const headers = {
+    ':method': 'POST',
+    ':path': '/etcdserverpb.Lease/LeaseTimeToLive',
+    'content-type': 'application/grpc',
+  };
+  const lookUp = (n: number) =>
+    new Promise((resolve, reject) => {
+      const request = withPrefix(writer.int64Field(1, BigInt(n + 1)).take());
+      session.request(headers).on('end', resolve).on('error', reject).resume().end(request);
+    });
+  const before = process.cpuUsage();
+  await forEachConcurrently(burstSize, 512, lookUp);
+  const { user, system } = process.cpuUsage(before);
+  return (user + system) / 1e6;
+}
+
+/** The longest time that a write waits for the store, sampled ten times a second until all of `writing` is stored. */
+async function maxLagSeconds(member: RecordedMember, writing: Promise<void>): Promise<number> {
+  const done = writing.then(() => member.untilStored()).then(() => true);
+  let waiting: { revision: bigint; time: number }[] = [];
+  let most = 0;
+  for (let isDone = false; !isDone;) {
+    isDone = await Promise.race([done, sleep(100, false)]);
+    const time = performance.now();
+    most = Math.max(most, time - (waiting[0]?.time ?? time));
+    waiting.push({ revision: member.client.revision, time });
+    const stored = await member.storedRevision();
+    waiting = waiting.filter(({ revision }) => revision > stored);
+  }
+  return most / 1000;
+}
