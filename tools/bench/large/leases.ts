@@ -1,9 +1,11 @@
 // The lease cases of the benchmark `large`. CPU seconds depend on the machine, so a burst also gets a baseline and a lower bound.
 import { connect } from 'node:http2';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { ttlLookupsPerRound } from '../../../src/agent/history/follow/member-connection.ts';
 import { ByteWriter } from '../../../src/etcd/byte-writer.ts';
 import { withPrefix } from '../../../src/etcd/raw-grpc.ts';
 import { forEachConcurrently } from '../../../test/support/environments/bulk-client.ts';
+import { cpuSeconds } from '../agent.ts';
 import type { Measurement } from '../page.ts';
 import { cpuSecondsFor, intervalMs, RecordedMember } from './recorded-member.ts';
 import { agentLimitMB, figure, singlePuts } from './shared.ts';
@@ -67,7 +69,7 @@ async function burstCpuSeconds(
   return seconds;
 }
 
-/** The CPU seconds of this process for the TTL lookups of a burst, without deadlines or decoding. No recorder in Node can need less. */
+/** The CPU seconds of this process for the TTL lookups of a burst, without deadlines or decoding. */
 async function bareLookupCpuSeconds(host: string): Promise<number> {
   const session = connect(`http://${host}:2379`);
   using _ = { [Symbol.dispose]: () => session.close() };
@@ -82,10 +84,9 @@ async function bareLookupCpuSeconds(host: string): Promise<number> {
       const request = withPrefix(writer.int64Field(1, BigInt(n + 1)).take());
       session.request(headers).on('end', resolve).on('error', reject).resume().end(request);
     });
-  const before = process.cpuUsage();
-  await forEachConcurrently(burstSize, 512, lookUp);
-  const { user, system } = process.cpuUsage(before);
-  return (user + system) / 1e6;
+  const before = await cpuSeconds(process.pid);
+  await forEachConcurrently(burstSize, ttlLookupsPerRound, lookUp);
+  return (await cpuSeconds(process.pid)) - before;
 }
 
 /** The longest time that a write waits for the store, sampled ten times a second until all of `writing` is stored. */
