@@ -64,8 +64,10 @@ export async function findEndedLeases(
   keys: readonly HistoricalKey[],
 ): Promise<ReadonlySet<bigint>> {
   const leases = [...new Set(keys.map(({ lease }) => lease))].filter((lease) => lease !== 0n);
-  const ttls = await Promise.all(leases.map((lease) => connection.grantedTTL(lease, deadline)));
-  return new Set(leases.filter((_, at) => ttls[at] === 0n));
+  const ended = new Set<bigint>();
+  if (leases.length > 0)
+    await connection.readGrantedTTLs(leases, deadline, (lease, ttl) => ttl === 0n && ended.add(lease));
+  return ended;
 }
 
 /** A put that applies only if the key still has the mod revision that was read. */

@@ -85,7 +85,10 @@ export class CallRetrier {
 
 /** Whether the member answers a linearizable read in time, and a question about a lease, which takes another way to the leader. */
 const servesReads = (connection: MemberConnection, timeoutMs = memberCallTimeoutMs): Promise<boolean> =>
-  Promise.all([connection.call(timeoutMs).linearizableRead(), connection.grantedTTL(1n, Date.now() + timeoutMs)]).then(
+  Promise.all([
+    connection.call(timeoutMs).linearizableRead(),
+    connection.readGrantedTTLs([1n], Date.now() + timeoutMs, () => undefined),
+  ]).then(
     () => true,
     () => false,
   );

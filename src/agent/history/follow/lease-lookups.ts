@@ -25,9 +25,11 @@ export async function lookUpTTLs(
   ttls: Map<bigint, bigint>,
 ): Promise<void> {
   const missing = [...new Set(leases)].filter((lease) => !ttls.has(lease));
-  const lookUp = async (lease: bigint) =>
-    ttls.set(lease, (await connection.grantedTTL(lease, Date.now() + leaseCallTimeoutMs)) || fallbackTTLSeconds);
   // In rounds, so that many requests share one write to the socket.
-  for (let at = 0; at < missing.length; at += ttlLookupsPerRound)
-    await Promise.all(missing.slice(at, at + ttlLookupsPerRound).map(lookUp));
+  while (missing.length > 0)
+    await connection.readGrantedTTLs(
+      missing.splice(0, ttlLookupsPerRound),
+      Date.now() + leaseCallTimeoutMs,
+      (lease, ttl) => ttls.set(lease, ttl || fallbackTTLSeconds),
+    );
 }

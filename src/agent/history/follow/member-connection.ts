@@ -11,7 +11,6 @@ import type { Endpoint } from '../../../etcd/etcd.ts';
 import { KV } from '../../../etcd/gen/rpc_pb.ts';
 import { WatchRequestSchema } from '../../../etcd/gen/stream_pb.ts';
 import { toEtcdError } from '../../../etcd/grpc-errors.ts';
-import type { AuthToken } from '../../../etcd/login.ts';
 import { GrpcStatusError, RawGrpcSession, type CallLimits } from '../../../etcd/raw-grpc.ts';
 import { readerOf, readFieldEnd, readHeader, readInt64, seekField, type HeaderView } from '../../../etcd/txn-bytes.ts';
 import type { PauseFunction } from './listener.ts';
@@ -67,30 +66,51 @@ export class MemberConnection implements Disposable {
     }
   }
 
-  /** A unary call on bytes, for the methods that are called for many keys or leases. Each version of etcd has them. */
-  async sendRaw(
-    method: 'KV/Txn' | 'Lease/LeaseTimeToLive' | 'Lease/LeaseLeases',
-    message: Uint8Array,
-    limits: CallLimits,
-  ): Promise<RawResponse> {
-    if (method === 'Lease/LeaseTimeToLive') this.#activity.ttlLookups += 1;
-    else this.#activity.hasCalled = true;
-    const session = await this.#openRawSession();
-    const send = (token?: AuthToken) => session.unary({ method, message, token: token?.value }, limits);
-    const authenticator = this.#connection.authenticator(this.#at, () => limits.deadline);
-    const reader = readerOf(
-      await (authenticator === undefined ? send() : this.#connection.visit.send(authenticator, send)),
+  /** A unary call on bytes, for the methods that carry many keys or leases. Each version of etcd has them. */
+  async sendRaw(method: 'KV/Txn' | 'Lease/LeaseLeases', message: Uint8Array, limits: CallLimits): Promise<RawResponse> {
+    this.#activity.hasCalled = true;
+    return this.#readResponse(
+      await this.#withLogin(limits.deadline, (session, token) => session.unary({ method, message, token }, limits)),
     );
+  }
+
+  /**
+   * Looks up the granted TTLs of leases, all at once, and passes on each one as it arrives, in seconds. Zero: the lease has ended. `deadline` is a time in
+   * milliseconds.
+   */
+  async readGrantedTTLs(
+    leases: readonly bigint[],
+    deadline: number,
+    onTTL: (lease: bigint, ttl: bigint) => void,
+  ): Promise<void> {
+    this.#activity.ttlLookups += leases.length;
+    const messages = leases.map((lease) => requestWriter.int64Field(1, lease).take());
+    await this.#withLogin(deadline, (session, token) =>
+      session.unaryBatch({ method: 'Lease/LeaseTimeToLive', messages, token }, { deadline }, (response, index) => {
+        const { reader } = this.#readResponse(response);
+        onTTL(leases[index] ?? 0n, seekField(reader, varintTag(4), reader.len) ? readInt64(reader) : 0n);
+      }),
+    );
+  }
+
+  /** Sends on the raw session, and again with a new token if the member asks for a login. */
+  async #withLogin<T>(
+    deadline: number,
+    send: (session: RawGrpcSession, token: string | undefined) => Promise<T>,
+  ): Promise<T> {
+    const session = await this.#openRawSession();
+    const authenticator = this.#connection.authenticator(this.#at, () => deadline);
+    return authenticator === undefined
+      ? send(session, undefined)
+      : this.#connection.visit.send(authenticator, (token) => send(session, token?.value));
+  }
+
+  /** Reads the header of a response. Throws if another member has sent it. */
+  #readResponse(response: Uint8Array): RawResponse {
+    const reader = readerOf(response);
     const header = readHeader(reader, seekField(reader, bytesTag(1), reader.len) ? readFieldEnd(reader) : 0);
     this.#verifyHeader(header);
     return { revision: header.revision, reader };
-  }
-
-  /** The granted TTL of a lease, in seconds. Zero: it has ended. `deadline` is a time in milliseconds. */
-  async grantedTTL(lease: bigint, deadline: number): Promise<bigint> {
-    const request = requestWriter.int64Field(1, lease).take();
-    const { reader } = await this.sendRaw('Lease/LeaseTimeToLive', request, { deadline });
-    return seekField(reader, varintTag(4), reader.len) ? readInt64(reader) : 0n;
   }
 
   /** The IDs of all leases that this member has applied. */
