@@ -912,6 +912,10 @@ test/unit/controllers/cluster/ready-to-switch.test.ts:
 test/contract/standby/standby-move.contract.ts:
   - a move loses no acknowledged write, and no password that was changed while the copy followed
   - a client with a simple token of the source logs in again at the copy
+test/contract/standby/standby-mass-delete.test.ts:
+  - a standby deletes a range only if the source has deleted each key in it
+test/unit/agent/standby/mass-delete.test.ts:
+  - a standby deletes keys in the order of the source
 test/contract/standby/standby-size.test.ts:
   - no member gets an entry with which it cannot restart
   - the leader of a large source is hashed once

@@ -5,7 +5,7 @@ import { MemberCall } from '../../etcd/call.ts';
 import { EtcdConnection } from '../../etcd/connection.ts';
 import type { ClientIdentity, EtcdCredentials } from '../../etcd/credentials.ts';
 import { toHex } from '../../etcd/endpoint.ts';
-import { KV, Maintenance, type StatusResponse } from '../../etcd/gen/rpc_pb.ts';
+import { KV, Maintenance, type RangeRequest, type StatusResponse } from '../../etcd/gen/rpc_pb.ts';
 import { toEtcdError } from '../../etcd/grpc-errors.ts';
 import { AuthSession } from '../../etcd/login.ts';
 import { databaseReadAllowanceMs } from '../../etcd/read-allowance.ts';
@@ -151,6 +151,15 @@ export class StandbyMembers implements Disposable {
       );
     this.revision = wanted;
     this.#tools.notifier.notify();
+  }
+
+  /** How many keys a range has, as of the last `apply`. Undefined if the member that is asked does not tell. */
+  async countKeys({ key, rangeEnd }: Pick<RangeRequest, 'key' | 'rangeEnd'>): Promise<bigint | undefined> {
+    const [member] = this.#all;
+    if (member === undefined || this.revision === undefined) return undefined;
+    const request = { key, rangeEnd, revision: this.revision, countOnly: true, serializable: true };
+    const counting = this.#callMember(member, (link) => link.call().sendUnary(KV.method.range, request));
+    return (await counting.catch(() => undefined))?.count;
   }
 
   hashes(revision: bigint): Promise<readonly (KeyspaceHash | undefined)[]> {

@@ -2,13 +2,14 @@
 // the standby cannot go on from.
 import { Lease } from '../../etcd/gen/stream_pb.ts';
 import { isVersionAtLeast } from '../../etcd/versions.ts';
-import { isNeededAtRevision, type HistoryEntryContent } from '../history/entry.ts';
+import { isNeededAtRevision, type HistoryEntry, type HistoryEntryContent } from '../history/entry.ts';
 import type { StoredLeasesAndAuth } from '../history/leases-and-auth.ts';
 import { RaftRequestBuilder } from '../history/requests.ts';
 import { HashComparer, type ComparerInputs } from './comparer.ts';
 import { Defragmenter } from './defragmenter.ts';
 import type { HashComparison, StandbyTarget } from '../protocol/feed-task.ts';
 import { assertUserChangeAuthorized } from './fence-rights.ts';
+import { deletedRangeOf, rangeDeleteRequest } from './mass-delete.ts';
 import type { StandbyMembers } from './members.ts';
 import type { SourceWatch } from './source-watch.ts';
 import type { SourceConnection } from './source-connection.ts';
@@ -207,11 +208,7 @@ export class Replicator {
       const batch = spool.take();
       if (batch === undefined) throw reading.end;
       notifier.notify();
-      const entries = batch.entries.filter((entry) => isNeededAtRevision(entry, this.revision));
-      await members.apply(
-        entries.flatMap((entry) => this.#requests.requestsFor(entry)),
-        entries.at(-1)?.revision,
-      );
+      await this.#applyEntries(batch.entries.filter((entry) => isNeededAtRevision(entry, this.revision)));
       this.completeTime = batch.completeTime ?? this.completeTime;
     };
     const hasWork = () => isOpen() && (spool.batchCount > 0 || reading.end !== undefined);
@@ -222,6 +219,19 @@ export class Replicator {
       await notifier.waitUntil(() => this.#isSwitching || !spool.isNextBatchOpen || performance.now() >= dueAt, signal);
       await this.#mutexes.members.runExclusive(next);
     }
+  }
+
+  /** Applies one batch. A mass delete, which is always its last entry, becomes a range delete if no other key lies in its range. */
+  async #applyEntries(entries: readonly HistoryEntry[]): Promise<void> {
+    const { members } = this.#inputs;
+    const requests = entries.flatMap((entry) => this.#requests.requestsFor(entry));
+    const last = entries.at(-1);
+    const range = last?.kind === 'Transaction' ? deletedRangeOf(last.request) : undefined;
+    if (last === undefined || range === undefined) return members.apply(requests, last?.revision);
+    const singleDeletes = requests.splice(-1);
+    await members.apply(requests, last.revision - 1n);
+    const isWholeRange = (await members.countKeys(range)) === range.count;
+    await members.apply(isWholeRange ? [rangeDeleteRequest(range)] : singleDeletes, last.revision);
   }
 
   /** Repeats the work until it succeeds, but not during a switch. */

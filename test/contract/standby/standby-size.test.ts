@@ -34,14 +34,25 @@ async function fill({ source }: Migration, prefix: string, count = 66, value = B
     await call.sendUnary(KV.method.txn, { success: [{ requestPut: { key: Buffer.from(`${prefix}-${n}`), value } }] });
 }
 
+const deleteOf = (key: string, end: string) => ({ request_delete_range: { key: base64(key), range_end: base64(end) } });
+
+/** Each deletes 11 keys of 1 MiB below `key/` in one revision. */
+const largeDeletes = {
+  'a whole range': [deleteOf('key/', 'key0')],
+  'keys around another one': [deleteOf('key/a', 'key/b'), deleteOf('key/c', 'key/d')],
+};
+
 test.each([
-  ['3.6', undefined],
-  ['3.4', 'RevisionTooLarge'],
-] as const)('a member with etcd %s can restart after a large revision of the source', async (from, cause) => {
+  ['3.6', 'keys around another one', undefined],
+  ['3.4', 'keys around another one', 'RevisionTooLarge'],
+  ['3.4', 'a whole range', undefined],
+] as const)('a member with etcd %s can restart after a large delete of %s', async (from, what, cause) => {
   await using move = await Migration.open({ from, copyTLS: { peer: 'On' } });
-  await fill(move, `key/${oneMiB}`, 11, Buffer.alloc(0));
+  await fill(move, `key/a${oneMiB}`, 6, Buffer.alloc(0));
+  await fill(move, 'key/b', 1, Buffer.alloc(0));
+  await fill(move, `key/c${oneMiB}`, 5, Buffer.alloc(0));
   await move.begin();
-  const { header } = await move.callAsRoot('kv/deleterange', { key: base64('key/'), range_end: base64('key0') });
+  const { header } = await move.callAsRoot('kv/txn', { success: largeDeletes[what] });
   const state = await move.waitForState(({ halt, copy }) => halt !== undefined || copy?.revision === header.revision);
   expect(state.halt?.cause).toBe(cause);
   await move.killMembers(move.member);
