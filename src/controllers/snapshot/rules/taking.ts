@@ -75,11 +75,18 @@ function planUploadOrVerification(o: ObservedSnapshot): SnapshotPlan {
     : planVerification(o, cluster, location);
 }
 
-/** Waits for a missing cluster. At first without `Stalled`, which would end the wait of a GitOps tool: the cluster can be created just after its snapshot. */
-export function planWithoutCluster({ snapshot: { metadata, spec }, now }: ObservedSnapshot): SnapshotPlan {
+/**
+ * Waits for a missing cluster. At first without `Stalled`, which would end the wait of a GitOps tool: the cluster can be created just after its snapshot.
+ * Deletes failed agents, whose Pods would delay the deletion of the store's PVC.
+ */
+export function planWithoutCluster({ snapshot: { metadata, spec }, agents, now }: ObservedSnapshot): SnapshotPlan {
   const reason = 'ClusterNotFound';
   const missing = `Namespace ${metadata?.namespace ?? ''} has no EtcdCluster ${spec.clusterName}`;
-  const plan = waitingPlan(reason, `${missing}. Create the cluster, or correct spec.clusterName.`);
+  const failed = agents.filter(({ answer, end }) => (answer === undefined ? end !== undefined : !answer.ok));
+  const plan = {
+    ...waitingPlan(reason, `${missing}. Create the cluster, or correct spec.clusterName.`),
+    steps: deleteAgentSteps(failed),
+  };
   const progress = { kind: 'inProgress', reason, message: `${missing} yet.` } as const;
   return isJustCreated(metadata?.creationTimestamp, now) ? { ...plan, progress } : plan;
 }

@@ -58,6 +58,17 @@ describe('a snapshot', () => {
     expect(await status()).toMatchObject({ result: 'Succeeded', message: expect.stringContaining('It has no hash.') });
   });
 
+  test.each([
+    ['deletes a failed agent', failedAnswer('StoreUnreachable'), 0],
+    ['keeps an agent that has stored the data', storedAnswer, 1],
+  ])('whose cluster was deleted %s', async (_, answer, agents) => {
+    env.others.remove(etcdClusters, { ...at, name: 'shop' });
+    await env.agentsAnswer(answer);
+    await operator.pass();
+    expect(await reason()).toBe('ClusterNotFound');
+    expect(await env.agents()).toHaveLength(agents);
+  });
+
   test('is taken by an agent from a healthy follower, into the destination of the cluster', async () => {
     expect(await tasks()).toEqual([
       {
