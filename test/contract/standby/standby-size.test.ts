@@ -24,6 +24,7 @@ import { Migration } from '../../support/environments/migration.ts';
 jest.setTimeout(300_000);
 
 const oneMiB = 'x'.repeat(2 ** 20);
+const halfMiB = oneMiB.slice(2 ** 19);
 
 /** Writes keys with this prefix over gRPC, which is much faster than the JSON gateway. By default, they make the source large. */
 async function fill({ source }: Migration, prefix: string, count = 66, value = Buffer.from(oneMiB)): Promise<void> {
@@ -36,7 +37,7 @@ async function fill({ source }: Migration, prefix: string, count = 66, value = B
 
 const deleteOf = (key: string, end: string) => ({ request_delete_range: { key: base64(key), range_end: base64(end) } });
 
-/** Each deletes 11 keys of 1 MiB below `key/` in one revision. */
+/** Each deletes 22 keys of 512 KiB below `key/` in one revision. */
 const largeDeletes = {
   'a whole range': [deleteOf('key/', 'key0')],
   'keys around another one': [deleteOf('key/a', 'key/b'), deleteOf('key/c', 'key/d')],
@@ -48,9 +49,9 @@ test.each([
   ['3.4', 'a whole range', undefined],
 ] as const)('a member with etcd %s can restart after a large delete of %s', async (from, what, cause) => {
   await using move = await Migration.open({ from, copyTLS: { peer: 'On' } });
-  await fill(move, `key/a${oneMiB}`, 6, Buffer.alloc(0));
+  await fill(move, `key/a${halfMiB}`, 11, Buffer.alloc(0));
   await fill(move, 'key/b', 1, Buffer.alloc(0));
-  await fill(move, `key/c${oneMiB}`, 5, Buffer.alloc(0));
+  await fill(move, `key/c${halfMiB}`, 11, Buffer.alloc(0));
   await move.begin();
   const { header } = await move.callAsRoot('kv/txn', { success: largeDeletes[what] });
   const state = await move.waitForState(({ halt, copy }) => halt !== undefined || copy?.revision === header.revision);
