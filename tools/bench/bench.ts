@@ -80,7 +80,7 @@ async function runBenchmark(
     case 'standby':
       return { amounts: await measureStandby(times, report) };
     case 'large':
-      return { amounts: await measureLarge(report) };
+      return { amounts: await measureLarge(times, report) };
     case 'check':
       return { amounts: await measureCheck(await env(), times, report) };
     case 'idle':

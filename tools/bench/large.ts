@@ -11,11 +11,23 @@ import {
   measurePuts,
   measureStandbyDelete,
 } from './large/cases.ts';
-import { measureLeaseBaselines, measureLeases } from './large/leases.ts';
+import { measureLeaseBaselines, measureLeaseBurst, measureManyLeases } from './large/leases.ts';
 import type { Measurement } from './page.ts';
 import { measureStandby } from './standby.ts';
 
-export async function measureLarge(report: (line: string) => void): Promise<readonly Measurement[]> {
+type LargeCase = (app: string) => Promise<readonly Measurement[]>;
+
+/** The same case, with the values of several runs in each figure. */
+const repeated =
+  (times: number, measure: LargeCase): LargeCase =>
+  async (app) => {
+    const runs: (readonly Measurement[])[] = [];
+    while (runs.length < times) runs.push(await measure(app));
+    return (runs[0] ?? []).map((first, at) => ({ ...first, values: runs.flatMap((run) => run[at]?.values ?? []) }));
+  };
+
+/** `times`: how often the cases run that take few CPU seconds, and so vary most. */
+export async function measureLarge(times: number, report: (line: string) => void): Promise<readonly Measurement[]> {
   const app = await mkdtemp(join(tmpdir(), 'bench-large-'));
   await using _ = { [Symbol.asyncDispose]: () => rm(app, { recursive: true, force: true }) };
   await bundleOperator(app);
@@ -24,16 +36,18 @@ export async function measureLarge(report: (line: string) => void): Promise<read
     measureMassDelete,
     measureLargeKeyRestore,
     measureStandbyDelete,
-    measurePuts,
+    repeated(times, measurePuts),
     measureCompactions,
-    measureLeases,
+    repeated(times, measureLeaseBurst),
+    measureManyLeases,
     () => measureLeaseBaselines(app, previousApp),
     () => measureStandby(1, report),
   ];
   const all: Measurement[] = [];
   for (const measure of cases) {
     const figures = await measure(app);
-    for (const { title, values } of figures) report(`large: ${title}: ${values[0]?.toFixed(2)}`);
+    for (const { title, values } of figures)
+      report(`large: ${title}: ${values.map((value) => value.toFixed(2)).join(', ')}`);
     all.push(...figures);
   }
   return all;

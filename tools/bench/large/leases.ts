@@ -10,6 +10,7 @@ import type { Measurement } from '../page.ts';
 import { cpuSecondsFor, intervalMs, RecordedMember } from './recorded-member.ts';
 import { agentLimitMB, figure, singlePuts } from './shared.ts';
 
+const putsBeforeBurst = 30_000;
 const burstSize = 5_000;
 const burstTitle = '5,000 puts with a new lease each';
 
@@ -20,17 +21,23 @@ async function putWithLease({ client }: RecordedMember, n: number): Promise<void
   await client.putMany({ ...singlePuts(1, 330, `/leased/${n}/`), lease: BigInt(n + 1) });
 }
 
-/** A burst of new leases, and then a restart of the member with 100,000 of them. */
-export async function measureLeases(app: string): Promise<Measurement[]> {
+/** A burst of new leases. */
+export async function measureLeaseBurst(app: string): Promise<Measurement[]> {
+  const { lag, cpu } = await measureBurst(app, putWithLease);
+  return [
+    figure(`${burstTitle}: lag of the store at most, s`, lag, intervalMs / 1000 + 1),
+    figure(`${burstTitle}: recorder, CPU s`, cpu, 2),
+  ];
+}
+
+/** The same burst at a recorder that has just started, and then a restart of the member with 100,000 leases. */
+export async function measureManyLeases(app: string): Promise<Measurement[]> {
   await using member = await RecordedMember.start(app);
   await using recorder = await member.startRecorder();
   const { recording } = member;
   await recording.takeBase();
-  let lag = 0;
-  const [burstCpu = 0] = await cpuSecondsFor([recorder], async () => {
-    const writing = burstOf((n) => putWithLease(member, n));
-    lag = await maxLagSeconds(member, writing);
-  });
+  const writeBurst = () => burstOf((n) => putWithLease(member, n)).then(() => member.untilStored());
+  const [burstCpu = 0] = await cpuSecondsFor([recorder], writeBurst);
   const lookupCpu = await bareLookupCpuSeconds(recording.first.host);
   await forEachConcurrently(95_000, 128, (n) => putWithLease(member, burstSize + n));
   await member.untilStored();
@@ -40,8 +47,7 @@ export async function measureLeases(app: string): Promise<Measurement[]> {
     await recording.waitUntilStored();
   });
   return [
-    figure(`${burstTitle}: lag of the store at most, s`, lag, intervalMs / 1000 + 1),
-    figure(`${burstTitle}: recorder, CPU s`, burstCpu, 2),
+    figure(`${burstTitle}: a recorder that has just started, CPU s`, burstCpu),
     figure(`${burstTitle}: a bare HTTP/2 client for their TTLs, CPU s`, lookupCpu),
     figure('reconnect with 100,000 leases: recorder until caught up, CPU s', reconnectCpu, 3),
     figure('100,000 leases: recorder at its peak, MB', await recorder.stop(), agentLimitMB),
@@ -50,23 +56,27 @@ export async function measureLeases(app: string): Promise<Measurement[]> {
 
 /** The same burst without leases, and with the recorder of the previous release, whose bundle is in `previousApp`. */
 export async function measureLeaseBaselines(app: string, previousApp: string): Promise<Measurement[]> {
-  const plain = await burstCpuSeconds(app, ({ client }, n) => client.putMany(singlePuts(1, 330, `/plain/${n}/`)));
+  const plain = await measureBurst(app, ({ client }, n) => client.putMany(singlePuts(1, 330, `/plain/${n}/`)));
+  const previous = await measureBurst(previousApp, putWithLease);
   return [
-    figure('5,000 puts without a lease: recorder, CPU s', plain),
-    figure(`${burstTitle}: recorder of the previous release, CPU s`, await burstCpuSeconds(previousApp, putWithLease)),
+    figure('5,000 puts without a lease: recorder, CPU s', plain.cpu),
+    figure(`${burstTitle}: recorder of the previous release, CPU s`, previous.cpu),
   ];
 }
 
-async function burstCpuSeconds(
-  app: string,
-  write: (member: RecordedMember, n: number) => Promise<unknown>,
-): Promise<number> {
+/** The lag and the CPU seconds of a recorder in a burst. It has recorded other puts before, as in production: V8 compiles its code only once. */
+async function measureBurst(app: string, write: (member: RecordedMember, n: number) => Promise<unknown>) {
   await using member = await RecordedMember.start(app);
   await using recorder = await member.startRecorder();
   await member.recording.takeBase();
-  const writeAll = () => burstOf((n) => write(member, n)).then(() => member.untilStored());
-  const [seconds = 0] = await cpuSecondsFor([recorder], writeAll);
-  return seconds;
+  await member.client.putMany(singlePuts(putsBeforeBurst, 330), 32);
+  await member.untilStored();
+  let lag = 0;
+  const [cpu = 0] = await cpuSecondsFor([recorder], async () => {
+    const writing = burstOf((n) => write(member, n));
+    lag = await maxLagSeconds(member, writing);
+  });
+  return { lag, cpu };
 }
 
 /** The CPU seconds of this process for the TTL lookups of a burst, without deadlines or decoding. */
