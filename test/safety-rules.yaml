@@ -184,6 +184,8 @@ test/unit/controllers/cluster/loop/quorum-lost-users.test.ts:
 test/unit/controllers/cluster/loop/quorum-lost.test.ts:
   - a volume that exists without its PVC is not lost
   - a new member that lost its volume before its start gets another one
+  - a recovery that has lost its last volume returns to the old cluster ID, so that a backup can be restored
+  - a recovered member that lost its volume after its start is replaced under another name
   - the log of a member is read again after the next loss of quorum
 test/unit/controllers/cluster/loop/recovery-waits.test.ts:
   - an operation that waits stops no member while a volume can come back

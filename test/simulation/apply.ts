@@ -12,7 +12,16 @@ import { quorumSize } from '../../src/etcd/quorum.ts';
 import { learnerConnectionRule } from '../../src/etcd/versions.ts';
 import type { Pod } from '../../src/kube/objects.ts';
 import { cluster, exampleSpec, settings } from '../unit/controllers/cluster/desired/example.ts';
-import { adoptClaim, changeMember, findMember, recordRestore, releaseClaim, replaceData } from './replacement.ts';
+import {
+  abandonRecovery,
+  withoutDiscardedMember,
+  adoptClaim,
+  changeMember,
+  findMember,
+  recordRestore,
+  releaseClaim,
+  replaceData,
+} from './replacement.ts';
 import { annotatedAuthorities, annotatedModes, formatModes, type TLSModes } from './tls.ts';
 import { etcdAcceptsDowngrade, withEntries } from './versions.ts';
 import {
@@ -47,7 +56,7 @@ const clusterStepEffects: {
   readonly [K in ClusterStepKind]: (step: Extract<ClusterStep, { kind: K }>, w: SimState) => SimState;
 } = {
   RecordBootstrap: ({ bootstrap }, w) => ({
-    ...w,
+    ...withoutDiscardedMember(w, bootstrap.members),
     bootstrap: bootstrap.members,
     isOrdered: bootstrap.startTime !== undefined,
   }),
@@ -56,6 +65,7 @@ const clusterStepEffects: {
   DeleteBudget: (_, w) => ({ ...w, budget: undefined }),
   RecordRestore: recordRestore,
   ReplaceData: replaceData,
+  AbandonRecovery: (_, w) => abandonRecovery(w),
   AdoptClaim: adoptClaim,
   ReleaseClaim: releaseClaim,
   SetFinalizer: (_, w) => w,
@@ -105,6 +115,7 @@ type ClusterStepKind =
   | 'DeleteBudget'
   | 'RecordRestore'
   | 'ReplaceData'
+  | 'AbandonRecovery'
   | 'AdoptClaim'
   | 'ReleaseClaim'
   | 'SetFinalizer'

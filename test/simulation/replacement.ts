@@ -77,6 +77,23 @@ export function replaceData(step: StepOf<'ReplaceData'>, w: SimState): SimState 
   };
 }
 
+/** A first member that `status.bootstrap` no longer names becomes an old member. */
+export function withoutDiscardedMember(w: SimState, [first]: readonly string[]): SimState {
+  const { replacement, members, named } = w;
+  if (replacement?.isDecided !== true || first === w.bootstrap?.[0]) return w;
+  const old = [...replacement.old, ...members];
+  return { ...w, named: named + 1, members: [], leader: undefined, replacement: { ...replacement, old } };
+}
+
+/** The cluster has its old ID again, and no member. */
+export const abandonRecovery = (w: SimState): SimState => ({
+  ...w,
+  clusterID: true,
+  restores: false,
+  bootstrap: undefined,
+  replacement: w.replacement && { ...w.replacement, isDecided: false },
+});
+
 export function adoptClaim({ member }: StepOf<'AdoptClaim'>, w: SimState): SimState {
   const successor = w.replacement?.successor;
   if (w.replacement === undefined || successor?.name !== member) return w;

@@ -234,6 +234,13 @@ describe('status', () => {
     expect(validationMessages(again)).toEqual([messages.clusterIDKept]);
   });
 
+  test('an abandoned recovery returns to the old cluster ID, without its first members', async () => {
+    const clusterID = 'cdf818194e3a8c32';
+    const begun = { clusterID: null, recoveries: [{ clusterID, time: '2026-01-01T00:00:00Z' }] };
+    for (const status of [begun, { clusterID, recoveries: [], bootstrap: null }])
+      expect((await env.api.patch(`${clustersPath}/etcd/status`, { status })).status).toBe(200);
+  });
+
   test.each(kept)('%s is refused', async (_, status, sentence) => {
     const before = await env.stored();
     const answer = await env.api.patch(`${clustersPath}/etcd/status`, { status });

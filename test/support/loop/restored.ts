@@ -1,17 +1,19 @@
 // What a restore needs around it: the Pod of the operator, and an EtcdSnapshot that is complete.
 import type { EtcdSnapshot } from '../../../src/crd/schema/etcdsnapshot.ts';
 import { etcdSnapshots } from '../../../src/crd/kinds.ts';
-import { podKind } from '../../../src/kube/objects.ts';
+import { labels } from '../../../src/crd/labels.ts';
+import { configMapKind, podKind } from '../../../src/kube/objects.ts';
 import { agentExitStatus } from '../fakes/restore.ts';
 import { foundSnapshot } from '../builders/from-snapshot.ts';
 import { reconcileUntil } from './loop-end.ts';
-import { at, type TestEnv, type TestOperator } from './loop.ts';
+import { at, TestOperator, type TestEnv } from './loop.ts';
+import { OperationControllerHarness, withOperations } from './operations.ts';
 import { snapshotSpec } from './snapshots.ts';
 
 export async function addSnapshot(
   { others }: TestEnv,
   name = 'nightly',
-  labels: Record<string, string> = {},
+  snapshotLabels: Record<string, string> = {},
   clusterName = 'shop',
 ): Promise<void> {
   const { destination, manifest = '' } = foundSnapshot.location;
@@ -21,7 +23,7 @@ export async function addSnapshot(
     location: { destination, manifest },
   };
   const reported = { metadata: {}, status };
-  const metadata = { namespace: at.namespace, name, labels };
+  const metadata = { namespace: at.namespace, name, labels: snapshotLabels };
   await others.create(etcdSnapshots, { metadata, spec: snapshotSpec({ clusterName }) });
   await others.patch(etcdSnapshots, metadata, reported, 'status');
 }
@@ -41,4 +43,16 @@ export async function failFetching(
 ): Promise<void> {
   env.kubelet.brokenRestore = agentExitStatus('fetch', { ok: false, reason, message }, 'Failed');
   await reconcileUntil(env, operator, async () => (await env.cluster()).status?.plan?.reason === reason);
+}
+
+/** Works on a restore or recovery until the first new member may start. Resolves to its name. The operator has not seen it run. */
+export async function untilFirstMemberHasTicket(env: TestEnv): Promise<string> {
+  let name = '';
+  await reconcileUntil(env, withOperations(new TestOperator(env), new OperationControllerHarness(env)), async () => {
+    const { clusterID, bootstrap } = (await env.cluster()).status ?? {};
+    const { items } = await env.others.list(configMapKind, { namespace: at.namespace });
+    name = bootstrap?.members[0] ?? '';
+    return clusterID === undefined && items.some(({ metadata }) => metadata?.labels?.[labels.member] === name);
+  });
+  return name;
 }

@@ -47,7 +47,7 @@ export const awaitsLeader = ({ answer }: ObservedMember): boolean =>
 /** The PVC whose data the last recovery has copied. It stays until a person deletes it. */
 function lastSurvivorClaim({ cluster, retained }: Observed): string | undefined {
   const survivor = cluster.status?.recoveries?.at(-1)?.survivor;
-  return retained.find(({ kind, name, deleting }) => kind === 'Claim' && name === survivor && !deleting)?.name;
+  return retained.find((r) => r.kind === 'Claim' && r.name === survivor && !r.deleting && r.volumeLost !== true)?.name;
 }
 
 /** After a loss of quorum: which voters still have data, are unavailable, or have lost it. Falls back to learners if all voters are lost. */
@@ -87,6 +87,17 @@ export function possiblyRuns({ nodes }: Observed, { pod, answer }: ObservedMembe
 const isVolumeReadable = (o: Observed, m: ObservedMember): boolean =>
   m.claim?.deleting === false && m.pod?.node !== undefined && !isOnDeadNode(o, m);
 
+/** The survivors of a recovery whose PVCs still have their volumes. */
+export const usableSurvivors = (
+  { members, retained }: Pick<Observed, 'members' | 'retained'>,
+  { survivors = [] }: Pick<BootstrapStatus, 'survivors'>,
+): readonly string[] =>
+  survivors.filter(
+    (name) =>
+      members.some((m) => m.name === name && m.claim !== undefined && m.claim.phase !== 'Lost') ||
+      retained.some((r) => r.kind === 'Claim' && r.name === name && r.volumeLost !== true),
+  );
+
 /** The old member whose data a recovered cluster gets: the one with the longest log. Undefined if the data comes from elsewhere. */
 export function survivorOf(
   { members, retained }: Pick<Observed, 'members' | 'retained'>,
@@ -95,7 +106,8 @@ export function survivorOf(
   const noted = [...members, ...retained.filter(({ kind }) => kind === 'Claim')];
   const lengthOf = (name: string): readonly number[] =>
     (noted.find((each) => each.name === name)?.latch.lastEntry ?? '0/0').split('/').map(Number);
-  return survivors.toSorted((a, b) => compareLogPositions(lengthOf(b), lengthOf(a)))[0];
+  const usable = usableSurvivors({ members, retained }, { survivors });
+  return (usable.length > 0 ? usable : survivors).toSorted((a, b) => compareLogPositions(lengthOf(b), lengthOf(a)))[0];
 }
 
 /** First the term, then the index, as members compare their logs in an election. */

@@ -134,6 +134,8 @@ export interface RetainedObject {
   readonly latch: Latch;
   /** Of the volume, in bytes. Absent for a Pod. */
   readonly capacity?: number;
+  /** The PVC has the phase Lost. */
+  readonly volumeLost?: true;
 }
 
 /** The capacity of a retained PVC, in bytes. Empty for a Pod. */
@@ -154,5 +156,6 @@ export function toRetainedObject(kind: RetainedObject['kind'], object: Claim | P
     orphaned: hasNoOwner(object),
     latch: latchOf(object),
     ...capacityOf(object),
+    ...(object.status?.phase === 'Lost' && { volumeLost: true }),
   };
 }

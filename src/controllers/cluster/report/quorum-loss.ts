@@ -19,7 +19,8 @@ import { quorumRule } from '../rules/quorum/quorum.ts';
 /** `status.quorumLoss`. Undefined while the cluster has a quorum, or can get it back without a person. Also if all data is in memory, which no Pod can copy. */
 export function quorumLossStatusOf(o: Observed): QuorumLossStatus | undefined {
   if (isHibernated(o) || quorumRule.decide(o)?.reason !== 'QuorumLost') return undefined;
-  if (presumedVoters(o).every((m) => isInMemory(o, m))) return undefined;
+  const voters = presumedVoters(o);
+  if (voters.length > 0 && voters.every((m) => isInMemory(o, m))) return undefined;
   const before = o.cluster.status?.quorumLoss;
   const { survivors, ...others } = dataLeft(o);
   const now = withoutUndefined<Omit<QuorumLossStatus, 'sinceTime'>>({

@@ -96,18 +96,19 @@ function identityStatusOf(o: Observed, plan: Plan): IdentityStatus {
   const first = firstStep(plan);
   if (first?.kind === 'RecordRestore') return { ...before, restore: first.restore };
   if (first?.kind === 'ReplaceData') return identityAfterDataReplacement(first, recoveries);
+  if (first?.kind === 'AbandonRecovery') return identityBeforeLastRecovery(recoveries);
   return first?.kind === 'RecordBootstrap' ? { ...before, ...identityAfterNewBootstrap(o, first.bootstrap) } : before;
 }
 
 /**
- * The identity fields after a new bootstrap record. A recovery can begin again, with another version. The CRD accepts that only together with a change
+ * The identity fields after a new bootstrap record. A recovery can begin again, with another version or first member. The CRD accepts that only together with a change
  * of the recovery: it gets a later time.
  */
 function identityAfterNewBootstrap({ cluster, now }: Observed, bootstrap: IdentityStatus['bootstrap']): IdentityStatus {
-  const { bootstrap: { startTime, survivors } = {}, recoveries = [] } = cluster.status ?? {};
+  const { bootstrap: { startTime } = {}, recoveries = [], clusterID } = cluster.status ?? {};
   if (startTime === undefined) return { bootstrap };
   const last = recoveries.at(-1);
-  if (survivors === undefined || last === undefined) return {};
+  if (clusterID !== undefined || last === undefined) return {};
   const time = rfc3339(Math.max(now, parseTimeMs(last.time) + 1000));
   return { bootstrap, recoveries: [...recoveries.slice(0, -1), { ...last, time }] };
 }
@@ -120,6 +121,12 @@ const identityAfterDataReplacement = (
   { bootstrap, recovery }: Extract<Step, { kind: 'ReplaceData' }>,
   recoveries: EtcdClusterStatus['recoveries'] = [],
 ): IdentityStatus => ({ bootstrap, recoveries: [...recoveries, recovery].slice(-16) });
+
+/** The identity fields after an abandoned recovery. The list stays also if it is empty: the CRD accepts the loss of `bootstrap` only with a changed list. */
+const identityBeforeLastRecovery = (recoveries: EtcdClusterStatus['recoveries'] = []): IdentityStatus => ({
+  clusterID: recoveries.at(-1)?.clusterID,
+  recoveries: recoveries.slice(0, -1),
+});
 
 /** The status fields that say which etcd cluster this is, and where its data came from. */
 type IdentityStatus = {

@@ -17,6 +17,8 @@ export type ClusterStep =
   | { readonly kind: 'RecordRestore'; readonly restore?: RestoreStatus }
   /** From now on, `bootstrap` says what the cluster is. The etcd cluster that `recovery` names ends. */
   | { readonly kind: 'ReplaceData'; readonly bootstrap: Bootstrap; readonly recovery: RecoveryStatus }
+  /** The last recovery never gets a new etcd cluster. The status has the old cluster ID again. */
+  | { readonly kind: 'AbandonRecovery' }
   /** Default of `finalizer`: the one with which the PVCs are deleted before the EtcdCluster is. */
   | { readonly kind: 'SetFinalizer'; readonly present: boolean; readonly finalizer?: string };
 
@@ -40,6 +42,12 @@ export const clusterSteps: StepDefinitions<ClusterStep> = {
     words: ({ recovery: { clusterID } }) =>
       `notes in the status that the data of the etcd cluster ${clusterID} is replaced`,
     target: ({ bootstrap }) => bootstrap.members.join(','),
+  },
+  AbandonRecovery: {
+    isFinal: () => true,
+    execute: () => Promise.resolve(),
+    words: () => 'deletes the last entry of status.recoveries, and returns to its cluster ID',
+    target: () => 'last',
   },
   SetFinalizer: {
     isFinal: ({ present }) => !present,

@@ -65,9 +65,9 @@ export function autoRecoveryDueAt(o: Observed): number | undefined {
     : parseTimeMs(since) + durationMs(quorumLoss.after);
 }
 
-/** Whether only a person may start the quorum recovery: just a learner is left, running members find no leader, or the data is suspect. */
+/** Whether only a person may start the quorum recovery: just a learner or no member is left, running members find no leader, or the data is suspect. */
 const needsManualRecovery = (o: Observed): boolean =>
-  isOnlyLearnerLeft(o) || isLeaderless(o) || isSurvivorDataSuspect(o);
+  o.members.length === 0 || isOnlyLearnerLeft(o) || isLeaderless(o) || isSurvivorDataSuspect(o);
 
 /** Whether the data of a survivor is possibly corrupt. The right data can be in a shorter log than the wrong data. */
 const isSurvivorDataSuspect = (o: Observed): boolean =>

@@ -10,6 +10,7 @@ import { compareVersionStrings } from '../../../../etcd/upgrade-path.ts';
 import type { Pod } from '../../../../kube/objects.ts';
 import { deepEqual } from '../../../../values/same.ts';
 import { rfc3339 } from '../../../../values/time.ts';
+import { diskLossReason } from '../../assess/data.ts';
 import { clusterName, isRecovering, wasKnown } from '../../assess/identity.ts';
 import { formatMemberNames, presumedVoters } from '../../assess/members.ts';
 import { possiblyRuns } from '../../assess/survivor.ts';
@@ -19,6 +20,7 @@ import { desiredLogReaderPod } from '../../desired/restore-pod.ts';
 import { notedTLS } from '../../desired/tls.ts';
 import { recoverFromSurvivors } from '../../gates/restore/continue-with-data.ts';
 import { bootstrapSettingsOf, type BootstrapSettings } from '../../gates/new-members.ts';
+import { handleLostVolumes } from '../../gates/restore/lost-volumes.ts';
 import { isRestoreToOwnNewest, lastWritesStoredAt, possiblyAcceptsWrites } from '../../gates/restore/newest.ts';
 import { isSnapshotRecoveryDue, lastResortSnapshot } from '../../gates/restore/quorum-loss.ts';
 import {
@@ -61,8 +63,9 @@ export const restoreInPlaceRule: Rule = {
   does: 'Replaces the data of the cluster with that of a snapshot, if an EtcdOperation asks for that. Ends the old members, also after a loss of quorum.',
   avoids: 'Old members serve beside the restored one, or the old data ends before the new data is complete.',
   decide(o) {
-    if (isRecovering(o)) return stopOldMembers(o) ?? adoptRestoredClaim(o);
-    const { clusterID, restore } = o.cluster.status ?? {};
+    const { clusterID, restore, bootstrap } = o.cluster.status ?? {};
+    if (isRecovering(o))
+      return stopOldMembers(o) ?? adoptRestoredClaim(o) ?? (bootstrap && handleLostVolumes(o, bootstrap));
     // With an invalid spec, the old members would end, and the new one would not start.
     if (clusterID === undefined || specProblems(o).length > 0) return undefined;
     return restore === undefined ? beginRestore(o) : continueRestore(o, clusterID, restore);
@@ -328,8 +331,13 @@ function readSurvivorLogs(o: Observed, record: Bootstrap, old: readonly Observed
 function readLastLogEntry(o: Observed, record: Bootstrap, m: ObservedMember): RuleVerdict | undefined {
   const { name, latch, restorePod } = m;
   const doing = `The operator reads how much data ${name} has.`;
-  if (latch.lastEntry === undefined && restorePod?.reason === 'DataDamaged')
-    return actIfAny('RecoveringQuorum', `The data of ${name} is damaged.`, latchStep(m, { lastEntry: noLogEntry }));
+  const isUnreadable = restorePod?.reason === 'DataDamaged' || diskLossReason(m) !== undefined;
+  if (latch.lastEntry === undefined && isUnreadable)
+    return actIfAny(
+      'RecoveringQuorum',
+      `The data of ${name} is damaged or lost.`,
+      latchStep(m, { lastEntry: noLogEntry }),
+    );
   return runRestorePodJob(o, logReadingContext(record), m, {
     doing,
     done: `The operator notes how much data ${name} has.`,

@@ -92,6 +92,7 @@ function stallOnDataLoss(o: Observed, { voters, needed }: QuorumCount): Held | u
 
 /** Says which members have lost their data, and which only their PVC. A volume can exist without its PVC, for example if its class keeps volumes. */
 function describeLostData(members: readonly ObservedMember[]): string {
+  if (members.length === 0) return 'no member is left';
   const onVolume = members.filter(({ volumeLeft }) => volumeLeft !== undefined);
   const others = members.filter((m) => !onVolume.includes(m));
   const causes = [

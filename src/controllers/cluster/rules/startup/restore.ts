@@ -57,12 +57,9 @@ function restoreFirstMember(o: Observed, record: Bootstrap): RuleVerdict | undef
   return prepareRestore(o, record, first) ?? restoreData(o, purpose, first) ?? startRestoredMember(o, record, first);
 }
 
-/** What must be right before the data is restored: its source, the PVC, and the version. */
+/** What must be right before the data is restored: the PVC and the version. */
 const prepareRestore = (o: Observed, record: Bootstrap, first: ObservedMember): RuleVerdict | undefined =>
-  stallOnLostSurvivor(o, record, first) ??
-  replaceClaim(o, first) ??
-  growVolume(o, record, first) ??
-  reconcileRecoveryVersion(o, record, first);
+  replaceClaim(o, first) ?? growVolume(o, record, first) ?? reconcileRecoveryVersion(o, record, first);
 
 /**
  * Deletes the PVC if its EtcdSnapshot was recreated, or if it is still pending and the storage spec has changed. After a loss of quorum the member names
@@ -92,26 +89,6 @@ function growVolume(o: Observed, record: Bootstrap, m: ObservedMember): RuleVerd
     'GrowingVolume',
     `The operator requests ${size} for the volume of ${m.name}, which gets ${describeRestoredData(record)}.`,
     [{ kind: 'GrowClaim', member: m.name, uid: m.claim.uid, size }],
-  );
-}
-
-/** Stalls if each PVC to recover from is gone before the data is copied. The restore Pod would wait for it for ever. */
-function stallOnLostSurvivor(o: Observed, record: Bootstrap, first: ObservedMember): Held | undefined {
-  const survivor = survivorOf(o, record);
-  if (survivor === undefined || first.latch.restored !== 'No' || first.restorePod?.state === 'done') return undefined;
-  const claims = [
-    ...o.members.filter(({ claim }) => claim !== undefined),
-    ...o.retained.filter(({ kind }) => kind === 'Claim'),
-  ];
-  if (claims.some(({ name }) => record.survivors?.includes(name))) return undefined;
-  return stalled(
-    'RestoreFailed',
-    `The new cluster does not start: the PVC ${survivor} with the data that was left is gone.`,
-    {
-      action:
-        'Restore a backup: delete the EtcdCluster, and create it again with `bootstrap.restore` or `bootstrap.fromBackup`.',
-      lacks: ['running members'],
-    },
   );
 }
 

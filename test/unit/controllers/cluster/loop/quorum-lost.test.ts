@@ -7,6 +7,7 @@ import { annotations, labels } from '../../../../../src/crd/labels.ts';
 import { claimKind, podKind, storageClassKind } from '../../../../../src/kube/objects.ts';
 import type { LogEntry } from '../../../../support/fakes/raft-log.ts';
 import { agentExitStatus } from '../../../../support/fakes/restore.ts';
+import { fromSnapshot } from '../../../../support/builders/from-snapshot.ts';
 import { captureInterruptions } from '../../../../support/loop/interruptions.ts';
 import { editSpec, createSettled } from '../../../../support/loop/lifecycle.ts';
 import { untilSettled, reconcileUntil } from '../../../../support/loop/loop-end.ts';
@@ -17,7 +18,7 @@ import {
   operationOf,
   OperationControllerHarness,
 } from '../../../../support/loop/operations.ts';
-import { addOperatorPod } from '../../../../support/loop/restored.ts';
+import { addOperatorPod, addSnapshot, untilFirstMemberHasTicket } from '../../../../support/loop/restored.ts';
 import { sampleOf } from '../../../../support/sampling.ts';
 
 const slowMachine = 120_000;
@@ -237,6 +238,61 @@ test('the new member gets another volume if it loses the first one before its st
   env.others.remove(claimKind, { ...at, name });
   await finish(env, operator);
   await expectRecovered(lost, lost.names[2] ?? '');
+});
+
+test('the new member loses its volume at its start: one with another name gets the data', async () => {
+  const lost = await lose(3, 2);
+  const { env } = lost;
+  await recover(lost);
+  const name = await untilFirstMemberHasTicket(env);
+  removeObjects(env, name);
+  await finish(env);
+  await expectRecovered(lost, lost.names[2] ?? '');
+  expect((await env.cluster()).status?.members?.map((m) => m.name)).not.toContain(name);
+});
+
+async function loseVolumeOf(env: TestEnv, name: string): Promise<void> {
+  const lost = { metadata: {}, status: { phase: 'Lost' } };
+  await env.others.patch(claimKind, { ...at, name }, lost, 'status');
+}
+
+/** Until the recovery cannot be undone. No Pod has read a volume by then. */
+async function beginRecovery(lost: Lost): Promise<void> {
+  await recover(lost);
+  const all = withOperations(new TestOperator(lost.env), new OperationControllerHarness(lost.env));
+  await reconcileUntil(lost.env, all, async () => (await lost.env.cluster()).status?.clusterID === undefined);
+}
+
+test('one of two survivors loses its volume during the recovery: the other one has the data', async () => {
+  const lost = await lose(5, 3);
+  const [, , , first = '', second = ''] = lost.names;
+  await beginRecovery(lost);
+  await loseVolumeOf(lost.env, first);
+  await finish(lost.env);
+  await expectRecovered(lost, second);
+});
+
+test.each([
+  ['PVC', (env: TestEnv, name: string) => Promise.resolve(removeObjects(env, name))],
+  ['volume', loseVolumeOf],
+])('the last survivor loses its %s during the recovery: a backup can be restored in place', async (_, loseData) => {
+  const lost = await lose(3, 2);
+  const { env, clusterID } = lost;
+  await addSnapshot(env);
+  await beginRecovery(lost);
+  await loseData(env, lost.names[2] ?? '');
+  await finish(env);
+  expect((await operationOf(env, 'go-on'))?.status).toMatchObject({ result: 'Refused' });
+  expect((await env.cluster()).status).toMatchObject({
+    clusterID,
+    recoveries: [],
+    members: [],
+    plan: { kind: 'Stalled', reason: 'QuorumLost', message: expect.stringContaining('no member is left') },
+  });
+  await createOperation(env, 'back', { type: 'Restore', clusterID, restore: fromSnapshot });
+  const all = withOperations(new TestOperator(env), new OperationControllerHarness(env));
+  await reconcileUntil(env, all, async () => (await operationOf(env, 'back'))?.status?.result === 'Succeeded');
+  expect((await env.cluster()).status).toMatchObject({ size: 3, recoveries: [{ clusterID, operation: 'back' }] });
 });
 
 test('the first new member loses its data before another one has a copy: the old PVC still has everything', async () => {

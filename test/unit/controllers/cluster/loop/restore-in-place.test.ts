@@ -17,7 +17,12 @@ import {
   operationOf,
   OperationControllerHarness,
 } from '../../../../support/loop/operations.ts';
-import { addOperatorPod, addSnapshot, failFetching } from '../../../../support/loop/restored.ts';
+import {
+  addOperatorPod,
+  addSnapshot,
+  failFetching,
+  untilFirstMemberHasTicket,
+} from '../../../../support/loop/restored.ts';
 import { sampleOf } from '../../../../support/sampling.ts';
 
 const slowMachine = 120_000;
@@ -75,6 +80,16 @@ test.each([1, 3])('the data of %s members is replaced', async (size) => {
   expect(await isDone(began.env, 'back')).toBe(true);
   await expectReplaced(began);
   expect(operator.errors).toEqual([]);
+});
+
+test('the restored volume is lost after the old members were stopped: the restore is repeated', async () => {
+  const began = await begin(3);
+  const name = await untilFirstMemberHasTicket(began.env);
+  began.env.others.remove(claimKind, { ...at, name });
+  began.env.others.remove(podKind, { ...at, name });
+  await finish(began.env);
+  expect(await isDone(began.env, 'back')).toBe(true);
+  await expectReplaced(began);
 });
 
 test('the cluster is not Available while the old members are being stopped, although they still answer', async () => {

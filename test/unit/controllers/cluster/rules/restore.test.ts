@@ -146,14 +146,6 @@ test.each([[['shop-x']], [['shop-x', 'shop-y']]])(
   },
 );
 
-test('a recovery whose PVCs are gone creates no Pod that would wait for them', () => {
-  const bootstrap = { ...bootstrapStatus, size: 1, members: [nameOf('a')], survivors: ['shop-x'] };
-  expect(rule.decide(withStatus({ bootstrap })(born(waiting)))).toMatchObject({
-    kind: 'stalled',
-    reason: 'RestoreFailed',
-  });
-});
-
 test('the restored member uses TLS from its first start: with users in its data, the operator has no other access', () => {
   const verdict = rule.decide(withSpec({ tls: tlsSpec('Require', 'Require') })(born()));
   const [step] = verdict?.kind === 'act' ? verdict.steps : [];
