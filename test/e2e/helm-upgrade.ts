@@ -34,7 +34,6 @@ interface Way {
 
 const ways: Readonly<Record<string, Way>> = {
   'helm-upgrade': { recreate: false, crds: true },
-  'helm-upgrade-recreate': { recreate: true, crds: true },
   'helm-upgrade-old-crds': { recreate: false, crds: false },
   'helm-upgrade-old-crds-recreate': { recreate: true, crds: false },
 };

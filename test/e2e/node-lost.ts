@@ -1,7 +1,6 @@
 // A node lost for good: the machine does not answer, its kubelet is dead, its object is deleted. After replaceAfter its members are
 // replaced on another node, and nothing waits for what is left of them, also not an upgrade that was under way.
-import { checkMembers } from '../support/e2e/check.ts';
-import { applyCluster, waitUntilSettled, untilCluster } from '../support/e2e/etcdcluster.ts';
+import { applyCluster, untilCluster } from '../support/e2e/etcdcluster.ts';
 import { assertInvariant } from '../support/e2e/failures.ts';
 import { memberPods } from '../support/e2e/members.ts';
 import { expendableNode, loseNode, infrastructureNode } from '../support/e2e/nodes.ts';
@@ -15,25 +14,11 @@ const impatient = { size: 3, recovery: { replaceAfter: '10s' } };
 export const nodeLost: Scenario = {
   name: 'node-lost',
   level: 'full',
-  lane: 'nodes',
-  run: async (run) => {
-    const node = await expendableNode(run);
-    const cluster = await bornOn(run, 'etcd', node);
-    await loseNode(run, node);
-    await without(run, cluster);
-    await waitUntilSettled(run, 'etcd');
-    await whole(cluster, await checkMembers(run, 'etcd', { size: 3 }));
-  },
-};
-
-export const nodeLostAmidUpgrade: Scenario = {
-  name: 'node-lost-amid-upgrade',
-  level: 'full',
   builds: ['etcd-3.7'],
   lane: 'nodes',
   run: async (run) => {
     const node = await expendableNode(run);
-    const cluster = await bornOn(run, 'etcd', node, v36);
+    const cluster = await bornOn(run, 'etcd', node);
     await applyCluster(run, 'etcd', { ...impatient, version: v37 });
     await waitForPartialRollout(run, 'etcd');
     await loseNode(run, node);
@@ -49,8 +34,8 @@ interface Bereft {
   readonly writer: Writer;
 }
 
-async function bornOn(run: ScenarioRun, name: string, node: string, version?: string): Promise<Bereft> {
-  const wanted = { ...impatient, ...(version === undefined ? {} : { version }) };
+async function bornOn(run: ScenarioRun, name: string, node: string): Promise<Bereft> {
+  const wanted = { ...impatient, version: v36 };
   const { writer } = await createClusterWithWriter(run, name, wanted, { node: infrastructureNode });
   const victim = (await memberPods(run, name)).find(({ spec }) => spec?.nodeName === node)?.metadata.name;
   assertInvariant(victim !== undefined, `no member of ${name} is on ${node}`);

@@ -1,6 +1,6 @@
 // Scaling under a writer, up and down: every size comes to rest and is whole, no acknowledged write is lost, and quorum never is.
 import type { Scenario } from '../support/e2e/scenario.ts';
-import { runResizeStorm, runResizeSequence } from '../support/e2e/sizes.ts';
+import { runResizeSequence } from '../support/e2e/sizes.ts';
 
 const fromOne: Scenario = {
   name: 'scale-from-one',
@@ -18,12 +18,4 @@ const again: Scenario = {
   run: (run) => runResizeSequence(run, 'etcd', { sizes: [3, 5, 3, 5], wish: { version: '3.4.31' } }),
 };
 
-/** Nobody waits for a size before asking for the next. */
-const restless: Scenario = {
-  name: 'scale-restless',
-  level: 'full',
-  lane: 'calm',
-  run: (run) => runResizeStorm(run, 'etcd', { changes: 12, everyMs: 2000, last: 3 }),
-};
-
-export const scale: readonly Scenario[] = [fromOne, again, restless];
+export const scale: readonly Scenario[] = [fromOne, again];

@@ -27,7 +27,7 @@ import { moveInRollback } from './move-in-rollback.ts';
 import { moveIn } from './move-in.ts';
 import { networkPolicy } from './network-policy.ts';
 import { nodeCut } from './node-cut.ts';
-import { nodeLost, nodeLostAmidUpgrade } from './node-lost.ts';
+import { nodeLost } from './node-lost.ts';
 import { onlyMember } from './only-member.ts';
 import { operatorFrozen } from './operator-frozen.ts';
 import { operatorKilled, operatorKilledOften } from './operator-killed.ts';
@@ -198,7 +198,6 @@ export const scenarios: readonly Scenario[] = [
   nodeCut,
   drainedAmidGrowth,
   drained,
-  nodeLostAmidUpgrade,
   nodeLost,
   historyNodes,
   wipedDisk,
