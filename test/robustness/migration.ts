@@ -54,6 +54,8 @@ function standbySpec({ spec: { version, storage, tls, auth, backup }, status }: 
     version,
     storage,
     auth,
+    // An earlier standby that was given up has left its PVCs.
+    bootstrap: { retainedClaims: 'Ignore' },
     // Without a clock skew that the source may have just now.
     backup: { ...backup, agent: undefined },
     ...(hasTLS && { tls: { client, peer: tls.peer } }),
