@@ -98,6 +98,6 @@ test('the status says at once that the last survivor is lost during the recovery
   await forAMinute(env, all);
   expect((await env.cluster()).status?.plan).toMatchObject({
     kind: 'Stalled',
-    message: expect.stringContaining('is gone'),
+    message: expect.stringContaining('no member is left'),
   });
 });
