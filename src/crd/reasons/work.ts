@@ -16,7 +16,7 @@ export const workReasons = {
   ),
   NotifyingKubelets: work(
     'The operator asks kubelets to look at Pods that are allowed to start.',
-    'Nothing. If this lasts, the node of the Pod is in trouble.',
+    'Nothing. If this lasts, the node of the Pod has a problem.',
     'TouchingPods',
   ),
   UpdatingPods: work('The operator updates the role and readiness of Pods.', undefined, 'MarkingPods'),

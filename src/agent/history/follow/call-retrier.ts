@@ -57,7 +57,7 @@ export class CallRetrier {
         this.#failing.delete(call);
         return result;
       } catch (cause) {
-        const error = toEtcdError('the member', cause);
+        const error = toEtcdError('The member', cause);
         if (!transientCodes.includes(error.code) || (await connection.isLost()) || ended.aborted) throw error;
         this.#failing.add(call);
         listener.onError(error);

@@ -70,7 +70,7 @@ export class ChangeStream {
         replacement = await this.#follow(connection);
       } catch (error) {
         if (error instanceof DiscontinuityError) this.#next = error.why;
-        else listener.onError(toEtcdError('the member', error));
+        else listener.onError(toEtcdError('The member', error));
         const doublings = this.#failedWatches > failedBefore ? failedBefore : 0;
         await abortableSleep(exponentialDelayMs(reconnectBackOff, doublings), stopping);
       }

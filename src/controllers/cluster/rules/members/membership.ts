@@ -29,7 +29,7 @@ function reportDivergedLists(o: Observed): RuleVerdict | undefined {
   const lists = o.membership.disagreeing.join('; ');
   if (timerStartedAt(o, divergedTimer) === undefined)
     return wait('WaitingForAgreement', `Not all members answer the same membership list yet: ${lists}.`, {
-      next: 'The operator looks again in a moment.',
+      next: 'The operator checks again shortly.',
       ...lacksOneList,
     });
   return stalled('MembershipDiverged', `The members do not agree on who is a member: ${lists}.`, {

@@ -85,7 +85,7 @@ function beginRestore(o: Observed): RuleVerdict | undefined {
   const message =
     by.operation === undefined
       ? 'No member has data. The operator restores the last snapshot, as recovery.quorumLoss says.'
-      : `EtcdOperation ${by.operation} asks for a restore. The members serve until the new data is complete.`;
+      : `EtcdOperation ${by.operation} asks for a restore. The operator stops no member until the new data is complete.`;
   return act('RestoringSnapshot', message, [
     { kind: 'RecordRestore', restore: { ...by, ...authRequirementOf(o), bootstrap } },
   ]);
@@ -200,7 +200,7 @@ function hasRestoreSpecChanged(o: Observed, { bootstrap, needsAuth }: RestoreSta
 const inPlaceRestoreContext = ({ bootstrap, operation }: RestoreStatus): RestoreContext => ({
   record: bootstrap,
   impact: 'The data of the snapshot does not replace the old data yet',
-  next: 'The old members serve until the new data is complete.',
+  next: 'The operator stops no old member until the new data is complete.',
   correct:
     operation === undefined
       ? 'For another snapshot, create an EtcdOperation of type Restore.'
