@@ -157,7 +157,8 @@ function runOperator(replica: ProcessContext): RunningOperator {
   return {
     clusters,
     stuckReason: stuck,
-    notReadyReason: () => problem.words() ?? namespaces.unreadyReason() ?? firstOf((controller) => controller.denied()),
+    notReadyReason: () =>
+      problem.lastMessage() ?? namespaces.unreadyReason() ?? firstOf((controller) => controller.denied()),
     async stop() {
       await membership.stop();
       stopping.abort();
@@ -171,14 +172,14 @@ function runOperator(replica: ProcessContext): RunningOperator {
 /** Creates the set of namespace shards that this replica owns, and reports its changes to the log and the metrics. */
 function createOwnedShards({ log, metrics, kube }: ProcessContext): OwnedShards {
   const shards = new OwnedShards(monotonicClock);
-  let told = 0;
-  const tell = (): void => {
-    if (told !== shards.size()) log.info({ shares: shards.size(), of: shardCount }, 'shares of the namespaces');
-    told = shards.size();
-    metrics.shards(told);
+  let reported = 0;
+  const report = (): void => {
+    if (reported !== shards.size()) log.info({ shares: shards.size(), of: shardCount }, 'shares of the namespaces');
+    reported = shards.size();
+    metrics.shards(reported);
   };
   shards.listen({ opened: () => kube.catchUp() });
-  shards.listen({ opened: tell, left: tell });
+  shards.listen({ opened: report, left: report });
   return shards;
 }
 
@@ -262,15 +263,15 @@ function assertLeaseCoversWrite(mayWriteUntil: number): void {
 function leaseErrorTracker(log: Logger) {
   const lastsMs = 5_000;
   const isNews = createLogDeduplicator(monotonicClock);
-  let last: { readonly words: string; readonly at: number } | undefined;
+  let last: { readonly message: string; readonly at: number } | undefined;
   return {
     note(error: unknown): void {
-      const words = `the operator cannot read or write its Lease: ${String(error)}`;
-      last = { words, at: monotonicClock.now() };
-      if (isNews('lease', words)) log.warn(errorLogFields(error), 'lease');
+      const message = `the operator cannot read or write its Lease: ${String(error)}`;
+      last = { message, at: monotonicClock.now() };
+      if (isNews('lease', message)) log.warn(errorLogFields(error), 'lease');
     },
-    words: (): string | undefined =>
-      last === undefined || monotonicClock.now() - last.at > lastsMs ? undefined : last.words,
+    lastMessage: (): string | undefined =>
+      last === undefined || monotonicClock.now() - last.at > lastsMs ? undefined : last.message,
   };
 }
 

@@ -115,10 +115,10 @@ async function localEnvOf(local: Cluster, writerImage: string, keep: boolean): P
 /** The operator's Pods, Events and log, to show why it did not come up: the cluster is gone a moment later. */
 async function operatorDiagnostics(cluster: Cluster): Promise<string> {
   const namespace = ['--namespace', operatorNamespace];
-  const looks = [
+  const commands = [
     ['get', 'pods,events', ...namespace],
     ['logs', 'deployment/etcd-operator', '--tail=50', ...namespace],
   ];
-  const seen = looks.map((look) => cluster.kubectl(look).catch(String));
+  const seen = commands.map((args) => cluster.kubectl(args).catch(String));
   return (await Promise.all(seen)).join('\n');
 }

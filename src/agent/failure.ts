@@ -53,11 +53,11 @@ export function failureAnswer(error: unknown): AgentAnswer {
 /** The reason for an error, and a whole sentence for the status. */
 function reasonAndMessage(error: unknown): readonly [FailureReason, string] {
   if (error instanceof AgentError) return [error.reason, error.message];
-  const words = errorClause(error);
-  if (error instanceof StoreError) return [reasonByStoreCode[error.code], `The store cannot be used: ${words}.`];
+  const cause = errorClause(error);
+  if (error instanceof StoreError) return [reasonByStoreCode[error.code], `The store cannot be used: ${cause}.`];
   // Before the stream begins. Another member possibly can.
-  if (error instanceof EtcdError) return ['MemberChanged', `The member cannot give a snapshot: ${words}.`];
-  return ['SnapshotInterrupted', `The agent failed: ${words}.`];
+  if (error instanceof EtcdError) return ['MemberChanged', `The member cannot give a snapshot: ${cause}.`];
+  return ['SnapshotInterrupted', `The agent failed: ${cause}.`];
 }
 
 /** The failure reason to report for each error code of the backup store. */

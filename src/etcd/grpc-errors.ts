@@ -7,12 +7,12 @@ import { EtcdError, type EtcdCode, errorMessage } from '../errors.ts';
 export function toEtcdError(what: string, error: unknown): EtcdError {
   if (error instanceof EtcdError) return error;
   if (!isServiceError(error)) {
-    const words = errorMessage(error);
-    return new EtcdError(connectionFailureCode(words) ?? 'Unavailable', `${what}: ${words}`, { cause: error });
+    const message = errorMessage(error);
+    return new EtcdError(connectionFailureCode(message) ?? 'Unavailable', `${what}: ${message}`, { cause: error });
   }
-  const words = stabilizeMessage(unwrapGrpcDetails(error.details));
-  const code = codeOfMessage(words) ?? etcdCodeByGrpcStatus.get(error.code) ?? 'Refused';
-  return new EtcdError(code, `${what}: ${words.replace(openSSLErrorPattern, '$1')}`, { cause: error });
+  const message = stabilizeMessage(unwrapGrpcDetails(error.details));
+  const code = codeOfMessage(message) ?? etcdCodeByGrpcStatus.get(error.code) ?? 'Refused';
+  return new EtcdError(code, `${what}: ${message.replace(openSSLErrorPattern, '$1')}`, { cause: error });
 }
 
 /** OpenSSL puts its reason between numbers and the name of a source file. */

@@ -23,14 +23,14 @@ export async function fetchMemberMetrics(
   const wanted = { at, port: at.port ?? clientPort, path: '/version', identity };
   const version = fetchPage(wanted, milliseconds).then(parseClusterVersion, () => undefined);
   const page = await fetchPage({ at, port: at.metricsPort ?? metricsPort, path: '/metrics' }, milliseconds);
-  const { local, ...told } = parseMemberMetrics(page);
+  const { local, ...metrics } = parseMemberMetrics(page);
   if (at.memberID !== undefined && local !== undefined && local !== at.memberID) {
     const other = local.toString(16);
     const expected = at.memberID.toString(16);
     throw new EtcdError('WrongMember', `metrics at ${at.host}: member ${other} answers, but ${expected} was expected`);
   }
   const clusterVersion = await version;
-  return { ...told, ...(clusterVersion === undefined ? {} : { clusterVersion }) };
+  return { ...metrics, ...(clusterVersion === undefined ? {} : { clusterVersion }) };
 }
 
 /** Why a member answers no client, from its metrics. All other listeners hang during a defragmentation, and without a leader after the start. */

@@ -14,7 +14,7 @@ export function toEtcdStatus(answer: StatusResponse): EtcdStatus {
     raftAppliedIndex,
     dbSize,
     dbSizeInUse,
-    alarms: answer.errors.flatMap((words) => parseAlarm(words) ?? []),
+    alarms: answer.errors.flatMap((message) => parseAlarm(message) ?? []),
     // Before 3.6.6 etcd answers zero for its default quota.
     ...(answer.dbSizeQuota > 0n ? { dbSizeQuota: answer.dbSizeQuota } : {}),
     ...(answer.storageVersion === '' ? {} : { storageVersion: answer.storageVersion }),

@@ -40,7 +40,10 @@ const unreachableCodes =
 /** Classifies the error of a TLS probe: the member is unreachable, or TLS was refused. */
 function toProbeFailure(error: unknown): TLSProbeResult {
   if (isNativeError(error) && 'code' in error && unreachableCodes.test(String(error.code))) return { kind: 'Silent' };
-  const words = isNativeError(error) ? error.message : String(error);
+  const message = isNativeError(error) ? error.message : String(error);
   // OpenSSL puts its reason between numbers and the name of a source file.
-  return { kind: 'Refused', why: /SSL routines:[^:]*:([^:]+)/.exec(words)?.[1] ?? words.split(/[;\n]/, 1).join('') };
+  return {
+    kind: 'Refused',
+    why: /SSL routines:[^:]*:([^:]+)/.exec(message)?.[1] ?? message.split(/[;\n]/, 1).join(''),
+  };
 }

@@ -98,10 +98,10 @@ const heldBackBy = (answer: RuleAnswer): readonly string[] =>
 function formatAnswer(answer: RuleAnswer): string {
   if (answer === undefined) return 'has nothing to do';
   if (answer.kind === 'fault') return `has a FAULT: ${answer.message}`;
-  const says = `${verdictLabels[answer.kind]} ${answer.reason}: ${answer.message}`;
+  const summary = `${verdictLabels[answer.kind]} ${answer.reason}: ${answer.message}`;
   return answer.kind === 'act' || answer.lacks.length === 0
-    ? says
-    : `${says} Holds back ${formatHeldRules(answer.lacks)}.`;
+    ? summary
+    : `${summary} Holds back ${formatHeldRules(answer.lacks)}.`;
 }
 
 /** The verb that `explain` prints for each kind of rule verdict. */

@@ -33,8 +33,8 @@ export function explainFeeder({ standby }: Observed): readonly string[] {
 }
 
 /** One line of output for a fact, or none if it is undefined. */
-const optionalLine = <T>(fact: T | undefined, words: (fact: T) => string): string[] =>
-  fact === undefined ? [] : [words(fact)];
+const optionalLine = <T>(fact: T | undefined, format: (fact: T) => string): string[] =>
+  fact === undefined ? [] : [format(fact)];
 
 const formatFeederState = ({
   source,

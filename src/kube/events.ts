@@ -21,7 +21,7 @@ export interface EventContent {
 /** Writes Kubernetes Events in the background. It never throws, and no caller waits. */
 export interface EventRecorder {
   /** Queues the Event and returns. */
-  record(about: KubeObject, told: EventContent): void;
+  record(about: KubeObject, content: EventContent): void;
   /** Resolves when all queued Events, with their counts, were sent or given up. */
   flush(): Promise<void>;
 }
@@ -64,7 +64,7 @@ const reportingControllerName = 'etcdoperator.dev/etcd-operator';
 export function createEventRecorder(options: EventRecorderOptions): EventRecorder {
   const recorder = new QueuedEventRecorder(options);
   return {
-    record: (about, told) => recorder.record(about, told),
+    record: (about, content) => recorder.record(about, content),
     flush: () => recorder.flush(),
   };
 }
@@ -99,16 +99,16 @@ class QueuedEventRecorder {
     this.#options = options;
   }
 
-  record(about: KubeObject, told: EventContent): void {
+  record(about: KubeObject, content: EventContent): void {
     const { clock } = this.#options;
     this.#pruneExpired();
     const uid = about.metadata?.uid ?? '';
-    const key = JSON.stringify([uid, told.type, told.reason, told.message]);
+    const key = JSON.stringify([uid, content.type, content.reason, content.message]);
     const known = this.#series.get(key);
     if (known !== undefined) return this.#repeat(known);
-    if (!this.#takeToken(`${uid} ${told.type}`)) return;
+    if (!this.#takeToken(`${uid} ${content.type}`)) return;
     const time = this.#microTime();
-    const event = buildEvent(about, told, { time, instance: this.#options.instance });
+    const event = buildEvent(about, content, { time, instance: this.#options.instance });
     const first = { count: 1, lastAt: clock.now(), lastTime: time, writtenCount: 1 };
     const series: EventSeries = { event, ...first, name: undefined, cancelTimer: undefined };
     this.#series.set(key, series);

@@ -21,8 +21,8 @@ interface Cause {
 export function kubeErrorFromResponse(what: string, httpStatus: number, body: string): KubeError {
   const status = parseStatus(body);
   const message = status.message ?? body.trim().slice(0, 300);
-  const words = [message || `HTTP ${httpStatus}`, ...budgetCauses(status).map((cause) => cause.message ?? '')];
-  return new KubeError(codeOf(httpStatus, status), `${what}: ${words.join(' ')}`);
+  const parts = [message || `HTTP ${httpStatus}`, ...budgetCauses(status).map((cause) => cause.message ?? '')];
+  return new KubeError(codeOf(httpStatus, status), `${what}: ${parts.join(' ')}`);
 }
 
 /** Converts the object of an ERROR event in a watch: a Status, but with HTTP 200. */
@@ -75,7 +75,7 @@ const codeOverrides: Readonly<Record<number, (status: Status) => KubeCode | unde
   // Without a budget in the details, the server is overloaded.
   429: (status) => (budgetCauses(status).length > 0 ? 'DisruptionBudget' : undefined),
   504: ({ details }) => (details?.causes?.some(isResourceVersionTooLarge) === true ? 'NotCached' : undefined),
-  500: ({ message }) => (permanentErrorMessages.some((words) => message?.includes(words)) ? 'Invalid' : undefined),
+  500: ({ message }) => (permanentErrorMessages.some((text) => message?.includes(text)) ? 'Invalid' : undefined),
 };
 
 const isResourceVersionTooLarge = ({ reason }: Cause): boolean => reason === 'ResourceVersionTooLarge';

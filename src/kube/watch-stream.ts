@@ -55,9 +55,9 @@ export async function* readWatchEvents<T extends KubeObject>(
 }
 
 /** Passes a stream's chunks through, and calls `tell` for each. */
-async function* tapChunks(chunks: AsyncIterable<Uint8Array>, tell: () => void): AsyncGenerator<Uint8Array> {
+async function* tapChunks(chunks: AsyncIterable<Uint8Array>, onChunk: () => void): AsyncGenerator<Uint8Array> {
   for await (const chunk of chunks) {
-    tell();
+    onChunk();
     yield chunk;
   }
 }

@@ -43,7 +43,7 @@ const maxSilenceMs = 90_000;
 interface WatchState extends WatchTarget {
   open: boolean;
   /** Time of the last event, on the clock. */
-  heardAt: number | undefined;
+  lastActivityAt: number | undefined;
   broken: boolean;
   /** Where the next watch continues. Absent: at the start. */
   resourceVersion: string | undefined;
@@ -66,7 +66,7 @@ export class Watcher {
     this.#watches = options.watches.map((watched) => ({
       ...watched,
       open: false,
-      heardAt: undefined,
+      lastActivityAt: undefined,
       broken: false,
       resourceVersion: undefined,
       isListing: false,
@@ -85,8 +85,9 @@ export class Watcher {
   alive(): boolean {
     const since = this.#options.clock.now() - maxSilenceMs;
     return this.#watches.every(
-      ({ open, heardAt, optional, denied }) =>
-        (optional === true && denied !== undefined) || (open && heardAt !== undefined && heardAt >= since),
+      ({ open, lastActivityAt, optional, denied }) =>
+        (optional === true && denied !== undefined) ||
+        (open && lastActivityAt !== undefined && lastActivityAt >= since),
     );
   }
 
@@ -97,8 +98,8 @@ export class Watcher {
 
   /** When the watch of this kind that has been silent longest had its last event, on the clock. Undefined if one had none. */
   lastHeard(kind: Kind<KubeObject>): number | undefined {
-    const heard = this.#watches.filter((watch) => watch.kind === kind).map(({ heardAt }) => heardAt);
-    return heard.reduce((a, b) => (a === undefined || b === undefined ? undefined : Math.min(a, b)));
+    const times = this.#watches.filter((watch) => watch.kind === kind).map(({ lastActivityAt }) => lastActivityAt);
+    return times.reduce((a, b) => (a === undefined || b === undefined ? undefined : Math.min(a, b)));
   }
 
   async #keepOpen(watch: WatchState, signal: AbortSignal): Promise<void> {
@@ -138,7 +139,7 @@ export class Watcher {
     const { kind, scope, resourceVersion } = watch;
     const from = resourceVersion === undefined ? {} : { resourceVersion };
     for await (const event of this.#options.kube.watch(kind, { ...scope, ...from, signal })) {
-      watch.heardAt = this.#options.clock.now();
+      watch.lastActivityAt = this.#options.clock.now();
       this.#handleEvent(watch, event);
     }
   }

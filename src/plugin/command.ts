@@ -14,7 +14,7 @@ export interface Command {
   readonly usage: string;
   readonly does: string;
   /** The minimum and maximum number of positional arguments. */
-  readonly words: readonly [number, number];
+  readonly argCount: readonly [number, number];
   readonly options?: Readonly<Record<string, CommandOption>>;
   /** Resolves to the exit code. Default: 0. */
   readonly run: (call: Invocation) => Promise<number | void>;
@@ -29,7 +29,7 @@ export interface CommandOption extends ParseArgsOptionDescriptor {
 export interface Invocation {
   readonly kubectl: Kubectl;
   /** The positional arguments after the name of the command. */
-  readonly words: readonly string[];
+  readonly args: readonly string[];
   readonly options: ReturnType<typeof parseArgs>['values'];
   /** Writes to standard output, and escapes control characters. Line breaks stay: untrusted text goes through `printableLines` first. */
   readonly say: (text: string) => void;
@@ -45,7 +45,7 @@ export const clusterResource = `${etcdClusters.plural}.${group}`;
 export const userResource = `${etcdUsers.plural}.${group}`;
 
 /** Gets the cluster that the first argument names. */
-export async function getNamedCluster({ kubectl, words: [word = ''] }: Invocation): Promise<EtcdCluster> {
+export async function getNamedCluster({ kubectl, args: [word = ''] }: Invocation): Promise<EtcdCluster> {
   const name = nameArgument(word);
   const found = await kubectl.read(['get', clusterResource, name, '--ignore-not-found', '--output=json']);
   if (found !== '') return JSON.parse(found);
@@ -59,7 +59,7 @@ export async function getNamedCluster({ kubectl, words: [word = ''] }: Invocatio
 
 /** Gets the named cluster, or without an argument the only cluster of the namespace. */
 export async function namedOrOnlyCluster(call: Invocation): Promise<EtcdCluster> {
-  if (call.words.length > 0) return getNamedCluster(call);
+  if (call.args.length > 0) return getNamedCluster(call);
   const { items } = await call.kubectl.json<{ items: readonly EtcdCluster[] }>(['get', clusterResource]);
   const [only, other] = items;
   if (only === undefined)

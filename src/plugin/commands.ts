@@ -44,7 +44,7 @@ import { operatorAbsentMessage } from './status-screen.ts';
 const ctlCommand: Command = {
   usage: 'NAME -- ARGUMENTS',
   does: 'Runs etcdctl in a healthy member, with the right certificates',
-  words: [2, Infinity],
+  argCount: [2, Infinity],
   async run(call) {
     const cluster = await getNamedCluster(call);
     const member = bestMember(cluster, await runningPodNames(call, cluster));
@@ -60,7 +60,7 @@ const ctlCommand: Command = {
       nameArgument(member.name),
       '--container=etcd',
     ];
-    return call.kubectl.attach([...exec, '--', 'etcdctl', ...call.words.slice(1)]);
+    return call.kubectl.attach([...exec, '--', 'etcdctl', ...call.args.slice(1)]);
   },
 };
 
@@ -87,7 +87,7 @@ const rankOf = ({ leader, healthy, role }: MemberStatus): number =>
 const explainCommand: Command = {
   usage: 'NAME',
   does: 'Shows what the operator sees, and what each rule says about that',
-  words: [1, 1],
+  argCount: [1, 1],
   run: async (call) =>
     call.say(await fetchDebugPage(call.kubectl, '/explain', clusterDisplayKey(await getNamedCluster(call)))),
 };
@@ -96,8 +96,8 @@ const explainCommand: Command = {
 const planCommand: Command = {
   usage: 'FILE',
   does: 'Shows what a changed EtcdCluster would do. Applies nothing',
-  words: [1, 1],
-  async run({ kubectl, words: [file = ''], say }) {
+  argCount: [1, 1],
+  async run({ kubectl, args: [file = ''], say }) {
     for (const cluster of await clustersInFile(kubectl, file)) say(await explainPlannedEdit(kubectl, cluster));
   },
 };
@@ -112,7 +112,7 @@ async function explainPlannedEdit(kubectl: Kubectl, cluster: EtcdCluster): Promi
 const pauseCommand: Command = {
   usage: 'NAME',
   does: 'Stops all changes and repairs by the operator. The members keep running',
-  words: [1, 1],
+  argCount: [1, 1],
   async run(call) {
     const cluster = await annotate(call, `${annotations.paused}=true`);
     call.say(
@@ -124,7 +124,7 @@ const pauseCommand: Command = {
 const resumeCommand: Command = {
   usage: 'NAME',
   does: 'Ends a pause',
-  words: [1, 1],
+  argCount: [1, 1],
   async run(call) {
     const cluster = await annotate(call, `${annotations.paused}-`);
     if (!cluster.spec.paused) return call.say(`${clusterDisplayKey(cluster)} is no longer paused.\n`);
@@ -134,7 +134,7 @@ const resumeCommand: Command = {
 };
 
 /** Runs `kubectl annotate` on the named EtcdCluster, and returns the updated object. */
-const annotate = ({ kubectl, words: [name = ''] }: Invocation, annotation: string): Promise<EtcdCluster> =>
+const annotate = ({ kubectl, args: [name = ''] }: Invocation, annotation: string): Promise<EtcdCluster> =>
   kubectl.json(['annotate', '--overwrite', clusterResource, nameArgument(name), annotation]);
 
 /** Wraps a command that gives work to the operator, so that it says if no operator is there to do it. */

@@ -25,10 +25,10 @@ const headings = {
 /** The preview or the result of a key restore as text, with the keys grouped by what happens to them. */
 export function outcomeScreen(outcome: KeyRestoreOutcome, asked: KeySelection, kind: keyof typeof headings): string {
   const { missing, changed, leaseEnded, writtenSince, tooLarge, unchanged, added, warning } = outcome;
-  const words = headings[kind];
+  const heading = headings[kind];
   const lines = [
-    ...groupLines(words.missing, missing),
-    ...groupLines(asked.overwrite === true ? words.setBack : 'Another value now, kept without --overwrite', changed),
+    ...groupLines(heading.missing, missing),
+    ...groupLines(asked.overwrite === true ? heading.setBack : 'Another value now, kept without --overwrite', changed),
     ...groupLines('Written or deleted since the preview, left alone', writtenSince),
     ...groupLines('Left out, because the lease has ended', leaseEnded),
     ...groupLines('Left out, because etcd.maxRequestSize is too small', tooLarge),

@@ -3,8 +3,8 @@ import { tryParseJSON } from '../values/json.ts';
 import { isRecord } from '../values/same.ts';
 
 /** Formats a state line, with only what changes when something happens. Undefined for another line, such as that of a crash. */
-export function formatRecorderLogLine(said: string): string | undefined {
-  const line = tryParseJSON(said);
+export function formatRecorderLogLine(content: string): string | undefined {
+  const line = tryParseJSON(content);
   const state = isRecord(line) ? line['history'] : undefined;
   if (!isRecord(state)) return undefined;
   const { trouble, interruptions } = state;

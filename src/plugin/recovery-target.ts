@@ -43,8 +43,8 @@ export function parseRecoveryTarget(typed: string, clock: LocalClock): ParsedRec
 }
 
 /** Throws a CliError if the shell has split an unquoted `--at 3:15 pm`: the time would be another one, and `pm` the name of a new cluster. */
-export function rejectUnquotedTime(at: string, words: readonly string[], clock: LocalClock): void {
-  const joined = words.map((_, first) => [at, ...words.slice(first)].join(' '));
+export function rejectUnquotedTime(at: string, args: readonly string[], clock: LocalClock): void {
+  const joined = args.map((_, first) => [at, ...args.slice(first)].join(' '));
   // The name of a cluster can look like that of a zone, which changes nothing behind an offset.
   const isTimeOfDay = (text: string): boolean =>
     dateTimeRegex.test(text) && dateTimeRegex.exec(text)?.groups?.['label'] === undefined;

@@ -20,14 +20,24 @@ export async function runPlugin(
     say(helpOrVersionText(name));
     return 0;
   }
-  const { values, positionals: words } = parseCommandLine(name, command, rest);
+  const { values, positionals } = parseCommandLine(name, command, rest);
   if (values['help'] === true) {
     say(commandHelp(name, command));
     return 0;
   }
-  const [least, most] = command.words;
-  if (words.length < least || words.length > most) throw new CliError(commandHelp(name, command).trimEnd().split('\n'));
-  return (await command.run({ kubectl: kubectlWith(values), words, options: values, say, warn: writeError, ask })) ?? 0;
+  const [least, most] = command.argCount;
+  if (positionals.length < least || positionals.length > most)
+    throw new CliError(commandHelp(name, command).trimEnd().split('\n'));
+  return (
+    (await command.run({
+      kubectl: kubectlWith(values),
+      args: positionals,
+      options: values,
+      say,
+      warn: writeError,
+      ask,
+    })) ?? 0
+  );
 }
 
 /** The output for a first argument that is no command. Throws a CliError unless it asks for help or the version. */

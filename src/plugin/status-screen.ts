@@ -155,8 +155,8 @@ function summaryLine({ phase, size = 0, ...status }: EtcdClusterStatus, now: num
 }
 
 /** The formatted value as a list of one. Empty if the value is undefined. */
-const optionalText = <T>(value: T | undefined, inWords: (value: T) => string): readonly string[] =>
-  value === undefined ? [] : [inWords(value)];
+const optionalText = <T>(value: T | undefined, format: (value: T) => string): readonly string[] =>
+  value === undefined ? [] : [format(value)];
 
 /** The message that no operator works in the namespace. Undefined while one does, and if the user is not allowed to know. */
 export function operatorAbsentMessage({ now, operator }: ScreenContext): string | undefined {
@@ -207,10 +207,10 @@ function userActionsOf(cluster: EtcdCluster): readonly string[] {
   const all = [plan, ...(plan?.also ?? [])].flatMap(
     (each) => pluginActionFor(cluster, each?.reason) ?? each?.action ?? [],
   );
-  const said = all.filter((text, index) => !all.slice(0, index).some((earlier) => earlier.startsWith(text)));
-  const isSilent = said.length === 0 && plan?.kind === 'Stalled';
+  const distinct = all.filter((text, index) => !all.slice(0, index).some((earlier) => earlier.startsWith(text)));
+  const isSilent = distinct.length === 0 && plan?.kind === 'Stalled';
   return [
-    ...(isSilent && isReason(plan.reason) ? [reasons[plan.reason].action] : said),
+    ...(isSilent && isReason(plan.reason) ? [reasons[plan.reason].action] : distinct),
     ...nextMigrationActions(cluster),
   ];
 }

@@ -30,15 +30,15 @@ export async function pollUntilEnd<T extends KubeObject>(
   object: T,
   stateOf: (current: T) => WorkState,
 ): Promise<T> {
-  let told: readonly string[] = [];
+  let printed: readonly string[] = [];
   for (let polls = 0; ; polls += 1) {
     await delay(exponentialDelayMs({ firstMs: 100, maxMs: 1_000 }, polls));
     const current = await readAgain(call, resource, object);
     const state = stateOf(current);
     if (state.hasEnded) return current;
     const lines = progressLines(state, polls);
-    for (const line of lines) if (!told.includes(line)) call.say(printableLines([line]));
-    told = lines;
+    for (const line of lines) if (!printed.includes(line)) call.say(printableLines([line]));
+    printed = lines;
   }
 }
 

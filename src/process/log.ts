@@ -18,12 +18,12 @@ const repeatIntervalMs = 60_000;
 
 /** Returns whether to log an error that recurs every few seconds: true for the first, for each new text of this kind, and again after a minute. */
 export function createLogDeduplicator(clock: Clock): (kind: string, text: string) => boolean {
-  const said = new Map<string, { readonly words: string; readonly at: number }>();
-  return (kind, words) => {
-    const last = said.get(kind);
+  const lastLogged = new Map<string, { readonly message: string; readonly at: number }>();
+  return (kind, message) => {
+    const last = lastLogged.get(kind);
     const now = clock.now();
-    if (last?.words === words && now - last.at < repeatIntervalMs) return false;
-    said.set(kind, { words, at: now });
+    if (last?.message === message && now - last.at < repeatIntervalMs) return false;
+    lastLogged.set(kind, { message, at: now });
     return true;
   };
 }

@@ -48,7 +48,7 @@ export const azureTokenFailure = (error: TokenError): StoreFailure =>
 /** The failure for an Azure login service that cannot be reached, or does not know the tenant. */
 const unknownTenantFailure: StoreFailure = {
   code: 'Unreachable',
-  words: 'Azure gives no token: its login service cannot be reached, or does not know the tenant',
+  details: 'Azure gives no token: its login service cannot be reached, or does not know the tenant',
   advice: 'Check HTTPS_PROXY and AZURE_TENANT_ID',
 };
 
@@ -59,8 +59,8 @@ function classifyTokenRequestError(error: TokenError): StoreFailure {
   );
   const isSilent = error.cause === undefined || errorCode === 'network_error';
   const described = /Description: (.*?)(?: - Correlation ID|$)/m.exec(errorMessage ?? '')?.[1];
-  const words = `Azure gives no token: ${isSilent ? 'no answer' : (described ?? error.message)}`;
+  const message = `Azure gives no token: ${isSilent ? 'no answer' : (described ?? error.message)}`;
   const code = isSilent || (status !== undefined && isTransientStatus(status)) ? 'Unreachable' : 'Refused';
   const advice = 'Set the label azure.workload.identity/use, AZURE_CLIENT_ID or `credentialsSecret`';
-  return hasWorkloadIdentity() ? { code, words } : { code, words, advice };
+  return hasWorkloadIdentity() ? { code, details: message } : { code, details: message, advice };
 }

@@ -193,7 +193,7 @@ function credentialsFromSasToken(token: URLSearchParams, secret: string): AzureC
     refineFailure(failure) {
       const flaw = failure.status === 403 ? sasTokenProblem(token, Date.now()) : undefined;
       if (flaw === undefined) return advise(failure);
-      return { code: 'Refused', words: `The sasToken in the Secret ${secret} ${flaw}` };
+      return { code: 'Refused', details: `The sasToken in the Secret ${secret} ${flaw}` };
     },
   };
 }

@@ -12,7 +12,7 @@ export interface StoreFailure {
   /** Set if the code is known without a status, such as for a full disk. */
   readonly code?: StoreCode | undefined;
   /** Replaces the message of the error. */
-  readonly words?: string | undefined;
+  readonly details?: string | undefined;
   /** A short sentence that names the field to check. It is never truncated. */
   readonly advice?: string | undefined;
 }
@@ -28,8 +28,8 @@ export function toStoreError(error: unknown, { failureOf, secrets }: ErrorClassi
   if (error instanceof StoreError) return error;
   const own = failureOf(error);
   const failure = classifyProxyError(error, own) ?? own;
-  const words = formatFailure(error, failure, [...secrets, ...proxyPasswords()]);
-  return new StoreError(storeCodeOf(failure, missing), words, { cause: error });
+  const message = formatFailure(error, failure, [...secrets, ...proxyPasswords()]);
+  return new StoreError(storeCodeOf(failure, missing), message, { cause: error });
 }
 
 /** Error names of stores whose HTTP status would give the wrong code. Only `Unreachable` is retried at once. */
@@ -147,11 +147,11 @@ function classifyProxyError(error: unknown, { status }: StoreFailure): StoreFail
   const advice = 'Check HTTPS_PROXY, HTTP_PROXY and NO_PROXY in `backup.agent.env`';
   const tunnel = causes.find(({ code }) => code === 'ERR_PROXY_TUNNEL');
   const answer = (tunnel && proxyTunnelStatus(tunnel)) ?? status;
-  if (answer === 407) return { status: answer, words: 'The proxy wants another user or password', advice };
+  if (answer === 407) return { status: answer, details: 'The proxy wants another user or password', advice };
   if (answer === 413)
-    return { status, words: 'Too large', advice: 'Allow larger requests in the proxy or Ingress of the store' };
+    return { status, details: 'Too large', advice: 'Allow larger requests in the proxy or Ingress of the store' };
   // The message of this error has the URL of the proxy, with its password.
-  if (tunnel !== undefined) return { status: answer, words: 'The proxy does not connect to the store', advice };
+  if (tunnel !== undefined) return { status: answer, details: 'The proxy does not connect to the store', advice };
   return causes.some((cause) => isProxyError(cause)) ? { advice } : undefined;
 }
 
@@ -171,7 +171,7 @@ const openSSLErrorPattern = /\S+:error:\w+:SSL routines:[^:]*:([^:]*).*/;
 /** The one-line message for a store failure, with URLs and secrets redacted, truncated, and followed by its advice. */
 function formatFailure(
   error: unknown,
-  { status, name, words: own, advice }: StoreFailure,
+  { status, name, details: own, advice }: StoreFailure,
   secrets: readonly string[],
 ): string {
   const hide = (text: string, secret: string): string => (secret === '' ? text : text.replaceAll(secret, '…'));
@@ -179,10 +179,14 @@ function formatFailure(
     .reduce(hide, (own ?? clientErrorMessage(error)).replace(urlPattern, 'the store'))
     .trim()
     .split('\n');
-  const words = line.replace(nodeAdvicePattern, '').replace(openSSLErrorPattern, '$1').replace(queryPattern, '').trim();
+  const details = line
+    .replace(nodeAdvicePattern, '')
+    .replace(openSSLErrorPattern, '$1')
+    .replace(queryPattern, '')
+    .trim();
   const code = name ?? (status === undefined ? undefined : `HTTP ${status}`);
   const whole =
-    code === undefined || words.includes(code) ? words : [code, words].filter((part) => part !== '').join(': ');
+    code === undefined || details.includes(code) ? details : [code, details].filter((part) => part !== '').join(': ');
   if (advice === undefined) return truncate(whole, maxMessageLength);
   return `${truncate(`${whole.replace(/[\s.:]+$/, '')}.`, maxMessageLength - advice.length - 1)} ${advice}`;
 }

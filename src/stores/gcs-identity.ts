@@ -58,12 +58,12 @@ export function authHeadersProvider(
 /** Classifies a failure to get a Google token. */
 export function gcsTokenFailure({ message, cause }: TokenError, secret: string | undefined): StoreFailure {
   if (message.startsWith('Could not load the default credentials'))
-    return { code: 'Refused', words: 'The Pod has no cloud identity, and the destination has no credentialsSecret' };
+    return { code: 'Refused', details: 'The Pod has no cloud identity, and the destination has no credentialsSecret' };
   const { status, config }: { status?: number; config?: unknown } = Object(cause);
   // Only errors of requests have a `config`. The others are of a key that can't be used.
   const isUnreachable = status === undefined ? cause === undefined || config !== undefined : isTransientStatus(status);
-  const words = `Google gives no token: ${message.replace(/^.*Could not refresh access token: /, '')}`;
-  if (isUnreachable) return { code: 'Unreachable', words };
+  const details = `Google gives no token: ${message.replace(/^.*Could not refresh access token: /, '')}`;
+  if (isUnreachable) return { code: 'Unreachable', details };
   const advice = secret === undefined ? 'Check `backup.agent.serviceAccountName`' : 'Check `gcs.credentialsSecret`';
-  return { code: 'Refused', words, advice };
+  return { code: 'Refused', details, advice };
 }

@@ -116,8 +116,8 @@ function classifyGcsError(error: unknown): StoreFailure {
   const { status, reason, message }: { status?: number; reason?: string; message?: string } = Object(error);
   if (status === undefined) return {};
   // Drops the object's name from the message: with it, there is no room for the expiry date of a retention policy.
-  const words = message
+  const details = message
     ?.replace(/^Object '[^']*' is/, 'The object is')
     .replace(' and cannot be deleted or overwritten', '');
-  return { status, name: reason, words };
+  return { status, name: reason, details };
 }

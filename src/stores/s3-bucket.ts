@@ -70,9 +70,9 @@ export async function connectToBucket(
   });
   /** Adopts the bucket's region if the error names it. True if that, or a corrected clock skew, makes a retry worthwhile. */
   function learnsFrom(error: unknown): boolean {
-    const { region: told, hasSetClock } = parseS3Error(error);
-    if (told === undefined || details.region !== undefined) return hasSetClock;
-    region = told;
+    const { region: bucketRegion, hasSetClock } = parseS3Error(error);
+    if (bucketRegion === undefined || details.region !== undefined) return hasSetClock;
+    region = bucketRegion;
     return true;
   }
   return {

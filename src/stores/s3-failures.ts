@@ -97,10 +97,15 @@ export function classifyS3Error(error: unknown, details: S3Destination): StoreFa
     return { status, name, advice };
   }
   // Shortens the message: AWS names the missing permission between two long ARNs.
-  const words = clientErrorMessage(error)
+  const text = clientErrorMessage(error)
     .replace(/^User: \S+/, 'The user')
     .replace(/ on resource: \S+/, '');
-  return { status, name, words, advice: name === 'AccessDenied' ? permissionAdvice(error) : adviceByName.get(name) };
+  return {
+    status,
+    name,
+    details: text,
+    advice: name === 'AccessDenied' ? permissionAdvice(error) : adviceByName.get(name),
+  };
 }
 
 /** Records the command's class on its error, because most stores do not say which permission is missing. */
@@ -133,11 +138,11 @@ function classifyIdentityError(error: unknown): StoreFailure {
 
 /** Classifies a response that is not an S3 error. The library only says that it is no XML. */
 function classifyNonS3Response(error: unknown, status: number, { endpoint }: S3Destination): StoreFailure {
-  if (status < 300) return { status, words: `The answer broke off: ${clientErrorMessage(error)}` };
-  const words = 'The answer is not one of S3';
-  if (status >= 500) return { status, words };
+  if (status < 300) return { status, details: `The answer broke off: ${clientErrorMessage(error)}` };
+  const details = 'The answer is not one of S3';
+  if (status >= 500) return { status, details };
   const isPlain = endpoint?.startsWith('http:') === true && status <= 400;
-  return { status, words, advice: isPlain ? schemeAdvice : addressAdvice };
+  return { status, details, advice: isPlain ? schemeAdvice : addressAdvice };
 }
 
 /** The advice in an error message when something other than S3 answers. */

@@ -139,9 +139,9 @@ function classifyFileError(error: unknown): StoreFailure {
   const name = fileErrorCode(error);
   const { path, syscall }: { path?: string; syscall?: string } = Object(error);
   if (name === 'EACCES' && path !== undefined) return permissionFailure(syscall === 'unlink' ? dirname(path) : path);
-  const words = fileErrorMessage(error);
-  if (name === 'ENOENT') return { words, status: 404 };
-  return { words, code: storeCodeByFileError[name] ?? (unsupportedCodes.includes(name) ? 'Refused' : 'Unreachable') };
+  const details = fileErrorMessage(error);
+  if (name === 'ENOENT') return { details, status: 404 };
+  return { details, code: storeCodeByFileError[name] ?? (unsupportedCodes.includes(name) ? 'Refused' : 'Unreachable') };
 }
 
 /** The store code for each error that a retry does not fix. All others are faults of the volume, such as EIO and ESTALE. */
@@ -161,9 +161,9 @@ function permissionFailure(path: string): StoreFailure {
   const found = statNearestAncestor(path);
   const agent = `user ${process.geteuid?.()} in group ${process.getegid?.()}`;
   const owner = `owner ${found.uid}:${found.gid} and mode ${(found.mode & 0o777).toString(8)}`;
-  const words = `The agent is ${agent}, but a ${found.isFile() ? 'file' : 'folder'} has ${owner}`;
+  const details = `The agent is ${agent}, but a ${found.isFile() ? 'file' : 'folder'} has ${owner}`;
   const advice = found.isFile() ? 'Change its owner or mode' : '`pod.securityContext` sets user and groups';
-  return { name: 'EACCES', code: 'Refused', words, advice };
+  return { name: 'EACCES', code: 'Refused', details, advice };
 }
 
 /** The stats of the deepest file or folder on this path that the agent can see. That is the one that denies access. */

@@ -2,9 +2,9 @@
 import { escapeSequence } from './printable.ts';
 
 /** Joins items as `a, b and c`. */
-export function formatList(words: readonly string[]): string {
-  if (words.length < 2) return words.join('');
-  return `${words.slice(0, -1).join(', ')} and ${words.at(-1) ?? ''}`;
+export function formatList(items: readonly string[]): string {
+  if (items.length < 2) return items.join('');
+  return `${items.slice(0, -1).join(', ')} and ${items.at(-1) ?? ''}`;
 }
 
 /** The first names, and the number of others: `a, b, c and 2 more`. */

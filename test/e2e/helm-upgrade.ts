@@ -26,13 +26,13 @@ import { expectServedThroughout, createClusterWithWriter } from '../support/e2e/
 import { expectStays, until } from '../support/e2e/wait.ts';
 import { changeVersion, v37 } from '../support/e2e/version-changes.ts';
 
-interface Way {
+interface Variant {
   readonly recreate: boolean;
   /** `crds.enabled` of the chart. */
   readonly crds: boolean;
 }
 
-const ways: Readonly<Record<string, Way>> = {
+const variants: Readonly<Record<string, Variant>> = {
   'helm-upgrade': { recreate: false, crds: true },
   'helm-upgrade-old-crds': { recreate: false, crds: false },
   'helm-upgrade-old-crds-recreate': { recreate: true, crds: false },
@@ -52,18 +52,22 @@ const common = {
 } as const;
 
 export const helmUpgrades: readonly Scenario[] = [
-  ...Object.entries(ways).map(([name, way]) => ({ ...common, name, run: (run: ScenarioRun) => upgrade(run, way) })),
+  ...Object.entries(variants).map(([name, variant]) => ({
+    ...common,
+    name,
+    run: (run: ScenarioRun) => upgrade(run, variant),
+  })),
   { ...common, name: 'helm-upgrade-unread-crds', builds: ['helm', 'etcd-3.7'], run: upgradeOnUnreadCRDs },
 ];
 
-async function upgrade(run: ScenarioRun, way: Way): Promise<void> {
-  await installEarlier(run, way);
+async function upgrade(run: ScenarioRun, variant: Variant): Promise<void> {
+  await installEarlier(run, variant);
   const { writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });
   const old = await operatorPodNames(run);
 
   await helmUpgrade(run);
-  if (!way.crds) {
-    await waitsForCRDs(run, old, way);
+  if (!variant.crds) {
+    await waitsForCRDs(run, old, variant);
     await run.kubectl(['apply', '--server-side', '--force-conflicts', '-k', join(checkout, 'manifests/crd')]);
     run.logProgress('applied the CRDs');
   }
@@ -100,7 +104,7 @@ async function newOperatorLeads(run: ScenarioRun, old: readonly string[]): Promi
 }
 
 /** The new replica names the command and leaves the Lease alone. With Recreate, no old replica is left to hold it. */
-async function waitsForCRDs(run: ScenarioRun, old: readonly string[], { recreate }: Way): Promise<void> {
+async function waitsForCRDs(run: ScenarioRun, old: readonly string[], { recreate }: Variant): Promise<void> {
   const waiting = await until('a new replica to name the command in its log', async () => {
     const name = (await operatorPodNames(run)).find((each) => !old.includes(each));
     if (name === undefined) return { seen: 'no new replica' };
@@ -119,7 +123,11 @@ async function waitsForCRDs(run: ScenarioRun, old: readonly string[], { recreate
 }
 
 /** Replaces the operator that kubectl has installed, until the end of the scenario. */
-async function installEarlier(run: ScenarioRun, { recreate, crds }: Way, ...more: readonly string[]): Promise<void> {
+async function installEarlier(
+  run: ScenarioRun,
+  { recreate, crds }: Variant,
+  ...more: readonly string[]
+): Promise<void> {
   const { local } = run;
   assertInvariant(local !== undefined, 'the nodes are not ours');
   const earlier = await prepareEarlierRelease((line) => run.logProgress(line));

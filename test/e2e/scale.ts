@@ -15,7 +15,7 @@ const again: Scenario = {
   builds: ['etcd-3.4'],
   lane: 'calm',
   // 3.4 is the one that goes by other rules.
-  run: (run) => runResizeSequence(run, 'etcd', { sizes: [3, 5, 3, 5], wish: { version: '3.4.31' } }),
+  run: (run) => runResizeSequence(run, 'etcd', { sizes: [3, 5, 3, 5], spec: { version: '3.4.31' } }),
 };
 
 export const scale: readonly Scenario[] = [fromOne, again];

@@ -31,14 +31,14 @@ interface VerdictValues {
 export interface RuleCase extends VerdictValues {
   readonly given: Observed;
   /** Absent if the rule has nothing to do. */
-  readonly says?: VerdictSummary;
+  readonly expected?: VerdictSummary;
   /** Only words tell the cause from others with the same reason, so test/fixtures/words shows them. */
   readonly printed?: true;
 }
 
 export function testRuleTable(rule: Rule, cases: Readonly<Record<string, RuleCase>>): void {
-  test.each(Object.entries(cases))('%s', (_, { given, says, printed, ...values }) => {
-    expect(summarizeVerdict(rule, given)).toEqual(says);
+  test.each(Object.entries(cases))('%s', (_, { given, expected, printed, ...values }) => {
+    expect(summarizeVerdict(rule, given)).toEqual(expected);
     expect(valuesOf(rule, given, values)).toMatchObject(values);
     expect(lintMessages(rule.decide(given))).toEqual([]);
     if (printed) expect(textOf(rule.decide(given))).toMatchSnapshot();

@@ -32,11 +32,11 @@ export const textOf = ({ message, next, action }: Messages = {}): string =>
 
 const command = /`((?:kubectl|etcdctl|echo|helm) [^`]+)`/g;
 
-export const commandsIn = (words?: Messages): readonly string[] =>
-  [...textOf(words).matchAll(command)].map(([, text = '']) => text);
+export const commandsIn = (messages?: Messages): readonly string[] =>
+  [...textOf(messages).matchAll(command)].map(([, text = '']) => text);
 
 /** The member names mentioned outside of commands, sorted. */
-export function membersIn(words?: Messages): readonly string[] {
-  const prose = textOf(words).replaceAll(command, '');
+export function membersIn(messages?: Messages): readonly string[] {
+  const prose = textOf(messages).replaceAll(command, '');
   return [...new Set(prose.match(/\bshop-[a-z0-9]{5}\b(?!-)/g))].sort();
 }

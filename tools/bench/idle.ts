@@ -43,7 +43,7 @@ async function measureCosts(env: TestEnv, title: string, report: (line: string) 
   report(`${title}: waiting until all is calm, then measuring`);
   await sleep(settleMs);
   const seen = [await scrapeReplicas(env)];
-  for (let look = 0; look < sampleCount; look++) {
+  for (let index = 0; index < sampleCount; index++) {
     await sleep((minutes * 60_000) / sampleCount);
     seen.push(await scrapeReplicas(env));
   }

@@ -17,11 +17,11 @@ export const kubernetesVersions = [...versions.prebuilt.kubernetes, versions.kub
 export const availableKubernetes = (prebuilt) => (prebuilt ? kubernetesVersions : [versions.kubernetes]);
 
 /** The version that ETCD_OPERATOR_KUBERNETES names, or the newest that takes the least time to get. */
-export function chosenKubernetes(wish = process.env['ETCD_OPERATOR_KUBERNETES'] ?? '', prebuilt = hasPrebuilt()) {
-  if (wish === '') return (prebuilt ? versions.prebuilt.kubernetes.at(-1) : undefined) ?? versions.kubernetes;
+export function chosenKubernetes(wanted = process.env['ETCD_OPERATOR_KUBERNETES'] ?? '', prebuilt = hasPrebuilt()) {
+  if (wanted === '') return (prebuilt ? versions.prebuilt.kubernetes.at(-1) : undefined) ?? versions.kubernetes;
   const available = availableKubernetes(prebuilt);
-  const found = available.find((version) => [version, minorOf(version)].includes(wish.replace(/^v/, '')));
+  const found = available.find((version) => [version, minorOf(version)].includes(wanted.replace(/^v/, '')));
   if (found !== undefined) return found;
   const more = prebuilt ? '' : '. Older versions need micromamba, on Linux with x86-64';
-  throw new Refusal(`ETCD_OPERATOR_KUBERNETES is ${wish}: choose ${available.map(minorOf).join(', ')}${more}`);
+  throw new Refusal(`ETCD_OPERATOR_KUBERNETES is ${wanted}: choose ${available.map(minorOf).join(', ')}${more}`);
 }

@@ -14,7 +14,7 @@ export type Invocation =
       readonly kind: 'wordy';
       readonly command: CommandWithArgs;
       readonly name: string;
-      readonly words: readonly string[];
+      readonly args: readonly string[];
     };
 
 /** Parses the command line. `--name` and `--help` are ours up to the first argument that belongs to kubectl or to the command to run. */
@@ -49,7 +49,7 @@ function invocationOf(word: string, name: string, words: readonly string[]): Inv
     return { kind: 'mistake', message: `${word} takes no further words: ${words.join(' ')}` };
   }
   if (wordyCommand !== undefined) {
-    if (words.length > 0) return { kind: 'wordy', command: wordyCommand, name, words };
+    if (words.length > 0) return { kind: 'wordy', command: wordyCommand, name, args: words };
     return { kind: 'mistake', message: `${word} of what? See --help` };
   }
   const what = word === '' ? 'a command is missing' : `there is no command "${word}"`;

@@ -22,7 +22,7 @@ export async function clusterCommand(argv: readonly string[]): Promise<number> {
     case 'plain':
       return commandsWithoutArgs[invocation.command](invocation.name);
     default:
-      return commandsWithArgs[invocation.command](await attachCluster(invocation.name), invocation.words);
+      return commandsWithArgs[invocation.command](await attachCluster(invocation.name), invocation.args);
   }
 }
 
@@ -55,8 +55,8 @@ async function status(name: string): Promise<number> {
 }
 
 /** Loads images on every node. Each argument is an image of ours, which is built if missing, or the path of an archive. */
-async function load(cluster: Cluster, words: readonly string[]): Promise<number> {
-  for (const word of words) {
+async function load(cluster: Cluster, images: readonly string[]): Promise<number> {
+  for (const word of images) {
     const ours = imageNames.find((name) => name === word);
     const image = ours === undefined ? undefined : await ensureImage(ours, (line) => console.log(line));
     await cluster.loadImage(image?.archive ?? resolve(word));

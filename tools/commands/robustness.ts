@@ -21,6 +21,6 @@ async function runAll(schedules: readonly Schedule[]): Promise<void> {
   const builds = scenarios[0]?.builds ?? [];
   await ensureBinaries(builds, console.log);
   const result = await runE2e({}, { scenarios, builds }, console.log);
-  console.log(`${result.words}\n${formatSummary(result)}`);
+  console.log(`${result.details}\n${formatSummary(result)}`);
   process.exitCode = result.failed > 0 ? 1 : 0;
 }

@@ -94,7 +94,7 @@ function formatWriterProgress({ acknowledged, maybe, longestGap }: WriterProgres
 }
 
 /** Shows a kubectl command and runs it. `really` is what is run where the user would type less. */
-async function runKubectl(run: ScenarioRun, screen: Screen, words: readonly string[], really = words): Promise<void> {
-  screen.command(`kubectl -n ${run.namespace} ${words.join(' ')}`);
+async function runKubectl(run: ScenarioRun, screen: Screen, shown: readonly string[], really = shown): Promise<void> {
+  screen.command(`kubectl -n ${run.namespace} ${shown.join(' ')}`);
   await run.kubectl(['--namespace', run.namespace, ...really]);
 }

@@ -18,7 +18,7 @@ export interface StoryLine {
   readonly members: string;
   /** One word. */
   readonly subject: string;
-  readonly words: string;
+  readonly text: string;
 }
 
 /** Where the words of a story line begin: after the time, the members and the subject. */
@@ -58,10 +58,10 @@ export class Screen {
     this.#write(this.#wrap(`   ${text}`, 3));
   }
 
-  story({ tone, members, subject, words }: StoryLine): void {
+  story({ tone, members, subject, text }: StoryLine): void {
     const start = `${this.seconds().toFixed(1).padStart(8)} s  ${members.padStart(4)}  `.padEnd(subjectColumn);
     const label = subject.padEnd(messageColumn - subjectColumn - 1);
-    const wrapped = this.#wrap(`${start}${label} ${words}`, messageColumn);
+    const wrapped = this.#wrap(`${start}${label} ${text}`, messageColumn);
     // Styled after wrapping, so that what colours add is not counted.
     const styled = wrapped.slice(start.length).replace(label, this.#style(stylesByTone[tone], label));
     this.#write(this.#style('dim', start) + styled);

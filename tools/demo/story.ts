@@ -44,11 +44,11 @@ export function linesBetween(
 ): StoryLine[] {
   const lines: StoryLine[] = [];
   if (plan !== undefined && gistOf(plan) !== gistOf(before.plan)) {
-    lines.push({ tone: plan.kind, members, subject: plan.reason, words: plan.message });
+    lines.push({ tone: plan.kind, members, subject: plan.reason, text: plan.message });
   }
   if (leader !== undefined && before.leader !== undefined && leader !== before.leader) {
-    const words = `${leader} leads now; before, it was ${before.leader}.`;
-    lines.push({ tone: 'Leader', members, subject: 'NewLeader', words });
+    const text = `${leader} leads now; before, it was ${before.leader}.`;
+    lines.push({ tone: 'Leader', members, subject: 'NewLeader', text });
   }
   return lines;
 }

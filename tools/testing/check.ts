@@ -49,6 +49,6 @@ async function checkGenerated(write: boolean): Promise<StepResult> {
       outdated.push(path);
     }
   }
-  if (outdated.length === 0) return { passed: 1, failed: 0, words: '' };
-  return { passed: 0, failed: 1, words: `out of date: ${outdated.join(', ')}\n${rewriteHint}` };
+  if (outdated.length === 0) return { passed: 1, failed: 0, details: '' };
+  return { passed: 0, failed: 1, details: `out of date: ${outdated.join(', ')}\n${rewriteHint}` };
 }

@@ -14,16 +14,16 @@ type Report = (line: string) => void;
 type ChosenScenarios = Pick<TestSelection, 'scenarios' | 'builds'>;
 
 /** Runs the chosen scenarios. One that could not start counts as failed. */
-export async function runE2e(options: TestOptions, choice: ChosenScenarios, tell: Report): Promise<StepResult> {
+export async function runE2e(options: TestOptions, choice: ChosenScenarios, log: Report): Promise<StepResult> {
   const verdicts: ScenarioVerdict[] = [];
-  const problem = await runOnClusters(options, choice, verdicts, tell).catch((error: unknown) => formatError(error));
+  const problem = await runOnClusters(options, choice, verdicts, log).catch((error: unknown) => formatError(error));
   const passed = verdicts.filter((verdict) => verdict.passed).length;
   const failed = choice.scenarios.length - passed;
-  const words = [
+  const lines = [
     ...verdicts.filter((one) => !one.passed || one.flaky).map(formatVerdict),
     ...(problem ? [problem] : []),
   ];
-  return { passed, failed: failed === 0 && problem ? 1 : failed, words: words.join('\n') };
+  return { passed, failed: failed === 0 && problem ? 1 : failed, details: lines.join('\n') };
 }
 
 /** Runs the scenarios on clusters side by side: one that mostly waits leaves the machine to the other. Each takes the next waiting scenario. */
@@ -31,21 +31,21 @@ async function runOnClusters(
   options: TestOptions,
   { scenarios: chosen, builds }: ChosenScenarios,
   verdicts: ScenarioVerdict[],
-  tell: Report,
+  log: Report,
 ): Promise<undefined> {
   await using envs = new AsyncDisposableStack();
   const running: Promise<unknown>[] = [];
   const waiting = [...chosen];
   const turn = createThrottle();
-  const told = (verdict: ScenarioVerdict) => {
+  const onVerdict = (verdict: ScenarioVerdict) => {
     verdicts.push(verdict);
-    tell(formatVerdict(verdict));
+    log(formatVerdict(verdict));
   };
   try {
     for (const [index, order] of laneOrdersFor(options, chosen).entries()) {
-      const env = envs.use(await envFor(options, builds, index + 1, tell));
-      const attempt = scenarioAttemptOn(env, (scenario, words) => tell(`       ${scenario}: ${words}`));
-      running.push(runScenarios({ waiting, order, turn, attempt, tell: told }));
+      const env = envs.use(await envFor(options, builds, index + 1, log));
+      const attempt = scenarioAttemptOn(env, (scenario, details) => log(`       ${scenario}: ${details}`));
+      running.push(runScenarios({ waiting, order, turn, attempt, onVerdict }));
     }
   } finally {
     // What runs is not to lose its environment because another could not be had.
@@ -53,11 +53,11 @@ async function runOnClusters(
   }
 }
 
-function envFor({ existing }: TestOptions, builds: TestSelection['builds'], number: number, tell: Report) {
+function envFor({ existing }: TestOptions, builds: TestSelection['builds'], number: number, log: Report) {
   const etcd = etcdBuilds.filter((name) => builds.includes(name));
   return existing === undefined
-    ? startLocalEnv({ name: `test-${process.pid}-${number}`, report: tell, etcd })
-    : openExistingEnv(existing, tell);
+    ? startLocalEnv({ name: `test-${process.pid}-${number}`, report: log, etcd })
+    : openExistingEnv(existing, log);
 }
 
 /**
@@ -77,7 +77,7 @@ function formatError(error: unknown): string {
   return `the cluster itself failed: ${error instanceof Error ? error.stack : String(error)}`;
 }
 
-function formatVerdict({ name, passed, flaky, seconds, words }: ScenarioVerdict): string {
+function formatVerdict({ name, passed, flaky, seconds, details }: ScenarioVerdict): string {
   const line = passed ? `ok     ${name} ${seconds.toFixed(1)} s` : `FAILED ${name} ${seconds.toFixed(1)} s`;
-  return [...(flaky ? [`flaky: ${name}`] : []), line, ...(words === '' ? [] : [indent(words)])].join('\n');
+  return [...(flaky ? [`flaky: ${name}`] : []), line, ...(details === '' ? [] : [indent(details)])].join('\n');
 }

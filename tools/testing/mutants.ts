@@ -12,39 +12,39 @@ export interface MutantOptions {
 
 interface Result {
   readonly isRight: boolean;
-  readonly words: string;
+  readonly summary: string;
   readonly worlds: number;
 }
 
-export async function runMutants({ only = '' }: MutantOptions, tell: (line: string) => void): Promise<StepResult> {
+export async function runMutants({ only = '' }: MutantOptions, log: (line: string) => void): Promise<StepResult> {
   const chosen = allMutants.filter(({ breaks }) => breaks.includes(only));
   const places = [...new Set(chosen.map((mutant) => mutant.in))];
   const trials = [...places.map((place) => () => runBaseline(place)), ...chosen.map((each) => () => runMutant(each))];
   const wrong: string[] = [];
   for (const trial of trials) {
     const startedAt = performance.now();
-    const { isRight, words, worlds } = trial();
-    tell(`${words} (${((performance.now() - startedAt) / 1000).toFixed(1)} s, ${String(worlds)} states)`);
-    if (!isRight) wrong.push(words);
+    const { isRight, summary, worlds } = trial();
+    log(`${summary} (${((performance.now() - startedAt) / 1000).toFixed(1)} s, ${String(worlds)} states)`);
+    if (!isRight) wrong.push(summary);
   }
-  return { passed: trials.length - wrong.length, failed: wrong.length, words: wrong.join('\n') };
+  return { passed: trials.length - wrong.length, failed: wrong.length, details: wrong.join('\n') };
 }
 
 /** Runs the real plan in a scenario. A violation there would also be reported for a mutant, and so prove nothing. */
 function runBaseline(place: ScenarioName): Result {
   const { found, worlds } = runScenario(place, rules);
   const isRight = found.length === 0;
-  const words = `${isRight ? 'clean   ' : 'FAULTY  '} the real plan in the scenario "${place}": ${formatViolations(found)}`;
-  return { isRight, words, worlds };
+  const summary = `${isRight ? 'clean   ' : 'FAULTY  '} the real plan in the scenario "${place}": ${formatViolations(found)}`;
+  return { isRight, summary, worlds };
 }
 
 export function runMutant({ breaks, by, in: place, found: sentence }: Mutant): Result {
   const { found, worlds } = runScenario(place, by(rules), sentence);
   const hit = found.find((what) => what.startsWith(sentence));
-  if (hit !== undefined) return { isRight: true, words: `noticed  ${breaks}: ${hit}`, worlds };
+  if (hit !== undefined) return { isRight: true, summary: `noticed  ${breaks}: ${hit}`, worlds };
   return {
     isRight: false,
-    words: `SURVIVED ${breaks}: no invariant reports "${sentence}", and ${formatViolations(found)}`,
+    summary: `SURVIVED ${breaks}: no invariant reports "${sentence}", and ${formatViolations(found)}`,
     worlds,
   };
 }

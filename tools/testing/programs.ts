@@ -19,8 +19,8 @@ export async function runProgram(script: string, args: readonly string[], advice
     stream.setEncoding('utf8').on('data', (text: string) => (output += text));
   }
   const [code] = await once(child, 'close');
-  if (code === 0) return { passed: 1, failed: 0, words: '' };
-  return { passed: 0, failed: 1, words: `${output.trimEnd()}\n${advice}` };
+  if (code === 0) return { passed: 1, failed: 0, details: '' };
+  return { passed: 0, failed: 1, details: `${output.trimEnd()}\n${advice}` };
 }
 
 /** Runs the tests in files whose path matches; Jest's own lines are shown while it runs. */
@@ -30,8 +30,8 @@ export async function runJest(
   env: NodeJS.ProcessEnv = {},
 ): Promise<StepResult> {
   const { code, result } = await runJestProcess([...options, ...patterns], env);
-  if (result === undefined) return { passed: 0, failed: 1, words: `Jest ended with ${code} and told no results` };
-  return { ...countOfJest(result), words: failedJestTests(result).join('\n') };
+  if (result === undefined) return { passed: 0, failed: 1, details: `Jest ended with ${code} and told no results` };
+  return { ...countOfJest(result), details: failedJestTests(result).join('\n') };
 }
 
 const noWarningsFlag = '--disable-warning=ExperimentalWarning';

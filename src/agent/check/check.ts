@@ -73,8 +73,8 @@ async function runWriteLoad(
   const value = randomBytes(1024);
   const began = performance.now();
   let acknowledged = 0;
-  const tell = () => tools.say({ check: { elapsedMs: Math.round(performance.now() - began), acknowledged } });
-  stack.adopt(setInterval(tell, 1_000), clearInterval);
+  const reportProgress = () => tools.say({ check: { elapsedMs: Math.round(performance.now() - began), acknowledged } });
+  stack.adopt(setInterval(reportProgress, 1_000), clearInterval);
   return await generateLoad({
     ...task,
     ...tools,
@@ -89,13 +89,13 @@ async function waitForConnections(
   links: readonly PutConnection[],
   { stopping: signal, patienceMs }: CheckTools,
 ): Promise<void> {
-  const isTried = ({ isOpen, trouble }: PutConnection): boolean => isOpen || trouble !== undefined;
+  const isTried = ({ isOpen, lastError }: PutConnection): boolean => isOpen || lastError !== undefined;
   for (const end = performance.now() + patienceMs; performance.now() < end; await delay(50, undefined, { signal })) {
     if (links.every(isTried) && links.some(({ isOpen }) => isOpen)) return;
   }
   throw new AgentError(
     'NoHealthyMember',
-    `The agent reaches no member. ${toEtcdError('The first one', links[0]?.trouble).message}.`,
+    `The agent reaches no member. ${toEtcdError('The first one', links[0]?.lastError).message}.`,
   );
 }
 

@@ -29,17 +29,17 @@ export async function generateLoad(load: LoadSettings): Promise<WriteTimings> {
   const began = performance.now();
   const now = (): number => performance.now() - began;
   let count = 0;
-  let heardAt = 0;
+  let lastResponseAt = 0;
   const send = async (own: number): Promise<void> => {
     const open = links.filter(({ isOpen }) => isOpen);
     sent[own] = now();
     const answer = await open[own % open.length]?.put(load.requestOf(own));
     if (answer === undefined) return;
-    heardAt = now();
-    answered[own] = heardAt;
+    lastResponseAt = now();
+    answered[own] = lastResponseAt;
     load.acknowledged(answer);
   };
-  const isPatient = (): boolean => (sent[count - 1] ?? 0) - heardAt < patienceMs;
+  const isPatient = (): boolean => (sent[count - 1] ?? 0) - lastResponseAt < patienceMs;
   while (count < all && !stopping.aborted && isPatient()) {
     for (; count < all && count * intervalMs <= now(); count += 1) {
       const one: Promise<unknown> = send(count).finally(() => waiting.delete(one));

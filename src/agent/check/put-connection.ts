@@ -44,7 +44,7 @@ const grpcUnauthenticated = '16';
 /** A lightweight HTTP/2 connection that sends puts to one member, and reconnects by itself. */
 export class PutConnection implements Disposable {
   /** Why the last attempt to connect has failed. */
-  trouble: unknown;
+  lastError: unknown;
   readonly #access: MemberAccess;
   readonly #keepsCallOpen: boolean;
   readonly #ended = new AbortController();
@@ -69,11 +69,11 @@ export class PutConnection implements Disposable {
     if (open === undefined || stream === undefined) return Promise.resolve(undefined);
     const { promise, resolve } = Promise.withResolvers<Buffer | undefined>();
     const pieces: Buffer[] = [];
-    const heard = (headers: OutgoingHttpHeaders): void => {
+    const onHeaders = (headers: OutgoingHttpHeaders): void => {
       if (headers['grpc-status'] === '0') resolve(Buffer.concat(pieces).subarray(5));
       if (headers['grpc-status'] === grpcUnauthenticated) open.leave();
     };
-    stream.on('response', heard).on('trailers', heard);
+    stream.on('response', onHeaders).on('trailers', onHeaders);
     stream.on('data', (piece: Buffer) => pieces.push(piece)).on('close', () => resolve(undefined));
     // A member that hangs closes no connection.
     stream.setTimeout(putTimeoutMs, () => open.session.destroy());
@@ -88,7 +88,7 @@ export class PutConnection implements Disposable {
 
   async #reconnectLoop(): Promise<void> {
     while (!this.#ended.signal.aborted) {
-      await this.#runSession().catch((error: unknown) => (this.trouble = error));
+      await this.#runSession().catch((error: unknown) => (this.lastError = error));
       this.#open = undefined;
       await delay(reconnectDelayMs);
     }

@@ -16,7 +16,7 @@ export interface HistoryRead {
   readonly range: ContinuousRange;
   /** The revision that the receiver has already, such as that of the base. */
   readonly after: bigint;
-  readonly moment: RecoveryTarget;
+  readonly target: RecoveryTarget;
   /** A folder with the identities of age. */
   readonly identities: string;
 }
@@ -26,7 +26,7 @@ export async function* readHistoryEntries(
   catalog: HistoryCatalog,
   reading: HistoryRead,
 ): AsyncGenerator<readonly HistoryEntry[]> {
-  const { range, after, moment: target, identities } = reading;
+  const { range, after, target, identities } = reading;
   if (after < range.after) throw missingHistoryError(after);
   const lastPeriod = lastPeriodIndex(range, target);
   for (const [period, { runs }] of range.periods.slice(0, lastPeriod + 1).entries()) {

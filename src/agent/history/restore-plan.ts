@@ -15,10 +15,10 @@ export type RecoveryTarget =
 
 /** A plan for a point-in-time recovery: the base snapshot, the range to replay on it, and the target. */
 export interface RestorePlan {
-  readonly kind: 'Way';
+  readonly kind: 'Restorable';
   readonly base: BaseSnapshot;
   readonly range: ContinuousRange;
-  readonly moment: RecoveryTarget;
+  readonly target: RecoveryTarget;
 }
 
 export interface RestorablePoint {
@@ -55,7 +55,7 @@ function planToNewest(all: readonly ContinuousRange[]): RestorePlan | Unrestorab
   if (range === undefined || base === undefined) return { kind: 'Outside' };
   const rivals = all.filter((other) => isPossiblyNewer(other, range));
   if (rivals.length > 0) return { kind: 'Unclear', timelines: timelinesOf([...rivals, range]) };
-  return { kind: 'Way', base, range, moment: { target: 'Newest' } };
+  return { kind: 'Restorable', base, range, target: { target: 'Newest' } };
 }
 
 /** Whether the other range is possibly the one with the newest data. */
@@ -89,7 +89,7 @@ function planToTime(all: readonly ContinuousRange[], time: number): RestorePlan 
   const window = windows.findLast((each) => spanContains(each, time));
   const base = window?.range.bases.findLast((each) => earliestRestorableTime(each, window.period) <= time);
   if (window !== undefined && base !== undefined)
-    return { kind: 'Way', base, range: window.range, moment: { target: 'Time', time } };
+    return { kind: 'Restorable', base, range: window.range, target: { target: 'Time', time } };
   const timelines = timelinesOf(all).filter((timeline) => spanContains(timeline, time));
   if (timelines.length > 1) return { kind: 'Unclear', timelines };
   const span = recoveryOverviewOf(all, windows).late.find((each) => spanContains(each, time));
@@ -116,7 +116,7 @@ function planToRevision(all: readonly ContinuousRange[], revision: bigint): Rest
   }
   const timelines = timelinesOf(reaching.filter(({ after, bases }) => after < revision || bases.some(isEarlyEnough)));
   if (timelines.length > 1) return { kind: 'Unclear', timelines };
-  return { kind: 'Way', base, range, moment: { target: 'Revision', revision } };
+  return { kind: 'Restorable', base, range, target: { target: 'Revision', revision } };
 }
 
 /** The first and the last time and revision that each range can restore, the oldest first. */
@@ -146,7 +146,7 @@ const outsideHistory = (before: RestorablePoint | undefined, after: RestorablePo
 });
 
 /** The revision at which the replay ends at the latest. For a time, the listing only has the last revision of that hour. */
-export function highestRevisionOf({ base, range, moment: target }: RestorePlan): bigint {
+export function highestRevisionOf({ base, range, target }: RestorePlan): bigint {
   if (target.target === 'Revision') return target.revision;
   const time = target.target === 'Time' ? target.time : Infinity;
   return range.runs.find(({ end }) => end.time >= time && end.last >= base.revision)?.end.last ?? range.last;

@@ -81,7 +81,7 @@ async function readChanges(
   let found: readonly ListedChange[] = [];
   for await (const entries of readHistoryEntries(catalog, {
     ...reading,
-    moment: { target: 'Revision', revision: continuousRange.last },
+    target: { target: 'Revision', revision: continuousRange.last },
   })) {
     tools.stopping.throwIfAborted();
     tools.onRead(entries);

@@ -89,7 +89,7 @@ export class ModificationTracker {
     );
     if (range === undefined) return;
     const reading = { range, after: this.#trackedRevision, identities: tools.identities };
-    for await (const entries of readHistoryEntries(catalog, { ...reading, moment: { target: 'Newest' } })) {
+    for await (const entries of readHistoryEntries(catalog, { ...reading, target: { target: 'Newest' } })) {
       for (const entry of entries) this.#markKeys(entry);
       this.#trackedRevision = entries.at(-1)?.revision ?? this.#trackedRevision;
     }

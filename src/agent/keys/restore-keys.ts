@@ -201,8 +201,8 @@ export class KeyRestorer {
     if ((await why()) === undefined) return;
     await delay(dbSizeUpdateMs);
     this.#uncountedBytes = 0;
-    const words = await why();
-    if (words !== undefined) throw new AgentError('KeysHeldBack', words);
+    const cause = await why();
+    if (cause !== undefined) throw new AgentError('KeysHeldBack', cause);
   }
 
   async #recentStatus(call: MemberCall): Promise<StatusResponse> {

@@ -25,9 +25,9 @@ async function callFeeder(at: FeederEndpoint, path: string, milliseconds: number
   const signal = AbortSignal.timeout(milliseconds);
   try {
     const answer = await pskRequest(at, path, signal, body);
-    const said = await readBoundedText(answer);
-    if (answer.statusCode !== 200) throw new Error(said);
-    return JSON.parse(said);
+    const responseText = await readBoundedText(answer);
+    if (answer.statusCode !== 200) throw new Error(responseText);
+    return JSON.parse(responseText);
   } catch (error) {
     const { code, message } = Object(error);
     const text = signal.aborted ? 'no answer within the deadline' : (code ?? message);

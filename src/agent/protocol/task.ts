@@ -222,7 +222,7 @@ export type FailureReason =
   | 'DataDamaged' // the log of an old member is not what etcd has written
   | 'SnapshotNotFound' // the store has no such manifest, or not its data
   | 'SnapshotUnclear' // the newest snapshot is of an etcd cluster with less history than another one
-  | 'MomentNotCovered' // the history does not have the moment
+  | 'MomentNotCovered' // the history does not have the target
   | 'SnapshotDamaged' // the store has other data than the agent has stored, or only a part of it
   | 'DecryptionFailed' // no identity of the Secret opens the snapshot
   | 'SnapshotTooNew' // a newer minor of etcd than the target has written the data

@@ -40,7 +40,7 @@ export const chooseRestore = (listing: HistoryListing, replay: ReplayOptions, na
 /** Chooses a base that is at least `trialMs` old, if there is one: after the newest snapshot come only some seconds, and no hash. */
 function chooseForTrial(ranges: readonly ContinuousRange[], trialMs: number): RestoreChoice {
   const restorePlan = planRestore(ranges, { target: 'Newest' });
-  if (restorePlan.kind !== 'Way') throw unrestorableError(restorePlan, ranges);
+  if (restorePlan.kind !== 'Restorable') throw unrestorableError(restorePlan, ranges);
   const { bases, until } = restorePlan.range;
   const base = bases.findLast(({ from }) => from <= until - trialMs) ?? bases[0] ?? restorePlan.base;
   return { snapshot: base, restorePlan: { ...restorePlan, base } };
@@ -57,7 +57,7 @@ function chooseForRestore(
   const ofCluster = continuousRangesOf(listing);
   const ranges = replay.orLess === true && replay.target === 'Newest' ? ofCluster : rangesInTimelineOf(ofCluster, own);
   const restorePlan = planRestore(ranges, parseRecoveryTarget(replay));
-  if (restorePlan.kind !== 'Way')
+  if (restorePlan.kind !== 'Restorable')
     return (
       newestSnapshotIfLossAccepted(restorePlan, listing, replay) ??
       fallBackToSnapshot(unrestorableError(restorePlan, ranges), replay, named)

@@ -114,7 +114,7 @@ async function downloadBase(task: FetchTask, choice: RestoreChoice, tools: Fetch
     return choice;
   }
   const { base, range } = choice.restorePlan;
-  if (choice.restorePlan.moment.target !== 'Newest')
+  if (choice.restorePlan.target.target !== 'Newest')
     assertSomeBaseReadable(range.bases.slice(0, range.bases.indexOf(base) + 1), task);
   const restorePlan = await fetchFirstUsableBase(choice.restorePlan, (base) => checkAndDownload(task, base, tools));
   return { ...choice, snapshot: restorePlan.base, restorePlan };

@@ -30,7 +30,7 @@ export class RaftFollower {
   /** The member turns this sender away. */
   isRefusing = false;
   readonly #port: RaftTransport;
-  #heardAt = -Infinity;
+  #lastMessageAt = -Infinity;
   #sent: { readonly what: object; dueAt: number } | undefined;
   /** How long the member can need to write the last message. It grows with each copy that it has received. */
   #writeAllowanceMs = 0;
@@ -44,13 +44,13 @@ export class RaftFollower {
 
   get isSilent(): boolean {
     const allowanceMs = this.error === undefined ? this.#writeAllowanceMs : 0;
-    return performance.now() - this.#heardAt > silenceThresholdMs + allowanceMs;
+    return performance.now() - this.#lastMessageAt > silenceThresholdMs + allowanceMs;
   }
 
   /** Updates the state from a message of the member. `since`: the first term of this feeder. An answer with a lower term was meant for an earlier one. */
   onMessage(message: RaftMessage, since: bigint | undefined): void {
     const { type, term, index, logTerm, reject } = message;
-    this.#heardAt = performance.now();
+    this.#lastMessageAt = performance.now();
     if (type === MessageType.MSG_PRE_VOTE || type === MessageType.MSG_VOTE) this.end = { index, logTerm };
     if (type !== MessageType.MSG_APP_RESP || since === undefined || term < since) return;
     if (reject) this.refusal = message;

@@ -114,7 +114,7 @@ async function playToTarget(
   tools: ReplayTools,
 ): Promise<Pick<RestoredPoint, 'time' | 'warning'>> {
   const { restorePlan, replay } = plan;
-  const { base, range, moment: target } = restorePlan;
+  const { base, range, target } = restorePlan;
   const catalog = catalogOf(plan, tools);
   const total = Number(highestRevisionOf(restorePlan) - base.revision);
   using _ = startProgressReports(tools, () => ({
@@ -124,7 +124,7 @@ async function playToTarget(
   }));
   const lastTime = (): number => player.time ?? base.from;
   try {
-    for await (const entries of readHistoryEntries(catalog, { range, after: base.revision, moment: target, ...tools }))
+    for await (const entries of readHistoryEntries(catalog, { range, after: base.revision, target, ...tools }))
       await player.add(entries);
   } catch (error) {
     if (!allowsPartialRestore(error, plan, ['SnapshotDamaged', 'SnapshotNotFound', 'DecryptionFailed'])) throw error;

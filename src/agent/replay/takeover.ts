@@ -21,7 +21,7 @@ export async function handOverLeadership(followers: FollowerGroup, removals: Log
   const commit = () => followers.message(MessageType.MSG_APP, { ...removals, commit: removals.index, entries });
   const asked = new Set<RaftFollower>();
   let first: RaftFollower | undefined;
-  async function tell(follower: RaftFollower): Promise<void> {
+  async function sendCommit(follower: RaftFollower): Promise<void> {
     asked.add(follower);
     await follower.send(commit());
     const list = await follower.listMembers();
@@ -35,7 +35,7 @@ export async function handOverLeadership(followers: FollowerGroup, removals: Log
     () => first !== undefined,
     () => {
       if (!followers.all.some(({ isRefusing }) => isRefusing)) followers.recoverLeadIfNeeded();
-      for (const follower of followers.all.filter(isToTell)) void tell(follower);
+      for (const follower of followers.all.filter(isToTell)) void sendCommit(follower);
     },
   );
   // Saves the election timeout. The member refuses the votes now, so it is its own sender.

@@ -25,7 +25,7 @@ export async function fetchFirstUsableBase(
   const { bases } = restorePlan.range;
   const at = bases.indexOf(restorePlan.base);
   // Only a trial begins before the last possible base.
-  const later = restorePlan.moment.target === 'Newest' ? bases.slice(at + 1) : [];
+  const later = restorePlan.target.target === 'Newest' ? bases.slice(at + 1) : [];
   let first: AgentError | undefined;
   for (const base of [...bases.slice(0, at + 1).reverse(), ...later]) {
     try {

@@ -48,7 +48,7 @@ export class FeederService implements Disposable {
       following: () => (this.#session?.replicator?.hasBegun === true && !this.#isSwitching ? this.#session : undefined),
       isSwitching: () => this.#isSwitching,
     });
-    this.#tools = { ...ports, atFence: new Mutex(), look: () => this.#monitor.poll(), stopping };
+    this.#tools = { ...ports, atFence: new Mutex(), pollSource: () => this.#monitor.poll(), stopping };
     void this.#monitor.run(stopping);
   }
 

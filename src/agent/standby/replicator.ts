@@ -160,8 +160,8 @@ export class Replicator {
 
   /** For a source that has gone. Resolves when the standby has each write that the feeder has received. */
   async flush(signal: AbortSignal): Promise<void> {
-    const { lastRevision: heard } = this.#inputs.reading;
-    if (heard > this.revision) await this.#waitForRevision(heard, signal);
+    const { lastRevision } = this.#inputs.reading;
+    if (lastRevision > this.revision) await this.#waitForRevision(lastRevision, signal);
   }
 
   /** The final comparison, behind the fence. For much data, the last equal hash counts: each member has confirmed each revision since. */

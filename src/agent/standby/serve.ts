@@ -51,11 +51,11 @@ export async function runFeeder(task: FeedTask, { root, say, stopping }: FeederS
     },
   );
   await once(server.listen(feederPort, task.host), 'listening');
-  let said = '';
+  let lastLine = '';
   const log = setInterval(() => {
     const { state } = feed;
-    if (said !== logChangeKey(state)) say({ feeder: state });
-    said = logChangeKey(state);
+    if (lastLine !== logChangeKey(state)) say({ feeder: state });
+    lastLine = logChangeKey(state);
   }, 250);
   if (!stopping.aborted) await once(stopping, 'abort');
   clearInterval(log);

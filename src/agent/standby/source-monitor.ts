@@ -96,9 +96,9 @@ export class SourceMonitor {
 
   async run(signal: AbortSignal): Promise<void> {
     const { notifier } = this.#tools;
-    const repeat = async (look: () => Promise<void>, pauseMs: () => number): Promise<void> => {
+    const repeat = async (task: () => Promise<void>, pauseMs: () => number): Promise<void> => {
       while (!signal.aborted) {
-        await look();
+        await task();
         const start = performance.now();
         // Throws only when the feeder stops.
         await notifier.waitUntil(() => performance.now() - start >= pauseMs(), signal).catch(() => undefined);

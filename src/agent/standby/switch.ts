@@ -12,7 +12,7 @@ import { raceWithAbort, type Notifier } from '../waiting.ts';
 /** The dependencies of a cutover in the feeder. */
 export interface SwitchTools extends FeederPorts, FenceTools {
   /** Brings the state of the source up to date. */
-  readonly look: () => Promise<void>;
+  readonly pollSource: () => Promise<void>;
   readonly stopping: AbortSignal;
 }
 
@@ -229,9 +229,9 @@ export class SwitchAttempt {
   }
 
   async #takeBack(signal: AbortSignal): Promise<void> {
-    const { clock, refreshUsers, look } = this.#tools;
+    const { clock, refreshUsers, pollSource } = this.#tools;
     await this.#attemptFence.end(signal);
-    const refreshed = refreshUsers().then(look);
+    const refreshed = refreshUsers().then(pollSource);
     // Only makes the answer current. The next poll does the same, and reports its error.
     await raceWithAbort(clock.timeout(fenceGuardIntervalMs), refreshed).catch(() => undefined);
     if (!this.#attemptFence.hasUnansweredCall) return;

@@ -79,8 +79,8 @@ const isEtcdWaiting = (pod: Pod): boolean =>
 function formatTermination(pod: Pod, steps: Steps): string {
   const { reason, exitCode, message } = terminationOf(pod, steps) ?? {};
   const cause = exitCode === undefined ? foreignContainerProblem(pod, steps) : `exit code ${String(exitCode)}`;
-  const words = [pod.status?.reason, pod.status?.message, reason, cause, message?.trim().split('\n').at(-1)];
-  return words.filter((part) => part !== undefined && part !== '').join(', ');
+  const parts = [pod.status?.reason, pod.status?.message, reason, cause, message?.trim().split('\n').at(-1)];
+  return parts.filter((part) => part !== undefined && part !== '').join(', ');
 }
 
 /** Type guard for an agent's log line with a progress percentage. */

@@ -53,6 +53,6 @@ const issuanceTimeoutMs = 300_000;
 export function whyNotIssued(request: CertManagerCertificate | undefined, now: number): string | undefined {
   const { metadata, status } = { ...request };
   if (!(now - parseTimeMs(metadata?.creationTimestamp ?? '') >= issuanceTimeoutMs)) return undefined;
-  const words = status?.conditions?.find(({ type }) => type === 'Issuing')?.message ?? 'it has no Secret';
-  return `check \`tls.client.issuer.issuerRef\`, and the CertificateRequests (${words.replaceAll(/\s+/g, ' ').slice(0, 70)})`;
+  const message = status?.conditions?.find(({ type }) => type === 'Issuing')?.message ?? 'it has no Secret';
+  return `check \`tls.client.issuer.issuerRef\`, and the CertificateRequests (${message.replaceAll(/\s+/g, ' ').slice(0, 70)})`;
 }

@@ -90,13 +90,13 @@ async function reportRefusal(
       ? await orAbsent(sources.kube.get(etcdClusters, at))
       : undefined;
   if (cluster !== undefined) {
-    const words = String(error).replaceAll('\n', ' ').replace(textBeforeQuota, '');
-    onNews(cluster, failureEvent(`The operator cannot issue or renew certificates: ${words}.`));
+    const message = String(error).replaceAll('\n', ' ').replace(textBeforeQuota, '');
+    onNews(cluster, failureEvent(`The operator cannot issue or renew certificates: ${message}.`));
     await recordCertificateRefusal(
       kube,
       cluster,
       await orAbsent(sources.kube.get(configMapKind, trustConfigMapName(at))),
-      words,
+      message,
     );
   }
   throw error;

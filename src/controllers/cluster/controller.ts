@@ -262,8 +262,8 @@ const withCreationLimit = (ports: Ports, limiter: CreationLimiter, metrics: Oper
  */
 const withoutCreationEvents = (events: EventRecorder, limiter: CreationLimiter): EventRecorder => ({
   flush: () => events.flush(),
-  record(about, told) {
-    if (told.type === 'Warning' || !limiter.holdsUpOthers(objectKeyOf(about))) events.record(about, told);
+  record(about, content) {
+    if (content.type === 'Warning' || !limiter.holdsUpOthers(objectKeyOf(about))) events.record(about, content);
   },
 });
 

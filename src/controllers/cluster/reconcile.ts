@@ -59,8 +59,8 @@ export interface Ports {
 
 /** Probes an idle cluster, and runs a full reconcile if it is not idle or has changed. `key` is `namespace/name`. A throw makes the queue back off. */
 export async function reconcileCluster(ports: Ports, key: string): Promise<void> {
-  const pulse = ports.memory.beginHealthProbe(key, ports.sources.now());
-  if (pulse !== undefined && (await probeIsUnchanged(ports.sources.etcd, pulse)))
+  const probe = ports.memory.beginHealthProbe(key, ports.sources.now());
+  if (probe !== undefined && (await probeIsUnchanged(ports.sources.etcd, probe)))
     return ports.later(key, healthProbeIntervalMs(ports.memory.size()));
   return fullReconcile(ports, key);
 }

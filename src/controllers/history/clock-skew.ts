@@ -7,11 +7,11 @@ import type { ObservedHistory } from './observed.ts';
 const maxSkewMs = 30_000;
 
 /** The skew of the recorder's clock. Positive: it is ahead. Undefined: the clocks agree, as far as the operator can tell. */
-export function clockSkewMs({ now, heard }: ObservedHistory): number | undefined {
-  if (heard === undefined) return undefined;
-  const { time, completeTime = time } = heard.state;
+export function clockSkewMs({ now, report }: ObservedHistory): number | undefined {
+  if (report === undefined) return undefined;
+  const { time, completeTime = time } = report.state;
   const ahead = Math.max(parseTimeMs(time), parseTimeMs(completeTime)) - now;
   if (ahead > maxSkewMs) return ahead;
-  const behind = (heard.writtenAfter ?? -Infinity) - parseTimeMs(time);
+  const behind = (report.writtenAfter ?? -Infinity) - parseTimeMs(time);
   return behind > maxSkewMs ? -behind : undefined;
 }

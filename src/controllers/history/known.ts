@@ -9,8 +9,8 @@ export const lastReportedBackup = (o: ObservedHistory): BackupStatus =>
   parseHistoryNote(o.published)?.backup ?? o.cluster.status?.backup ?? {};
 
 /** What `replaced.json` says. Until a recorder has read the store, the last note counts. */
-export function storedReplacement({ heard, published }: ObservedHistory): string | undefined {
-  const { completeTime, replacedBy } = heard?.state ?? {};
-  if (heard !== undefined && replacedBy !== undefined) return replacementNote(heard.clusterID, replacedBy);
+export function storedReplacement({ report, published }: ObservedHistory): string | undefined {
+  const { completeTime, replacedBy } = report?.state ?? {};
+  if (report !== undefined && replacedBy !== undefined) return replacementNote(report.clusterID, replacedBy);
   return completeTime === undefined ? parseHistoryNote(published)?.replacedBy : undefined;
 }

@@ -43,7 +43,7 @@ export interface HistorySources extends ReconcileSources {
 export interface HistoryMemory {
   /** Of the EtcdCluster. */
   readonly uid: string;
-  readonly heard: RecorderReport | undefined;
+  readonly report: RecorderReport | undefined;
   /** EtcdSnapshots that made a base needless, and when they were read. */
   readonly listed: ListedSnapshots | undefined;
   /** When the log was last read. */
@@ -92,7 +92,7 @@ async function withRecorder(
   const read = await readRecorderLog(kube, objects.cluster, currentRecorderOf(objects));
   const o = withLatestReport({ ...objects, ...read }, before);
   const { listed, checkedIDs } = await readOtherSnapshotsIfNeeded(kube, o, before);
-  const remembered = { uid, heard: o.heard, listed, checkedIDs, readAt: read.heard && o.now };
+  const remembered = { uid, report: o.report, listed, checkedIDs, readAt: read.report && o.now };
   last.set(key, remembered);
   // The list is most of it, and can be read again.
   if (last.get(key) === undefined) last.set(key, { ...remembered, listed: undefined });
@@ -102,14 +102,14 @@ async function withRecorder(
 
 /** Falls back on the last recorder's report while a new one still reads the store, unless the new one has an error. */
 function withLatestReport(o: ObservedHistory, before: HistoryMemory | undefined): ObservedHistory {
-  const { heard } = o;
-  const { heard: earlier, readAt } = before ?? {};
+  const { report } = o;
+  const { report: earlier, readAt } = before ?? {};
   if (earlier === undefined) return o;
-  if (heard === undefined || (heard.state.completeTime ?? heard.state.trouble) === undefined)
-    return { ...o, heard: earlier };
-  if (heard.pod !== earlier.pod) return o;
-  const writtenAfter = heard.state.time === earlier.state.time ? earlier.writtenAfter : readAt;
-  return { ...o, heard: withoutUndefined<RecorderReport>({ ...heard, writtenAfter }) };
+  if (report === undefined || (report.state.completeTime ?? report.state.trouble) === undefined)
+    return { ...o, report: earlier };
+  if (report.pod !== earlier.pod) return o;
+  const writtenAfter = report.state.time === earlier.state.time ? earlier.writtenAfter : readAt;
+  return { ...o, report: withoutUndefined<RecorderReport>({ ...report, writtenAfter }) };
 }
 
 /** Reads the Kubernetes objects of a history: recorder Pods, note, store volume, base snapshots and restore tests. */
@@ -195,16 +195,16 @@ async function readRecorderLog(
   kube: Kube,
   cluster: EtcdCluster,
   pod: Pod | undefined,
-): Promise<Pick<ObservedHistory, 'heard' | 'deaf'>> {
+): Promise<Pick<ObservedHistory, 'report' | 'logError'>> {
   if (pod === undefined || !runsFor(cluster, pod)) return {};
   const { namespace, name, uid } = objectIdentityOf(pod);
   const clusterID = pod.metadata?.annotations?.[annotations.clusterID] ?? '';
   try {
     const lines = (await kube.log({ namespace, name }, agentContainer, 2)).split('\n');
     const state = lines.flatMap((line) => parseJsonAs(line, isHistoryLine)?.history ?? []).at(-1);
-    return state === undefined ? {} : { heard: { pod: uid, clusterID, state } };
+    return state === undefined ? {} : { report: { pod: uid, clusterID, state } };
   } catch (error) {
-    if (error instanceof KubeError) return { deaf: error.message };
+    if (error instanceof KubeError) return { logError: error.message };
     throw error;
   }
 }

@@ -16,9 +16,9 @@ export interface ObservedHistory {
   /** The Pods that record a cluster of this name, also those that are being deleted. */
   readonly recorders: readonly Pod[];
   /** The last line of a recorder. That Pod possibly no longer exists. */
-  readonly heard?: RecorderReport;
+  readonly report?: RecorderReport;
   /** Why the operator cannot read the log of the recorder that runs. */
-  readonly deaf?: string;
+  readonly logError?: string;
   /** The ConfigMap with the note. */
   readonly published?: ConfigMap;
   /** How to run an agent. Absent if the operator does not know its own image. */

@@ -141,11 +141,11 @@ export function hasOutdatedRecorder(o: ObservedHistory): boolean {
 
 /** The state that the current recorder Pod has reported. */
 export const currentRecorderState = (o: ObservedHistory): HistoryState | undefined =>
-  o.heard?.pod === currentRecorderOf(o)?.metadata?.uid ? o.heard?.state : undefined;
+  o.report?.pod === currentRecorderOf(o)?.metadata?.uid ? o.report?.state : undefined;
 
 /** What a recorder has last said about the etcd cluster that runs now. */
-export const stateForCurrentCluster = ({ heard, cluster }: ObservedHistory): HistoryState | undefined =>
-  heard?.clusterID === cluster.status?.clusterID ? heard?.state : undefined;
+export const stateForCurrentCluster = ({ report, cluster }: ObservedHistory): HistoryState | undefined =>
+  report?.clusterID === cluster.status?.clusterID ? report?.state : undefined;
 
 /** What the recorder says, if it has the store and the `keep` of the current spec. */
 export function stateForCurrentSpec(o: ObservedHistory): HistoryState | undefined {

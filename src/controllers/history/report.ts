@@ -64,7 +64,7 @@ function backupOf(o: ObservedHistory, refused: StepRefusals): BackupStatus {
 
 /** The recorder's state, once it has read the store. With clock skew, the recovery window ends where it was last reported. */
 function trustedState(o: ObservedHistory): HistoryState | undefined {
-  const state = o.heard?.state;
+  const state = o.report?.state;
   if (state?.completeTime === undefined) return undefined;
   return clockSkewMs(o) === undefined ? state : endingAt(state, lastReportedBackup(o).until);
 }

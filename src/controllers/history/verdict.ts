@@ -30,11 +30,11 @@ export type StepRefusals = Readonly<Partial<Record<'CreateRecorder' | 'CreateBas
 
 /** How far the store lags behind the cluster. Undefined: no recorder has said. A line is some seconds old when it is read, and that is no lag. */
 export function historyLagMs(o: ObservedHistory): number | undefined {
-  const { now, heard, cluster } = o;
+  const { now, report, cluster } = o;
   // With a clock that is ahead, the store can lag that much unnoticed.
   const skewMs = clockSkewMs(o);
   if (skewMs !== undefined) return Math.abs(skewMs);
-  const { time = '', completeTime = cluster.status?.backup?.until } = heard?.state ?? {};
+  const { time = '', completeTime = cluster.status?.backup?.until } = report?.state ?? {};
   if (completeTime === undefined) return undefined;
   const at = now - parseTimeMs(time) < freshReportMs ? parseTimeMs(time) : now;
   return Math.max(0, at - parseTimeMs(completeTime));
@@ -177,14 +177,14 @@ const whyEnded = ({ reason = 'Error', exitCode }: { reason?: string | undefined;
 /** Why the recorder's Pod does not start, as the end of a message. Empty if no problem is known. */
 function formatWaitProblem(pod: Pod, now: number): string {
   const wait = agentWaitOf(pod, [agentContainer]);
-  const words = wait === undefined ? (pod.status?.message ?? '') : describeWaitProblem(wait, now);
-  return words === '' ? '' : `: ${words}`;
+  const cause = wait === undefined ? (pod.status?.message ?? '') : describeWaitProblem(wait, now);
+  return cause === '' ? '' : `: ${cause}`;
 }
 
 /** Why a recorder that runs is late, or why the operator cannot tell. */
 function whyLagging(o: ObservedHistory, pod: Pod): Cause {
-  if (o.deaf !== undefined)
-    return { reason: 'HistoryUnknown', message: `The operator cannot read the log of ${nameOf(pod)}: ${o.deaf}` };
+  if (o.logError !== undefined)
+    return { reason: 'HistoryUnknown', message: `The operator cannot read the log of ${nameOf(pod)}: ${o.logError}` };
   const { trouble, completeTime } = currentRecorderState(o) ?? {};
   if (trouble !== undefined) return causeFromError(o, trouble);
   return completeTime === undefined

@@ -33,8 +33,8 @@ export const operationAgentAnswerOf = (pod: Pod): AgentAnswer | undefined =>
 /** The message for an agent that ended without reporting a result, with its exit reason. */
 export function formatMissingAnswer(pod: Pod): string {
   const { reason, exitCode } = agentTerminationOf(pod) ?? {};
-  const words = [pod.status?.reason, pod.status?.message, reason, exitCode && `exit code ${String(exitCode)}`];
-  return withFullStop(`The agent ended without an answer: ${words.filter(Boolean).join(', ')}`);
+  const parts = [pod.status?.reason, pod.status?.message, reason, exitCode && `exit code ${String(exitCode)}`];
+  return withFullStop(`The agent ended without an answer: ${parts.filter(Boolean).join(', ')}`);
 }
 
 /** AgentNotStarted if the Pod has a problem starting. It is replaced if its settings were corrected since. */

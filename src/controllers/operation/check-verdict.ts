@@ -26,7 +26,7 @@ export function performanceVerdictOf(
   const missed = missedThresholds(asked, measured);
   // An agent that is late makes figures worse, and never better.
   const certain = missed.find(({ figure, late }) => late <= figure / 10);
-  if (certain !== undefined) return { verdict: 'Slow', advice: `${certain.words} ${remedy(asked, measured)}` };
+  if (certain !== undefined) return { verdict: 'Slow', advice: `${certain.message} ${remedy(asked, measured)}` };
   if (missed.length > 0) return unclear(cpuStarvedAdvice);
   if (ending !== undefined) return unclear(faultNotSeenAdvice(ending));
   const left = asked.faults.slice(happened);
@@ -51,7 +51,7 @@ const faultNotSeenAdvice = ({ type, member }: NonNullable<CheckNote['ending']>):
 
 /** A latency or throughput target that a performance test has missed. */
 interface MissedThreshold {
-  readonly words: string;
+  readonly message: string;
   /** Milliseconds: the figure, and how much of it the agent itself can have caused. */
   readonly figure: number;
   readonly late: number;
@@ -64,11 +64,11 @@ function missedThresholds(
 ): readonly MissedThreshold[] {
   const { p99, longestGap, late } = measured;
   const mostGap = faults.length === 0 ? thresholdsMs.gap : thresholdsMs.gapWithFaults;
-  const gap = { words: `The longest gap is above ${formatMs(mostGap)}.`, figure: longestGap, late: late.most };
-  const tail = { words: `p99 is above ${formatMs(thresholdsMs.p99)}.`, figure: p99, late: late.p99 };
+  const gap = { message: `The longest gap is above ${formatMs(mostGap)}.`, figure: longestGap, late: late.most };
+  const tail = { message: `p99 is above ${formatMs(thresholdsMs.p99)}.`, figure: p99, late: late.p99 };
   // The agent sends each write, however late.
   const rate = {
-    words: 'More than a tenth of the writes had no answer in time.',
+    message: 'More than a tenth of the writes had no answer in time.',
     figure: Math.max(p99, longestGap),
     late: late.p99,
   };

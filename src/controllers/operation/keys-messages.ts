@@ -14,7 +14,7 @@ export function formatRestoreKeysOutcome(asked: RestoreKeys, outcome: KeyRestore
     [unchanged, 'unchanged'],
     [added, 'added since'],
   ];
-  const counts = others.filter(([count]) => count > 0).map(([count, words]) => `${String(count)} ${words}`);
+  const counts = others.filter(([count]) => count > 0).map(([count, label]) => `${String(count)} ${label}`);
   return [
     `${String(missing.count)} missing ${missing.count === 1 ? 'key' : 'keys'} ${verb} back.`,
     counts.length === 0 ? undefined : `Other keys: ${counts.join(', ')}.`,

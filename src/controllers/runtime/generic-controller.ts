@@ -180,8 +180,8 @@ async function writeReport<K extends Subject, O extends Record<K, WithConditions
   if (deepEqual(status, object.status)) return o;
   const written = await writeStatusWithCRDFallback(ports, kind, object, status, withoutNewerFields);
   const news = conditionsFingerprint(status) === conditionsFingerprint(object.status) ? undefined : event(plan, status);
-  for (const told of [news, foreignEndpointEvent(object.status, status)])
-    if (told !== undefined) ports.onNews(object, told);
+  for (const content of [news, foreignEndpointEvent(object.status, status)])
+    if (content !== undefined) ports.onNews(object, content);
   return { ...o, [subject]: written };
 }
 

@@ -12,7 +12,7 @@ interface NamespaceState {
   /** The clusters that possibly have an open operation. Absent until a list has answered. */
   busy?: Set<string>;
   /** Counts the open operations that the watch has reported. */
-  heard: number;
+  watchEvents: number;
 }
 
 /** Whether the EtcdOperation is not complete yet. */
@@ -35,7 +35,7 @@ export class OpenOperations {
   note(operation: EtcdOperation): void {
     const known = this.#namespaces.get(operation.metadata?.namespace ?? '');
     if (known === undefined || !isOpen(operation)) return;
-    known.heard += 1;
+    known.watchEvents += 1;
     known.busy?.add(operation.spec.clusterName);
   }
 
@@ -57,18 +57,18 @@ export class OpenOperations {
   ): Promise<readonly EtcdOperation[]> {
     const known = this.#stateOf(namespace);
     if (cached && known.busy?.has(name) === false) return [];
-    const { heard } = known;
+    const { watchEvents } = known;
     const found = await orAbsentOrForbidden(kube.list(etcdOperations, { namespace, cached, where: isOpen }));
     if (found === undefined) return [];
     const open = found.items;
-    if (known.heard === heard) known.busy = new Set(open.map(({ spec }) => spec.clusterName));
+    if (known.watchEvents === watchEvents) known.busy = new Set(open.map(({ spec }) => spec.clusterName));
     return open.filter(({ spec }) => spec.clusterName === name);
   }
 
   /** What is known of the namespace. While the watch is down, nothing is known, and nothing is kept. */
   #stateOf(namespace: string): NamespaceState {
-    if (!this.#isWatching()) return { heard: 0 };
-    const known = this.#namespaces.get(namespace) ?? { heard: 0 };
+    if (!this.#isWatching()) return { watchEvents: 0 };
+    const known = this.#namespaces.get(namespace) ?? { watchEvents: 0 };
     this.#namespaces.set(namespace, known);
     return known;
   }

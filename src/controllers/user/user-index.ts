@@ -19,7 +19,7 @@ import { clusterBlockerOf, clusterOutageOf } from './refusals.ts';
 interface KnownUser {
   readonly cluster: string;
   /** A hash of what its owner can edit. */
-  readonly wish: string;
+  readonly requestHash: string;
   readonly isAtRest: boolean;
   /** By its status, its cluster has delegated nothing to it so far. */
   readonly isStranger: boolean;
@@ -65,7 +65,7 @@ export class UserIndex {
     this.#users.set(key, after);
     this.#usersOfCluster.set(after.cluster, (this.#usersOfCluster.get(after.cluster) ?? new Set<string>()).add(key));
     if (after.isAtRest) this.#readyUsers.set(key, user);
-    return before?.isAtRest === false && before.wish === after.wish ? [] : [key];
+    return before?.isAtRest === false && before.requestHash === after.requestHash ? [] : [key];
   }
 
   /** Removes an EtcdUser that no longer exists. */
@@ -125,7 +125,7 @@ function toKnownUser(user: EtcdUser): KnownUser {
   const cluster = clusterOfUser(user);
   return {
     cluster: objectKeyOf({ metadata: cluster }),
-    wish: hash([uid, generation, notes?.[annotations.replaceLogin]]),
+    requestHash: hash([uid, generation, notes?.[annotations.replaceLogin]]),
     isAtRest: isUserReady(user),
     certificateExpiryTime: user.status?.certificateExpiryTime,
     isStranger: cluster.namespace !== namespace && readyConditionOf(user)?.reason === 'NotDelegated',

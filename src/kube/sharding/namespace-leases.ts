@@ -51,13 +51,13 @@ const deletionGraceMs = 300_000;
 /** This installation's state for one namespace's Lease: until when it is safe, when it is due, and why it is not held. */
 interface LeaseState {
   readonly lease: HeldLease;
-  readonly words: string;
+  readonly description: string;
   /** No other installation works there before this time. */
   until: number;
   dueAt: number;
   asking: Promise<void> | undefined;
   /** Why this installation does not work there. */
-  trouble: string | undefined;
+  lastError: string | undefined;
   /** Since when the Lease has been missing or without a holder, and not taken by this installation. */
   freeSince: number | undefined;
 }
@@ -85,7 +85,7 @@ export class NamespaceLeases {
     if (this.#options.namespaces.length === 0) await this.#renewIfDue(this.#allNamespaces).catch(() => undefined);
     const place = this.#stateOf(namespace);
     await this.#renewIfDue(place);
-    return place.trouble === undefined;
+    return place.lastError === undefined;
   }
 
   /** On the clock: the time by which all writes in this namespace must have ended. */
@@ -106,8 +106,8 @@ export class NamespaceLeases {
   /** For the readiness probe: why this installation works nowhere. The Leases of one namespace never decide this for others. */
   unreadyReason(): string | undefined {
     const { namespaces } = this.#options;
-    if (namespaces.length === 0) return this.#isRedundant() ? this.#allNamespaces.trouble : undefined;
-    const problems = namespaces.map((namespace) => this.#leases.get(namespace)?.trouble);
+    if (namespaces.length === 0) return this.#isRedundant() ? this.#allNamespaces.lastError : undefined;
+    const problems = namespaces.map((namespace) => this.#leases.get(namespace)?.lastError);
     return problems.includes(undefined) ? undefined : problems[0];
   }
 
@@ -149,11 +149,15 @@ export class NamespaceLeases {
     return place;
   }
 
-  #newState(at: { readonly namespace: string; readonly name: string }, words: string, longestMs: number): LeaseState {
+  #newState(
+    at: { readonly namespace: string; readonly name: string },
+    description: string,
+    longestMs: number,
+  ): LeaseState {
     const { kube, clock, installation: identity, now } = this.#options;
     const lease = new HeldLease({ kube, clock, ...at, identity, durationMs, maxDurationMs: longestMs, now });
-    const unknown = { asking: undefined, trouble: undefined, freeSince: undefined };
-    return { lease, words, until: -Infinity, dueAt: -Infinity, ...unknown };
+    const unknown = { asking: undefined, lastError: undefined, freeSince: undefined };
+    return { lease, description, until: -Infinity, dueAt: -Infinity, ...unknown };
   }
 
   #forget(isOver: (namespace: string, place: LeaseState) => boolean): void {
@@ -171,7 +175,7 @@ export class NamespaceLeases {
     } catch (error) {
       // The next reconcile asks again, if it depends on this Lease.
       if (state !== this.#allNamespaces) state.dueAt = -Infinity;
-      state.trouble = `the operator cannot hold the Lease for ${state.words}: ${String(error)}`;
+      state.lastError = `the operator cannot hold the Lease for ${state.description}: ${String(error)}`;
       throw error;
     }
   }
@@ -181,7 +185,7 @@ export class NamespaceLeases {
       Object.assign(state, {
         until: -Infinity,
         dueAt: now + firstChoiceMs,
-        trouble: this.#allNamespaces.trouble ?? '',
+        lastError: this.#allNamespaces.lastError ?? '',
       });
       return;
     }
@@ -193,13 +197,13 @@ export class NamespaceLeases {
       this.#withoutLease(state, now, error),
     );
     if (renewedAt !== undefined) {
-      Object.assign(state, { until: renewedAt + lastsMs, dueAt: now + everyMs, trouble: undefined });
+      Object.assign(state, { until: renewedAt + lastsMs, dueAt: now + everyMs, lastError: undefined });
       state.freeSince = undefined;
       return;
     }
     const why = formatOtherOperatorMessage(state, this.#otherHolder(state) ?? this.#rival() ?? '');
-    if (state.trouble !== why) this.#options.onOther(why);
-    state.trouble = why;
+    if (state.lastError !== why) this.#options.onOther(why);
+    state.lastError = why;
     state.until = -Infinity;
   }
 
@@ -236,13 +240,13 @@ async function retryOnConflict<T>(renew: () => Promise<T>, tries = 5): Promise<T
 }
 
 /** Says that another operator works there. The holder is any text that somebody has written, so only the length of two names is quoted. */
-function formatOtherOperatorMessage({ words, lease }: LeaseState, holder: string): string {
+function formatOtherOperatorMessage({ description, lease }: LeaseState, holder: string): string {
   const [namespace, name] = holder.slice(0, 317).split('/');
   const minutes = Math.ceil(lease.durationMs() / 60_000);
   const time = minutes === 1 ? 'one minute' : `${String(minutes)} minutes`;
   const effect =
-    words === allNamespacesLabel
+    description === allNamespacesLabel
       ? 'This operator works only in namespaces that the other operator does not take.'
       : `This operator changes nothing there, until the other operator has stopped for ${time}.`;
-  return `Another operator works in ${words}: ${String(name)} in the namespace ${String(namespace)}. ${effect}`;
+  return `Another operator works in ${description}: ${String(name)} in the namespace ${String(namespace)}. ${effect}`;
 }

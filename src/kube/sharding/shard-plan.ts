@@ -71,9 +71,9 @@ export function planShards({ me, table, replicas, clustersIn, hasJustGiven }: Sh
 /** The replicas that can get shards. If none is able to work, they still keep the shards: then the status of each cluster says what is missing. */
 function eligibleOwners(present: readonly Replica[]): readonly Replica[] {
   const staying = present.filter(({ state }) => state !== 'Ending');
-  const heard = staying.filter(({ silentMs }) => silentMs < suspectAfterMs);
-  const working = heard.filter(({ state }) => state === 'Working');
-  return [working, heard].find((some) => some.length > 0) ?? staying;
+  const responsive = staying.filter(({ silentMs }) => silentMs < suspectAfterMs);
+  const working = responsive.filter(({ state }) => state === 'Working');
+  return [working, responsive].find((some) => some.length > 0) ?? staying;
 }
 
 /** The replica that should hold the sharding Lease: another one that holds it, else this one, or a successor if this one is ending. */

@@ -14,7 +14,7 @@ export const storeOptions = {
 export async function clusterWithStore(call: Invocation): Promise<EtcdCluster> {
   const { filename } = call.options;
   if (typeof filename !== 'string') return namedOrOnlyCluster(call);
-  const [name] = call.words;
+  const [name] = call.args;
   const all = await clustersInFile(call.kubectl, filename);
   const [only, other] = all.filter(({ metadata }) => name === undefined || metadata?.name === name);
   if (only !== undefined && other === undefined) return only;

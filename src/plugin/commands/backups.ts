@@ -12,7 +12,7 @@ import { pluginCommandFor, type Command } from '../command.ts';
 export const backupsCommand: Command = {
   usage: '[NAME]',
   does: 'Lists the snapshots and recovery windows in the store',
-  words: [0, 1],
+  argCount: [0, 1],
   options: storeOptions,
   async run(call) {
     const cluster = await clusterWithStore(call);

@@ -10,7 +10,7 @@ import { runOperation } from './follow.ts';
 export const checkCommand: Command = {
   usage: '[NAME]',
   does: 'Writes to a cluster for a minute, and says how fast it is',
-  words: [0, 1],
+  argCount: [0, 1],
   options: {
     'writes-per-second': { type: 'string', does: 'from 1 to 1000. Default: 150' },
     duration: { type: 'string', does: 'from 10s to 10m. Default: 1m' },

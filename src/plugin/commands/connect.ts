@@ -18,7 +18,7 @@ import { CliError, nameArgument } from '../kubectl.ts';
 export const connectCommand: Command = {
   usage: 'NAME',
   does: 'Shows how to connect to an EtcdCluster, or as an EtcdUser',
-  words: [1, 1],
+  argCount: [1, 1],
   options: {
     user: { type: 'string', does: 'for an EtcdCluster: root, or a user of auth.users. Default: the first one' },
     address: { type: 'string', does: 'another URL of the cluster, such as https://localhost:2379' },
@@ -80,7 +80,7 @@ function withAddress(info: ConnectionInfo, address: string | undefined): Connect
 async function resolveConnectionInfo(call: Invocation): Promise<ConnectionInfo> {
   const { cluster, user } = await getClusterAndUser(call);
   const asked = stringOption(call, 'user');
-  const name = quoteIfUnusual(call.words.join());
+  const name = quoteIfUnusual(call.args.join());
   if (cluster !== undefined && user !== undefined && asked === undefined)
     throw new CliError(`Both kinds have the name ${name}. Write etcdcluster/${name} or etcduser/${name}.`);
   if (cluster !== undefined) return clusterConnectionInfo(cluster, asked);
@@ -107,7 +107,7 @@ async function addressNotesFor({ kubectl }: Invocation, user: EtcdUser): Promise
 /**
  * Gets the EtcdCluster and the EtcdUser of this name. A person often has rights for only one kind, so kubectl says why it fails only if neither can be read.
  */
-async function getClusterAndUser({ kubectl, words: [word = ''] }: Invocation) {
+async function getClusterAndUser({ kubectl, args: [word = ''] }: Invocation) {
   const [, kind, name = word] = /^(?:etcd)?(cluster|user)s?(?:\.etcdoperator\.dev)?\/(.+)$/i.exec(word) ?? [];
   const get = (plural: string) => ['get', plural, '--ignore-not-found', '--output=json', '--', nameArgument(name)];
   const plurals = [clusterResource, userResource].filter((plural) => plural.includes(kind?.toLowerCase() ?? ''));

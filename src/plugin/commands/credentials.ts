@@ -18,12 +18,12 @@ import { isTrue, pollUntilEnd, waitOption } from '../wait.ts';
 export const credentialsCommand: Command = {
   usage: 'USER DIR',
   does: 'Writes the login of an EtcdUser, or of etcdcluster/NAME, to files',
-  words: [2, 2],
+  argCount: [2, 2],
   options: {
     user: { type: 'string', does: 'for an EtcdCluster: root, or a user of auth.users. Default: the first one' },
   },
   async run(call) {
-    const [word = '', folder = ''] = call.words;
+    const [word = '', folder = ''] = call.args;
     const files = await readCredentials(call, await connectionInfoOf(call, word));
     const changed = await updatePrivateFiles(folder, files);
     // Standard output stays empty without a change, so that a script knows when to reload its application.
@@ -36,7 +36,7 @@ export const credentialsCommand: Command = {
 async function connectionInfoOf(call: Invocation, word: string): Promise<ConnectionInfo> {
   const asked = call.options['user']?.toString();
   const [, cluster] = /^etcdcluster\/(.*)$/.exec(word) ?? [];
-  if (cluster !== undefined) return clusterConnectionInfo(await getNamedCluster({ ...call, words: [cluster] }), asked);
+  if (cluster !== undefined) return clusterConnectionInfo(await getNamedCluster({ ...call, args: [cluster] }), asked);
   if (asked !== undefined) throw new CliError('--user is for etcdcluster/NAME. An EtcdUser has one login.');
   return userConnectionInfo(await getWorkingUser(call, word));
 }
@@ -79,10 +79,10 @@ async function readCredentials({ kubectl }: Invocation, info: ConnectionInfo): P
 export const replaceLoginCommand: Command = {
   usage: 'USER',
   does: 'Gives an EtcdUser a new password or certificate',
-  words: [1, 1],
+  argCount: [1, 1],
   options: { ...yesOption, ...waitOption },
   async run(call) {
-    const user = await getWorkingUser(call, call.words.join());
+    const user = await getWorkingUser(call, call.args.join());
     const { namespace = '', name = '' } = user.metadata ?? {};
     const consequence =
       user.status?.login === 'Password'

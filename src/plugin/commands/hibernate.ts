@@ -18,7 +18,7 @@ import { waitForClusterIfAsked, waitOption } from '../wait.ts';
 export const hibernateCommand: Command = {
   usage: 'NAME',
   does: 'Stops all members. Their data stays',
-  words: [1, 1],
+  argCount: [1, 1],
   options: { ...yesOption, ...waitOption },
   async run(call) {
     const cluster = await getNamedCluster(call);
@@ -39,7 +39,7 @@ export const hibernateCommand: Command = {
 export const wakeCommand: Command = {
   usage: 'NAME',
   does: 'Starts all members of a hibernated cluster again',
-  words: [1, 1],
+  argCount: [1, 1],
   options: waitOption,
   async run(call) {
     const cluster = await getNamedCluster(call);

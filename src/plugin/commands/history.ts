@@ -10,7 +10,7 @@ import { showKeyHistory } from './keys.ts';
 export const historyCommand: Command = {
   usage: '[NAME]',
   does: 'Shows to which points in time a cluster can be restored',
-  words: [0, 1],
+  argCount: [0, 1],
   options: {
     key: { type: 'string', does: 'list when this key was written and deleted, the newest change first' },
     at: { type: 'string', does: 'with --key: only changes up to this point in time, as in restore --at' },

@@ -75,10 +75,10 @@ export async function runKeyRestore(call: Invocation): Promise<number> {
 }
 
 /** Reads --prefix, --key and --overwrite. Throws a CliError for conflicting options. */
-function parseKeySelection({ words, options }: Invocation): Pick<RestoreKeys, 'prefix' | 'key' | 'overwrite'> {
+function parseKeySelection({ args, options }: Invocation): Pick<RestoreKeys, 'prefix' | 'key' | 'overwrite'> {
   const { prefix, key } = options;
   if (prefix !== undefined && key !== undefined) throw new CliError('Choose one: --prefix, or --key.');
-  if (words.length > 1 || options['in-place'] === true)
+  if (args.length > 1 || options['in-place'] === true)
     throw new CliError('--prefix and --key write into the running cluster. Leave out NEW and --in-place.');
   const overwrite = options['overwrite'] === true ? { overwrite: true } : {};
   return prefix === undefined

@@ -10,7 +10,7 @@ import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 export const logsCommand: Command = {
   usage: 'NAME',
   does: 'Shows the logs of members and recorder by time. * marks the leader',
-  words: [1, 1],
+  argCount: [1, 1],
   options: {
     follow: { type: 'boolean', short: 'f', does: 'follow the logs' },
     since: { type: 'string', does: 'only newer lines, for example 10m or 2d' },
@@ -40,9 +40,9 @@ async function readRecorderLog({ kubectl, options }: Invocation, cluster: EtcdCl
   try {
     for await (const line of kubectl.lines(recorderLogsArgs(cluster, options))) {
       const entry = parseLogEntry(line, undefined);
-      const words = entry.text.replace(/^\S+/, '');
-      if (words !== before) sink(entry);
-      before = words;
+      const message = entry.text.replace(/^\S+/, '');
+      if (message !== before) sink(entry);
+      before = message;
     }
   } catch (error) {
     if (!(error instanceof KubectlError)) throw error;
@@ -100,24 +100,31 @@ interface LogEntry {
 
 /** Parses one line of a Pod's log. `line`: from `kubectl logs --prefix --timestamps`. */
 export function parseLogEntry(line: string, leader: string | undefined): LogEntry {
-  const [, pod, at, said = ''] = /^\[pod\/([^/]+)\/[^\]]*\] (\S+) ?(.*)$/s.exec(line) ?? [];
+  const [, pod, at, content = ''] = /^\[pod\/([^/]+)\/[^\]]*\] (\S+) ?(.*)$/s.exec(line) ?? [];
   if (pod === undefined || at === undefined) return { at: '', text: line };
   const time = at.replace(/^.*T([\d:]{8}).*$/, '$1');
   return {
     at,
-    text: `${time} ${pod}${pod === leader ? '*' : ' '} ${formatRecorderLogLine(said) ?? formatEtcdLogLine(said)}`,
+    text: `${time} ${pod}${pod === leader ? '*' : ' '} ${formatRecorderLogLine(content) ?? formatEtcdLogLine(content)}`,
   };
 }
 
 /** Formats a JSON log line of etcd. Other lines, which etcd 3.4 also writes, stay as they are. */
-function formatEtcdLogLine(said: string): string {
-  if (!said.startsWith('{')) return said;
+function formatEtcdLogLine(content: string): string {
+  if (!content.startsWith('{')) return content;
   try {
-    const { level, ts: _, caller: _caller, logger: _logger, msg, ...more }: Record<string, unknown> = JSON.parse(said);
+    const {
+      level,
+      ts: _,
+      caller: _caller,
+      logger: _logger,
+      msg,
+      ...more
+    }: Record<string, unknown> = JSON.parse(content);
     const details = Object.entries(more).map(([name, value]) => `${name}=${formatLogValue(value)}`);
     return [String(level).padEnd(5), String(msg), ...details].join(' ').trimEnd();
   } catch {
-    return said;
+    return content;
   }
 }
 

@@ -39,11 +39,11 @@ import { createOperation } from './tasks.ts';
 export const moveInCommand: Command = {
   usage: 'STATEFULSET',
   does: 'Prints the manifest of a cluster that replicates this etcd. Changes nothing',
-  words: [1, 1],
+  argCount: [1, 1],
   options: {
     name: { type: 'string', does: 'the name of the new cluster. Default: that of the StatefulSet, with -new' },
   },
-  async run({ kubectl, words: [word = ''], options, say, warn }) {
+  async run({ kubectl, args: [word = ''], options, say, warn }) {
     const set = await getStatefulSet(kubectl, word.replace(/^(sts|statefulsets?(\.apps)?)\//i, ''));
     const container = findEtcdContainer(set);
     if (container === undefined)
@@ -168,7 +168,7 @@ async function fetchSourceMetrics(kubectl: Kubectl, set: StatefulSet, settings: 
 export const switchCommand: Command = {
   usage: 'NAME',
   does: 'Lets a standby take over from its source. Writes stop briefly',
-  words: [1, 1],
+  argCount: [1, 1],
   options: { ...yesOption, ...waitOption },
   async run(call) {
     const cluster = await getNamedCluster(call);

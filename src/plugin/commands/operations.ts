@@ -40,7 +40,7 @@ const ignoreWindowOption = {
 export const restartCommand = operationCommand({
   usage: 'NAME',
   does: 'Restarts all members, one at a time',
-  words: [1, 1],
+  argCount: [1, 1],
   options: ignoreWindowOption,
   requestOf: () => ({ type: 'Restart' }),
 });
@@ -48,13 +48,13 @@ export const restartCommand = operationCommand({
 export const defragmentCommand = operationCommand({
   usage: 'NAME [MEMBER]',
   does: 'Gives unused space back to the disks, one member at a time',
-  words: [1, 2],
+  argCount: [1, 2],
   options: {
     compact: { type: 'boolean', does: 'first delete the old values of all keys' },
     ...ignoreWindowOption,
     ...yesOption,
   },
-  requestOf: ({ words: [, member], options }, cluster) => ({
+  requestOf: ({ args: [, member], options }, cluster) => ({
     type: 'Defragment',
     ...(member !== undefined && { member: requireMember(cluster, member) }),
     ...(options['compact'] === true && { compact: true }),
@@ -64,8 +64,8 @@ export const defragmentCommand = operationCommand({
 export const moveLeaderCommand = operationCommand({
   usage: 'NAME [MEMBER]',
   does: 'Makes MEMBER the leader, or else any other healthy voter',
-  words: [1, 2],
-  requestOf: ({ words: [, member] }, cluster) => ({
+  argCount: [1, 2],
+  requestOf: ({ args: [, member] }, cluster) => ({
     type: 'MoveLeader',
     member: member === undefined ? requireFollower(cluster) : requireMember(cluster, member),
   }),
@@ -74,9 +74,9 @@ export const moveLeaderCommand = operationCommand({
 export const replaceMemberCommand = operationCommand({
   usage: 'NAME MEMBER',
   does: 'Replaces a member and its volume with new ones',
-  words: [2, 2],
+  argCount: [2, 2],
   options: yesOption,
-  requestOf: ({ words: [, member = ''] }, cluster) => ({
+  requestOf: ({ args: [, member = ''] }, cluster) => ({
     type: 'ReplaceMember',
     clusterID: requireClusterID(cluster),
     member: requireMember(cluster, member),
@@ -86,7 +86,7 @@ export const replaceMemberCommand = operationCommand({
 export const recoverQuorumCommand = operationCommand({
   usage: 'NAME',
   does: 'Continues after a loss of quorum with the data that is left',
-  words: [1, 1],
+  argCount: [1, 1],
   options: {
     survivor: { type: 'string', does: 'the member whose data stays. Default: the one that has most' },
     'give-up': {
@@ -107,7 +107,7 @@ export const recoverQuorumCommand = operationCommand({
 export const rotateCACommand = operationCommand({
   usage: 'NAME',
   does: 'Replaces all CAs. Clients get ten minutes to reload, unless you hold it',
-  words: [1, 1],
+  argCount: [1, 1],
   options: yesOption,
   requestOf(_, cluster) {
     if (cluster.status?.tls === undefined) throw new CliError(`${clusterDisplayKey(cluster)} has no certificates.`);
@@ -118,7 +118,7 @@ export const rotateCACommand = operationCommand({
 export const checkIntegrityCommand: Command = {
   usage: 'NAME',
   does: 'Compares the data of all members, and says if it differs',
-  words: [1, 1],
+  argCount: [1, 1],
   async run(call) {
     const task = { type: 'CheckIntegrity', ignoreWindow: false, ttlAfterFinished } as const;
     const result = await runOperation(call, await getNamedCluster(call), task, {

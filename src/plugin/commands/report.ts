@@ -29,7 +29,7 @@ import { listClusterUsers } from './users.ts';
 export const reportCommand: Command = {
   usage: 'NAME',
   does: 'Writes a file for a bug report, without secrets',
-  words: [1, 1],
+  argCount: [1, 1],
   async run(call) {
     const cluster = await getNamedCluster(call);
     const name = `etcdc-report-${cluster.metadata?.name ?? ''}`;

@@ -27,7 +27,7 @@ export interface CliRestoreSource {
 /** Resolves and prints the recovery target, and changes nothing. Throws a CliError if the history does not cover it. */
 export async function resolvePointInTimeSource(call: Invocation, at: string): Promise<CliRestoreSource> {
   const clock = { now: Date.now(), zone: localZone };
-  rejectUnquotedTime(at, call.words, clock);
+  rejectUnquotedTime(at, call.args, clock);
   const target = parseRecoveryTarget(at, clock);
   const { cluster, snapshotName } = await findSavedCluster(call);
   call.say(
@@ -61,7 +61,7 @@ async function findSavedCluster(
   try {
     return { cluster: await namedOrOnlyCluster(call) };
   } catch (error) {
-    const [snapshotName] = call.words;
+    const [snapshotName] = call.args;
     if (!(error instanceof CliError) || snapshotName === undefined) throw error;
     const found = await call.kubectl.tryRead([
       'get',
@@ -71,7 +71,7 @@ async function findSavedCluster(
     ]);
     if (found === undefined) throw error;
     const { spec }: EtcdSnapshot = JSON.parse(found);
-    return { cluster: await getNamedCluster({ ...call, words: [spec.clusterName] }), snapshotName };
+    return { cluster: await getNamedCluster({ ...call, args: [spec.clusterName] }), snapshotName };
   }
 }
 

@@ -16,7 +16,7 @@ export const storedSourceOptions = ['filename', 'cluster-id', 'snapshot'];
 export async function resolveStoredSource(call: Invocation): Promise<CliRestoreSource> {
   const [at, clusterID, manifest] = ['at', 'cluster-id', 'snapshot'].map((name) => call.options[name]?.toString());
   const clock = { now: Date.now(), zone: localZone };
-  if (at !== undefined) rejectUnquotedTime(at, call.words, clock);
+  if (at !== undefined) rejectUnquotedTime(at, call.args, clock);
   const asked = at === undefined ? undefined : parseRecoveryTarget(at, clock);
   const cluster = await clusterWithStore(call);
   const inventory = await readInventory(call, cluster);

@@ -25,7 +25,7 @@ import { createOperation } from './tasks.ts';
 export const restoreCliCommand: Command = {
   usage: 'NAME [NEW]',
   does: 'Creates NEW from EtcdSnapshot NAME, or with --at from cluster NAME',
-  words: [0, 2],
+  argCount: [0, 2],
   options: {
     at: { type: 'string', does: "'10 minutes ago', 'yesterday 10:15', RFC 3339, a revision, newest" },
     'in-place': { type: 'boolean', does: 'replace the data of the saved cluster. Clients lose later writes' },
@@ -86,7 +86,7 @@ async function requestRestore(
     });
   // The dry run of a manifest has no resourceVersion if the cluster does not exist.
   const isLost = 'filename' in call.options && resourceVersion === undefined;
-  if (isLost && (call.words[1] ?? saved) === saved) return create(recreatedClusterManifest(cluster, restore));
+  if (isLost && (call.args[1] ?? saved) === saved) return create(recreatedClusterManifest(cluster, restore));
   const name = parseNewName(call, saved);
   return name === undefined
     ? restoreInPlace(call, cluster, restore)
@@ -131,7 +131,7 @@ function recreatedClusterManifest({ metadata, spec }: EtcdCluster, restore: Rest
 }
 
 /** The name of the new cluster. Undefined: in place. `saved`: the name of the saved cluster, which the user can have left out. */
-function parseNewName({ words: [, name], options }: Invocation, saved?: string): string | undefined {
+function parseNewName({ args: [, name], options }: Invocation, saved?: string): string | undefined {
   if ((name === undefined) === (options['in-place'] === true)) return name;
   const how =
     saved === undefined
@@ -144,7 +144,7 @@ function parseNewName({ words: [, name], options }: Invocation, saved?: string):
 
 /** Resolves the EtcdSnapshot that the command line names to the source of a restore. */
 async function snapshotSource(call: Invocation): Promise<CliRestoreSource> {
-  const [snapshotName] = call.words;
+  const [snapshotName] = call.args;
   if (snapshotName === undefined)
     throw new CliError(
       'Name an EtcdSnapshot, or a recovery target with --at. Run `kubectl etcdc restore --help` to see how.',
@@ -156,7 +156,7 @@ async function snapshotSource(call: Invocation): Promise<CliRestoreSource> {
     `${etcdSnapshots.plural}.${group}`,
     nameArgument(snapshotName),
   ]);
-  const cluster = await getNamedCluster({ ...call, words: [spec.clusterName] });
+  const cluster = await getNamedCluster({ ...call, args: [spec.clusterName] });
   return { cluster, restore: { source: 'Snapshot', snapshotName, ...decryptionOf(call) }, data: snapshotName };
 }
 

@@ -12,7 +12,7 @@ import { clearScreen, paint } from '../terminal.ts';
 export const statusCommand: Command = {
   usage: '[NAME]',
   does: 'Shows whether a cluster works, what happens now, and what you must do',
-  words: [0, 1],
+  argCount: [0, 1],
   options: {
     watch: { type: 'boolean', short: 'w', does: 'follow the changes' },
     'all-namespaces': { type: 'boolean', short: 'A', does: 'the clusters of all namespaces' },
@@ -60,7 +60,7 @@ async function openOperationsOf({ kubectl }: Invocation, cluster: EtcdCluster): 
 
 /** The cluster that the command line names, or else all clusters in the scope. */
 async function clustersOf(call: Invocation, scope: readonly string[]): Promise<readonly EtcdCluster[]> {
-  if (call.words.length > 0) return [await getNamedCluster(call)];
+  if (call.args.length > 0) return [await getNamedCluster(call)];
   return (await call.kubectl.json<{ items: readonly EtcdCluster[] }>(['get', clusterResource, ...scope])).items;
 }
 

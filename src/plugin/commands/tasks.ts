@@ -20,7 +20,7 @@ import { taskError, waitForTask, waitOption, type Task } from '../wait.ts';
 export const snapshotCommand: Command = {
   usage: 'NAME',
   does: 'Saves a cluster to its spec.backup.destination',
-  words: [1, 1],
+  argCount: [1, 1],
   options: waitOption,
   async run(call) {
     const cluster = await getNamedCluster(call);

@@ -19,7 +19,7 @@ import { CliError, type Kubectl } from '../kubectl.ts';
 export const usersCommand: Command = {
   usage: '[NAME]',
   does: 'Shows who can do what in a cluster',
-  words: [0, 1],
+  argCount: [0, 1],
   async run(call) {
     const clusters = await clustersOf(call);
     if (clusters.length === 0) return call.say(await renderOwnUsers(call.kubectl));
@@ -36,7 +36,7 @@ export const usersCommand: Command = {
 
 /** The cluster that the command line names, or else those of the namespace. None if the user cannot list them. */
 const clustersOf = async (call: Invocation): Promise<readonly EtcdCluster[]> =>
-  call.words.length > 0
+  call.args.length > 0
     ? [await getNamedCluster(call)]
     : ((await listIfAllowed<EtcdCluster>(call.kubectl, [clusterResource])) ?? []);
 

@@ -98,7 +98,7 @@ describe('good input', () => {
 });
 
 describe('bad input', () => {
-  test.each(refusedSpecs)('$title is refused', async ({ spec, says }) => {
+  test.each(refusedSpecs)('$title is refused', async ({ spec, messages: says }) => {
     const answer = await env.create(spec);
     expect(answer.status).toBe(422);
     if (says.length > 0) expect(validationMessages(answer)).toEqual(says.toSorted());

@@ -48,7 +48,7 @@ afterAll(async () => {
 
 interface Operator {
   /** Resolves when its log or /readyz has these words. */
-  readonly says: (text: string) => Promise<void>;
+  readonly waitForLog: (text: string) => Promise<void>;
   readonly log: () => string;
 }
 
@@ -76,7 +76,7 @@ async function startOperator(namespace: string, program = 'src/main.ts'): Promis
     );
   return {
     log: () => log,
-    async says(words) {
+    async waitForLog(words) {
       while (!`${log}${await page()}`.includes(words)) await delay(100);
     },
   };
@@ -84,16 +84,16 @@ async function startOperator(namespace: string, program = 'src/main.ts'): Promis
 
 test('the first operator takes no Lease until its CRDs fit. The second changes nothing, and names the first', async () => {
   const first = await startOperator('one');
-  await first.says('does no work until you apply the CRDs');
+  await first.waitForLog('does no work until you apply the CRDs');
   expect((await api.get('/apis/coordination.k8s.io/v1/namespaces/one/leases/etcd-operator')).status).toBe(404);
   for (const crd of [etcdSnapshotCrd(), etcdSnapshotScheduleCrd(), etcdUserCrd()]) await api.create(crdsPath, crd);
-  await first.says('"msg":"leading"');
+  await first.waitForLog('"msg":"leading"');
   await retryUntilStatus(
     () => api.get('/apis/coordination.k8s.io/v1/namespaces/default/leases/all-namespaces.etcdoperator.dev'),
     200,
   );
   const second = await startOperator('two');
-  await second.says('Another operator works in all namespaces: etcd-operator in the namespace one.');
+  await second.waitForLog('Another operator works in all namespaces: etcd-operator in the namespace one.');
   const cluster = {
     apiVersion: 'etcdoperator.dev/v1alpha1',
     kind: 'EtcdCluster',
@@ -101,7 +101,7 @@ test('the first operator takes no Lease until its CRDs fit. The second changes n
     spec: {},
   };
   expect((await api.create(clustersPath, cluster)).message).toBe('');
-  await first.says('"msg":"decided"');
+  await first.waitForLog('"msg":"decided"');
   const lease = await api.get('/apis/coordination.k8s.io/v1/namespaces/default/leases/etcdclusters.etcdoperator.dev');
   expect(lease.object).toMatchObject({ spec: { holderIdentity: 'one/etcd-operator' } });
   expect(second.log()).not.toContain('"msg":"decided"');
@@ -112,7 +112,7 @@ test('with the Lease in default, the previous release works beside them, and nev
   const lease = '/apis/coordination.k8s.io/v1/namespaces/default/leases/all-namespaces.etcdoperator.dev';
   expect((await api.patch(lease, { spec: { holderIdentity: 'three/etcd-operator' } })).message).toBe('');
   const third = await startOperator('three', earlier);
-  await third.says('Another operator works in the namespace default: etcd-operator in the namespace one.');
+  await third.waitForLog('Another operator works in the namespace default: etcd-operator in the namespace one.');
   const cluster = {
     apiVersion: 'etcdoperator.dev/v1alpha1',
     kind: 'EtcdCluster',

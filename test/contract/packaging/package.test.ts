@@ -82,13 +82,13 @@ test('a missing kubeconfig ends the operator with one line', async () => {
 
 test('the operator says what a new Kubernetes lacks, then works there, and the plugin shows it', async () => {
   await using operator = startOperator();
-  await operator.says(`kubectl apply --server-side --force-conflicts -k ${installed}/manifests/crd`);
+  await operator.waitForLog(`kubectl apply --server-side --force-conflicts -k ${installed}/manifests/crd`);
   for (const part of found('manifests/*')) await run('kubectl', 'apply', '--server-side', '-k', join(installed, part));
   await run('kubectl', 'wait', 'crd', '--all', '--for=condition=Established');
-  await operator.says('create the namespace etcd-operator-system');
+  await operator.waitForLog('create the namespace etcd-operator-system');
   await run('kubectl', 'create', 'namespace', 'etcd-operator-system');
   await run('kubectl', 'apply', '-f', join(checkout, 'manifests/samples/cluster.yaml'));
-  await operator.says('CreatePod');
+  await operator.waitForLog('CreatePod');
   expect(await run('kubectl', 'get', 'secrets')).toContain('etcd-');
   expect(await run('kubectl', 'etcdc', 'status', 'etcd')).toContain('0/3 members ready');
   expect(await operator.stop()).toEqual([0, null]);
@@ -111,7 +111,7 @@ function startOperator() {
   };
   return {
     stop,
-    async says(text: string) {
+    async waitForLog(text: string) {
       while (!log.includes(text) && child.stdout.readable) await Promise.race([once(child.stdout, 'data'), ended]);
       expect(log).toContain(text);
     },

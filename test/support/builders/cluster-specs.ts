@@ -122,10 +122,10 @@ export const numericQuantitySpecs: readonly RawSpec[] = [
   { maintenance: { defragment: { minReclaim: 104857600 } } },
 ];
 
-const refusedVersion = (text: string, ...says: readonly string[]): RefusedSpec => ({
+const refusedVersion = (text: string, ...expected: readonly string[]): RefusedSpec => ({
   title: `version ${text}`,
   spec: { version: text },
-  says: says.length > 0 ? says : [messages.version],
+  messages: expected.length > 0 ? expected : [messages.version],
 });
 
 const refusedVersions: readonly RefusedSpec[] = [
@@ -140,7 +140,7 @@ const metadataFields = [
   {
     labels: (labels: RawSpec) => ({ inheritedMetadata: { labels } }),
     annotations: (annotations: RawSpec) => ({ inheritedMetadata: { annotations } }),
-    says: [
+    messages: [
       messages.inheritedLabels,
       messages.inheritedLabelForm,
       messages.inheritedAnnotations,
@@ -150,17 +150,17 @@ const metadataFields = [
   {
     labels: (labels: RawSpec) => ({ pod: { labels } }),
     annotations: (annotations: RawSpec) => ({ pod: { annotations } }),
-    says: [messages.podLabels, messages.labelForm, messages.podAnnotations, messages.annotationForm],
+    messages: [messages.podLabels, messages.labelForm, messages.podAnnotations, messages.annotationForm],
   },
   {
     labels: (claimLabels: RawSpec) => ({ storage: { claimLabels } }),
     annotations: (claimAnnotations: RawSpec) => ({ storage: { claimAnnotations } }),
-    says: [messages.claimLabels, messages.claimLabelForm, messages.claimAnnotations, messages.claimAnnotationForm],
+    messages: [messages.claimLabels, messages.claimLabelForm, messages.claimAnnotations, messages.claimAnnotationForm],
   },
   {
     labels: (labels: RawSpec) => ({ service: { labels } }),
     annotations: (annotations: RawSpec) => ({ service: { annotations } }),
-    says: [
+    messages: [
       messages.serviceLabels,
       messages.serviceLabelForm,
       messages.serviceAnnotations,
@@ -173,26 +173,26 @@ const reservedLabels = ['etcdoperator.dev/cluster', 'app.kubernetes.io/name', 'a
 
 const refusedMetadata: readonly RefusedSpec[] = [
   ...metadataFields.flatMap(
-    ({ labels, annotations, says: [ownLabel, labelForm, ownAnnotation, annotationForm] }): RefusedSpec[] => [
-      ...reservedLabels.map((name) => ({ title: '', spec: labels({ [name]: 'x' }), says: [ownLabel] })),
+    ({ labels, annotations, messages: [ownLabel, labelForm, ownAnnotation, annotationForm] }): RefusedSpec[] => [
+      ...reservedLabels.map((name) => ({ title: '', spec: labels({ [name]: 'x' }), messages: [ownLabel] })),
       ...['a b', 'a,b', 'x'.repeat(64)].map((value) => ({
         title: '',
         spec: labels({ team: value }),
-        says: [labelForm],
+        messages: [labelForm],
       })),
       ...['example.com/', 'a/b/c', ' '].map((name) => ({
         title: '',
         spec: labels({ [name]: 'x' }),
-        says: [labelForm],
+        messages: [labelForm],
       })),
-      { title: '', spec: annotations({ 'etcdoperator.dev/started': 'x' }), says: [ownAnnotation] },
-      { title: '', spec: annotations({ 'a b': 'x' }), says: [annotationForm] },
+      { title: '', spec: annotations({ 'etcdoperator.dev/started': 'x' }), messages: [ownAnnotation] },
+      { title: '', spec: annotations({ 'a b': 'x' }), messages: [annotationForm] },
     ],
   ),
   ...['app.kubernetes.io/instance', 'argocd.argoproj.io/instance'].map((name) => ({
     title: '',
     spec: { storage: { claimLabels: { [name]: 'x' } } },
-    says: [messages.claimLabels],
+    messages: [messages.claimLabels],
   })),
   ...[
     'pv.kubernetes.io/bind-completed',
@@ -201,7 +201,7 @@ const refusedMetadata: readonly RefusedSpec[] = [
   ].map((name) => ({
     title: '',
     spec: { storage: { claimAnnotations: { [name]: 'x' } } },
-    says: [messages.claimAnnotations],
+    messages: [messages.claimAnnotations],
   })),
 ].map((each) => ({ ...each, title: JSON.stringify(each.spec) }));
 
@@ -210,39 +210,39 @@ const refusedServices: readonly RefusedSpec[] = [
     {
       title: `a class for ${type}`,
       spec: { service: { type, loadBalancerClass: 'internal' } },
-      says: [messages.loadBalancerClass],
+      messages: [messages.loadBalancerClass],
     },
     {
       title: `ranges for ${type}`,
       spec: { service: { type, loadBalancerSourceRanges: ['10.0.0.0/8'] } },
-      says: [messages.sourceRanges],
+      messages: [messages.sourceRanges],
     },
   ]),
   {
     title: 'a policy for what is not reached from outside',
     spec: { service: { externalTrafficPolicy: 'Local' } },
-    says: [messages.externalTrafficPolicy],
+    messages: [messages.externalTrafficPolicy],
   },
-  { title: 'a node port without nodes', spec: { service: { nodePort: 30_379 } }, says: [messages.nodePort] },
+  { title: 'a node port without nodes', spec: { service: { nodePort: 30_379 } }, messages: [messages.nodePort] },
   ...['etcd:2379', 'https://etcd', 'https://etcd:2379/', 'http://a:1,http://b:1', 'http://$(HOME):1'].map((url) => ({
     title: `the advertised URL ${url}`,
     spec: { service: { advertiseURLs: [url] } },
-    says: [messages.advertiseURL],
+    messages: [messages.advertiseURL],
   })),
   ...['', 'a b', 'example.com/'].map((loadBalancerClass) => ({
     title: `the class "${loadBalancerClass}"`,
     spec: { service: { type: 'LoadBalancer', loadBalancerClass } },
-    says: [messages.loadBalancerClassForm],
+    messages: [messages.loadBalancerClassForm],
   })),
   ...['', '10.0.0.1', '10.0.0.0/33', '256.0.0.0/8', '10.01.0.0/8', '10.0.0/8', '::/129', 'all'].map((range) => ({
     title: `the range "${range}"`,
     spec: { service: { type: 'LoadBalancer', loadBalancerSourceRanges: ['10.0.0.0/8', range] } },
-    says: [messages.sourceRangeForm],
+    messages: [messages.sourceRangeForm],
   })),
   ...[{ type: 'ExternalName' }, { trafficDistribution: 'Nearest' }, { ipFamilyPolicy: 'Six' }].map((service) => ({
     title: JSON.stringify(service),
     spec: { service },
-    says: [],
+    messages: [],
   })),
 ];
 
@@ -256,69 +256,69 @@ const refusedWindows: readonly RefusedSpec[] = [
     .map((schedule) => ({
       title: `the schedule "${schedule}"`,
       spec: specWithWindow({ schedule }),
-      says: [messages.windowSchedule],
+      messages: [messages.windowSchedule],
     })),
   ...['', '+02:00', 'Mars/Olympus', 'Europe/', '/Berlin', 'a b'].map((timeZone) => ({
     title: `the time zone "${timeZone}"`,
     spec: specWithWindow({ timeZone }),
-    says: [messages.windowTimeZone],
+    messages: [messages.windowTimeZone],
   })),
   ...['', '0h', '4', '30s'].map((duration) => ({
     title: `a window for "${duration}"`,
     spec: specWithWindow({ duration }),
-    says: [messages.windowDuration],
+    messages: [messages.windowDuration],
   })),
-  { title: 'a window without a schedule', spec: specWithWindow({ schedule: undefined }), says: [] },
-  { title: 'a window without an end', spec: specWithWindow({ duration: undefined }), says: [] },
+  { title: 'a window without a schedule', spec: specWithWindow({ schedule: undefined }), messages: [] },
+  { title: 'a window without an end', spec: specWithWindow({ duration: undefined }), messages: [] },
 ];
 
 export const refusedSpecs: readonly RefusedSpec[] = [
-  ...[2, 4, -1, 11, 100].map((size) => ({ title: `size ${size}`, spec: { size }, says: [messages.size] })),
+  ...[2, 4, -1, 11, 100].map((size) => ({ title: `size ${size}`, spec: { size }, messages: [messages.size] })),
   ...refusedVersions,
-  { title: 'size as text', spec: { size: '3' }, says: [] },
-  { title: 'storage without a unit', spec: { storage: { size: 8 } }, says: [messages.storageSize] },
+  { title: 'size as text', spec: { size: '3' }, messages: [] },
+  { title: 'storage without a unit', spec: { storage: { size: 8 } }, messages: [messages.storageSize] },
   ...['half', '1 Gi', '-1', -1, ''].map((cpu) => ({
     title: `${JSON.stringify(cpu)} CPUs`,
     spec: { resources: { limits: { cpu } } },
-    says: [],
+    messages: [],
   })),
-  { title: 'storage that is no quantity', spec: { storage: { size: 'big' } }, says: [messages.storageSize] },
-  { title: 'no storage', spec: { storage: { size: '0' } }, says: [messages.storageSize] },
-  { title: 'less than no storage', spec: { storage: { size: '-8Gi' } }, says: [messages.storageSize] },
+  { title: 'storage that is no quantity', spec: { storage: { size: 'big' } }, messages: [messages.storageSize] },
+  { title: 'no storage', spec: { storage: { size: '0' } }, messages: [messages.storageSize] },
+  { title: 'less than no storage', spec: { storage: { size: '-8Gi' } }, messages: [messages.storageSize] },
   {
     title: 'a class for memory',
     spec: { storage: { medium: 'Memory', storageClassName: 'fast' } },
-    says: [messages.memoryClass],
+    messages: [messages.memoryClass],
   },
-  { title: 'an unknown medium', spec: { storage: { medium: 'Tape' } }, says: [] },
+  { title: 'an unknown medium', spec: { storage: { medium: 'Tape' } }, messages: [] },
   ...['etcd:3.6', 'registry.example.com/etcd@sha256:00', '/etcd'].map((repository) => ({
     title: `repository ${repository}`,
     spec: { image: { repository } },
-    says: [messages.repository],
+    messages: [messages.repository],
   })),
-  { title: 'half a digest', spec: { image: { digest: 'sha256:00' } }, says: [messages.digest] },
+  { title: 'half a digest', spec: { image: { digest: 'sha256:00' } }, messages: [messages.digest] },
   ...refusedMetadata,
   ...refusedServices,
   ...refusedWindows,
   {
     title: 'a memory that sleeps',
     spec: { size: 0, storage: { medium: 'Memory' } },
-    says: [messages.memoryHibernates],
+    messages: [messages.memoryHibernates],
   },
   ...['claimLabels', 'claimAnnotations'].map((field) => ({
     title: `${field} for memory`,
     spec: { storage: { medium: 'Memory', [field]: {} } },
-    says: [messages.memoryClaims],
+    messages: [messages.memoryClaims],
   })),
   ...['', '9s', '0m', '-5m', '100ms', '5', 'never', 'soon'].map((replaceAfter) => ({
     title: `replaced after "${replaceAfter}"`,
     spec: { recovery: { replaceAfter } },
-    says: [messages.replaceAfter],
+    messages: [messages.replaceAfter],
   })),
-  { title: 'another way to update volumes', spec: { storage: { updatePolicy: 'Recreate' } }, says: [] },
-  { title: 'another way to keep claims', spec: { storage: { retention: { whenScaled: 'Snapshot' } } }, says: [] },
-  { title: 'another way to treat what is left', spec: { bootstrap: { retainedClaims: 'Delete' } }, says: [] },
-  { title: 'another budget', spec: { disruptionBudget: 'Strict' }, says: [] },
+  { title: 'another way to update volumes', spec: { storage: { updatePolicy: 'Recreate' } }, messages: [] },
+  { title: 'another way to keep claims', spec: { storage: { retention: { whenScaled: 'Snapshot' } } }, messages: [] },
+  { title: 'another way to treat what is left', spec: { bootstrap: { retainedClaims: 'Delete' } }, messages: [] },
+  { title: 'another budget', spec: { disruptionBudget: 'Strict' }, messages: [] },
   ...refusedTuning,
   ...refusedTLS,
   ...refusedUsers,
@@ -329,11 +329,19 @@ export const onlyRefusedByOperator: readonly RefusedSpec[] = [
   {
     title: 'a range with only April 31',
     spec: specWithWindow({ schedule: '0 2 31 4-5/2 *' }),
-    says: [messages.windowSchedule],
+    messages: [messages.windowSchedule],
   },
-  { title: 'a wrong IPv6 address', spec: { tls: { client: { extraNames: ['1:2:3'] } } }, says: [messages.serverName] },
-  { title: 'storage of 1e010', spec: { storage: { size: '1e010' } }, says: [messages.storageSize] },
-  { title: 'a quota of 1e009', spec: { etcd: { backendQuota: '1e009' } }, says: [messages.backendQuota] },
-  { title: 'requests of 1e006', spec: { etcd: { maxRequestSize: '1e006' } }, says: [messages.maxRequestSize] },
-  { title: '1e009 back', spec: { maintenance: { defragment: { minReclaim: '1e009' } } }, says: [messages.minReclaim] },
+  {
+    title: 'a wrong IPv6 address',
+    spec: { tls: { client: { extraNames: ['1:2:3'] } } },
+    messages: [messages.serverName],
+  },
+  { title: 'storage of 1e010', spec: { storage: { size: '1e010' } }, messages: [messages.storageSize] },
+  { title: 'a quota of 1e009', spec: { etcd: { backendQuota: '1e009' } }, messages: [messages.backendQuota] },
+  { title: 'requests of 1e006', spec: { etcd: { maxRequestSize: '1e006' } }, messages: [messages.maxRequestSize] },
+  {
+    title: '1e009 back',
+    spec: { maintenance: { defragment: { minReclaim: '1e009' } } },
+    messages: [messages.minReclaim],
+  },
 ];

@@ -61,12 +61,12 @@ export class HistoryBuilder {
   }
 
   /** The revisions of the base and of the transactions that a restore applies, or why the target cannot be restored. */
-  async restoredRevisions(moment: RecoveryTarget) {
-    const way = planRestore(await this.recoveryWindows(), moment);
-    if (way.kind !== 'Way') return way;
-    const reading = { range: way.range, after: way.base.revision, moment, identities: '' };
+  async restoredRevisions(target: RecoveryTarget) {
+    const plan = planRestore(await this.recoveryWindows(), target);
+    if (plan.kind !== 'Restorable') return plan;
+    const reading = { range: plan.range, after: plan.base.revision, target, identities: '' };
     const entries = await flattenBatches(readHistoryEntries(this.catalog, reading));
-    return [way.base, ...entries].map(({ revision }) => Number(revision));
+    return [plan.base, ...entries].map(({ revision }) => Number(revision));
   }
 
   /** The names of the segments. */

@@ -9,8 +9,8 @@ import { changes, restoreKeysOutcome } from './outcomes.ts';
 export const hostileText = '--a=;\'"\u001B[31m\u009B\u202E\nFORGED\u0085FORGED\u2028FORGED\rFORGED `a\nFORGED`';
 
 const time = '2026-01-01T00:00:00Z';
-const words = { reason: hostileText, message: hostileText };
-const condition = (type: string) => ({ type, status: 'False', ...words, lastTransitionTime: time });
+const texts = { reason: hostileText, message: hostileText };
+const condition = (type: string) => ({ type, status: 'False', ...texts, lastTransitionTime: time });
 const permissions = [{ access: 'Read', prefix: hostileText }];
 
 const spec = {
@@ -33,10 +33,10 @@ const status = {
   endpoint: hostileText,
   plan: {
     kind: 'Wait',
-    ...words,
+    ...texts,
     next: hostileText,
     action: hostileText,
-    also: [{ ...words, action: hostileText }],
+    also: [{ ...texts, action: hostileText }],
     sinceTime: time,
   },
   conditions: ['Available', 'BackedUp', 'ReadyToSwitch'].map(condition),
@@ -50,7 +50,7 @@ const status = {
     from: time,
     until: '2026-01-02T00:00:00Z',
     interruptions: [{ from: time, until: '2026-01-01T01:00:00Z', cause: hostileText }],
-    trial: { result: 'Failed', ...words, time },
+    trial: { result: 'Failed', ...texts, time },
   },
 };
 
@@ -131,7 +131,7 @@ export class HostileKubectl extends Kubectl {
   override async *lines(args: readonly string[]): AsyncGenerator<string> {
     this.calls.push(args);
     if (args[0] === 'port-forward') yield `Forwarding from 127.0.0.1:${String(this.settings.port)} -> 8082`;
-    for (const line of [{ msg: hostileText, [hostileText]: hostileText }, { history: { trouble: words } }])
+    for (const line of [{ msg: hostileText, [hostileText]: hostileText }, { history: { trouble: texts } }])
       yield `[pod/shop-a/etcd] ${time} ${JSON.stringify(line)}`;
   }
 
@@ -157,7 +157,7 @@ export class HostileKubectl extends Kubectl {
       etcdclusters: () => ({ ...shop, items: [shop, cluster('blog')] }),
       etcdusers: () => ({ ...user, items: [user] }),
       etcdsnapshots: () => ({ spec: { clusterName: hostileText } }),
-      etcdoperations: () => ({ status: this.#polls++ === 0 ? words : finishedOperation }),
+      etcdoperations: () => ({ status: this.#polls++ === 0 ? texts : finishedOperation }),
       logs: () => ({ inventory }),
       'pod/': () => finishedAgent,
       statefulsets: () => statefulSet,

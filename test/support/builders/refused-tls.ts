@@ -17,29 +17,33 @@ export const refusedTLS: readonly RefusedSpec[] = [
   ...['Etcd.example.com', 'a..b', '10.0.0.5:2379', '999.1.1.1', '01.2.3.4', '12345::1', 'etcd:2379'].map((name) => ({
     title: `certificates for ${name}`,
     spec: client({ extraNames: [name] }),
-    says: [messages.serverName],
+    messages: [messages.serverName],
   })),
   ...[{ type: 'Secret' }, { type: 'CertManager', secretName: 'a' }, { type: 'Operator', secretName: 'a' }].map(
-    (issuer) => ({ title: `the issuer ${JSON.stringify(issuer)}`, spec: client({ issuer }), says: [messages.issuer] }),
+    (issuer) => ({
+      title: `the issuer ${JSON.stringify(issuer)}`,
+      spec: client({ issuer }),
+      messages: [messages.issuer],
+    }),
   ),
   {
     title: 'cipher suites without effect',
     spec: { tls: { minVersion: 'TLS1.3', cipherSuites: ['TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256'] } },
-    says: [messages.cipherSuites],
+    messages: [messages.cipherSuites],
   },
   {
     title: 'cipher suites with which etcd does not start',
     spec: { tls: { cipherSuites: ['TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384'] } },
-    says: [messages.neededCipher],
+    messages: [messages.neededCipher],
   },
   ...['12h', '17521h'].map((duration) => ({
     title: `certificates for ${duration}`,
     spec: { tls: { duration, renewBefore: '1h' } },
-    says: [messages.certificateDuration],
+    messages: [messages.certificateDuration],
   })),
   {
     title: 'a renewal too early',
     spec: { tls: { duration: '24h', renewBefore: '13h' } },
-    says: [messages.renewBefore],
+    messages: [messages.renewBefore],
   },
 ];

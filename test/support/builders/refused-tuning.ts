@@ -13,16 +13,16 @@ const refusedArguments: readonly RefusedSpec[] = [
     .map((name) => ({
       title: `argument ${name}`,
       spec: args(name),
-      says: [messages.argumentDenied],
+      messages: [messages.argumentDenied],
     })),
   ...[...new Set(oddForms)]
     .filter((name) => !denied.includes(name))
     .map((name) => ({
       title: `argument ${name}`,
       spec: args(name),
-      says: [messages.argumentForm, messages.argumentDenied],
+      messages: [messages.argumentForm, messages.argumentDenied],
     })),
-  { title: 'argument --max-txn-ops', spec: args('--max-txn-ops'), says: [messages.argumentForm] },
+  { title: 'argument --max-txn-ops', spec: args('--max-txn-ops'), messages: [messages.argumentForm] },
   ...[
     ['auth-token-ttl', '5m', messages.argumentNumber],
     ['max-txn-ops', '1e+06', messages.argumentNumber],
@@ -33,7 +33,7 @@ const refusedArguments: readonly RefusedSpec[] = [
   ].map(([name = '', value = '', sentence = '']) => ({
     title: `argument ${name} with "${value}"`,
     spec: { etcd: { extraArgs: { [name]: value } } },
-    says: [sentence],
+    messages: [sentence],
   })),
 ];
 
@@ -42,29 +42,41 @@ export const refusedTuning: readonly RefusedSpec[] = [
   ...['', '0', '0m', '1s', '59s', '500ms', 'never'].map((checkInterval) => ({
     title: `data compared every "${checkInterval}"`,
     spec: { integrity: { checkInterval } },
-    says: [messages.checkInterval],
+    messages: [messages.checkInterval],
   })),
   ...['9Gi', '8Gi', '1Mi', 'much'].map((backendQuota) => ({
     title: `quota ${backendQuota}`,
     spec: { etcd: { backendQuota } },
-    says: [messages.backendQuota],
+    messages: [messages.backendQuota],
   })),
-  { title: 'a heartbeat in minutes', spec: { etcd: { heartbeatInterval: '1m' } }, says: [messages.heartbeatInterval] },
-  { title: 'a heartbeat too fast', spec: { etcd: { heartbeatInterval: '1ms' } }, says: [messages.heartbeatInterval] },
-  { title: 'an early election', spec: { etcd: { electionTimeout: '400ms' } }, says: [messages.electionTimeout] },
-  { title: 'a late election', spec: { etcd: { electionTimeout: '51s' } }, says: [messages.electionTimeout] },
-  { title: 'an election as a number', spec: { etcd: { electionTimeout: '1000' } }, says: [messages.electionTimeout] },
+  {
+    title: 'a heartbeat in minutes',
+    spec: { etcd: { heartbeatInterval: '1m' } },
+    messages: [messages.heartbeatInterval],
+  },
+  {
+    title: 'a heartbeat too fast',
+    spec: { etcd: { heartbeatInterval: '1ms' } },
+    messages: [messages.heartbeatInterval],
+  },
+  { title: 'an early election', spec: { etcd: { electionTimeout: '400ms' } }, messages: [messages.electionTimeout] },
+  { title: 'a late election', spec: { etcd: { electionTimeout: '51s' } }, messages: [messages.electionTimeout] },
+  {
+    title: 'an election as a number',
+    spec: { etcd: { electionTimeout: '1000' } },
+    messages: [messages.electionTimeout],
+  },
   {
     title: 'a heartbeat near the default election',
     spec: { etcd: { heartbeatInterval: '300ms' } },
-    says: [messages.electionTimeout],
+    messages: [messages.electionTimeout],
   },
   {
     title: 'a defragmentation for nothing',
     spec: { maintenance: { defragment: { minReclaim: '1Ki' } } },
-    says: [messages.minReclaim],
+    messages: [messages.minReclaim],
   },
-  { title: 'a huge request', spec: { etcd: { maxRequestSize: '1Gi' } }, says: [messages.maxRequestSize] },
+  { title: 'a huge request', spec: { etcd: { maxRequestSize: '1Gi' } }, messages: [messages.maxRequestSize] },
   ...[
     { mode: 'Periodic' },
     { mode: 'Periodic', period: 'daily' },
@@ -72,11 +84,11 @@ export const refusedTuning: readonly RefusedSpec[] = [
   ].map((autoCompaction, i) => ({
     title: `compaction ${i}`,
     spec: { etcd: { autoCompaction } },
-    says: [messages.compactionPeriod],
+    messages: [messages.compactionPeriod],
   })),
   ...[{ mode: 'Revision' }, { mode: 'Revision', revisions: 1, period: '5m' }].map((autoCompaction, i) => ({
     title: `compaction by number ${i}`,
     spec: { etcd: { autoCompaction } },
-    says: [messages.compactionRevisions],
+    messages: [messages.compactionRevisions],
   })),
 ];

@@ -49,24 +49,28 @@ export const acceptedUsers: readonly { readonly title: string; readonly spec: Ra
 ];
 
 export const refusedUsers: readonly RefusedSpec[] = [
-  { title: 'authentication without TLS', spec: auth({ enabled: true }), says: [messages.authTLS] },
+  { title: 'authentication without TLS', spec: auth({ enabled: true }), messages: [messages.authTLS] },
   {
     title: 'authentication with TLS only for peers',
     spec: { tls: { peer: { mode: 'Require' } }, ...auth({ enabled: true }) },
-    says: [messages.authTLS],
+    messages: [messages.authTLS],
   },
   ...['App', 'a b', '-a', 'a:b', 'shop_rw', 'a..b', 'a.-b', 'a'.repeat(65)].map((name) => ({
     title: `the user "${name}" with a certificate`,
     spec: auth({ users: [{ name, certificate: true }] }),
-    says: [messages.certificateUser],
+    messages: [messages.certificateUser],
   })),
-  { title: 'a user without a name', spec: auth({ users: [{ name: '' }] }), says: [messages.userName] },
-  { title: 'the user root', spec: auth({ users: [{ name: 'root' }] }), says: [messages.rootUser] },
-  { title: 'the role root', spec: auth({ roles: [{ name: 'root' }] }), says: [messages.rootRole] },
-  { title: 'an unknown role', spec: auth({ users: [{ name: 'app', roles: ['none'] }] }), says: [messages.unknownRole] },
+  { title: 'a user without a name', spec: auth({ users: [{ name: '' }] }), messages: [messages.userName] },
+  { title: 'the user root', spec: auth({ users: [{ name: 'root' }] }), messages: [messages.rootUser] },
+  { title: 'the role root', spec: auth({ roles: [{ name: 'root' }] }), messages: [messages.rootRole] },
+  {
+    title: 'an unknown role',
+    spec: auth({ users: [{ name: 'app', roles: ['none'] }] }),
+    messages: [messages.unknownRole],
+  },
   ...[{}, { key: 'a', prefix: 'b' }, { prefix: 'a', rangeEnd: 'b' }, { key: 'b', rangeEnd: 'a' }].map((permission) => ({
     title: `a permission for ${JSON.stringify(permission)}`,
     spec: role(permission),
-    says: [messages.permission],
+    messages: [messages.permission],
   })),
 ];

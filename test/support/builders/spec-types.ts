@@ -7,5 +7,5 @@ export interface RefusedSpec {
   readonly title: string;
   readonly spec: RawSpec;
   /** All of them, each a whole sentence. Empty: refused by the type alone, which only the API server sees. */
-  readonly says: readonly string[];
+  readonly messages: readonly string[];
 }

@@ -28,7 +28,7 @@ type StatusOverrides = { readonly [K in keyof Reachable]?: Reachable[K] | undefi
 export const voterAt = (
   version: string,
   short: string,
-  says: StatusOverrides = {},
+  overrides: StatusOverrides = {},
   ...modifiers: readonly MemberModifier[]
 ): ObservedMember => {
   const minor = version.replace(/\.\d+$/, '');
@@ -45,7 +45,7 @@ export const voterAt = (
         clusterVersion: minor,
         activePeers: others(short).map((each) => `${each}1`),
         ...(minor < '3.6' ? {} : { storageVersion: `${minor}.0` }),
-        ...says,
+        ...overrides,
       }),
     ),
     ...modifiers,
@@ -59,5 +59,8 @@ export const wantsVersion =
     imagesVerified(withSpec({ version })(o));
 
 /** Three voters of this version. */
-export const allAt = (version: string, says: StatusOverrides = {}, ...modifiers: readonly MemberModifier[]): Modifier =>
-  members(...['a', 'b', 'c'].map((short) => voterAt(version, short, says, ...modifiers)));
+export const allAt = (
+  version: string,
+  status: StatusOverrides = {},
+  ...modifiers: readonly MemberModifier[]
+): Modifier => members(...['a', 'b', 'c'].map((short) => voterAt(version, short, status, ...modifiers)));

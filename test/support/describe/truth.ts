@@ -70,9 +70,9 @@ function expectHeadline(status: EtcdClusterStatus): void {
 /** Complete sentences, and a message for each unhealthy member. */
 function expectWellFormedMessages({ plan, members = [], conditions = [] }: EtcdClusterStatus): void {
   const sentences = [...textsOf(plan), ...conditions.map(({ message }) => message)];
-  expect(sentences.filter((words) => !/^[^ ].*[.…]$/s.test(words) || /undefined|\.\.|  |: \.|: ;/.test(words))).toEqual(
-    [],
-  );
+  expect(
+    sentences.filter((sentence) => !/^[^ ].*[.…]$/s.test(sentence) || /undefined|\.\.|  |: \.|: ;/.test(sentence)),
+  ).toEqual([]);
   expect(members.filter((m) => !m.healthy && !m.message)).toEqual([]);
   expect(members.filter((m) => m.healthy && m.message !== undefined)).toEqual([]);
 }

@@ -22,7 +22,7 @@ interface Options {
 /** `tell` is given what a scenario says while it runs. */
 export function scenarioAttemptOn(
   env: TestEnv,
-  tell: (scenario: string, text: string) => void,
+  log: (scenario: string, text: string) => void,
   { save = saveDiagnostics, seconds = scenarioTimeoutSeconds }: Options = {},
 ): Attempt {
   return async (scenario) => {
@@ -32,7 +32,7 @@ export function scenarioAttemptOn(
     const run: ScenarioRun = {
       ...env,
       namespace,
-      logProgress: (words) => tell(scenario.name, words),
+      logProgress: (line) => log(scenario.name, line),
       atEnd: (check) => checks.unshift(check),
     };
     const errors = await runWithFinalChecks(

@@ -53,11 +53,11 @@ async function describeLeftovers(
 ) {
   const claimed = namesOf(await memberClaims(run, cluster));
   const tickets = namesOf(await memberTickets(run, cluster));
-  const words = [
+  const parts = [
     ...(claimed.join() === [...wanted].sort().join() ? [] : [`the claims ${claimed.join()}`]),
     ...(tickets.join() === names.map((name) => `${name}-ticket`).join() ? [] : [`the tickets ${tickets.join()}`]),
   ];
-  return words.map((one) => `, ${one}`).join('');
+  return parts.map((one) => `, ${one}`).join('');
 }
 
 async function checkMember(run: ScenarioRun, name: string, all: readonly string[], version?: string): Promise<void> {

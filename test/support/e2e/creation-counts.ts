@@ -33,8 +33,8 @@ export function countCreations(run: ScenarioRun, cluster: string): CreationCount
   return {
     check: (exactly) => {
       const found = { claims: seen.claims.size, pods: seen.pods.size, memberIDs: seen.memberIDs.size };
-      const words = [found, exactly].map((one) => JSON.stringify(one));
-      assertInvariant(words[0] === words[1], `of ${cluster} there ever were ${words[0]}, not ${words[1]}`);
+      const texts = [found, exactly].map((one) => JSON.stringify(one));
+      assertInvariant(texts[0] === texts[1], `of ${cluster} there ever were ${texts[0]}, not ${texts[1]}`);
     },
   };
 }

@@ -6,4 +6,4 @@ const command = ['etcdctl', '--dial-timeout=60s'];
 
 /** `where`: a Pod, or `svc/NAME` for any member. Throws with the words of etcdctl if it fails. */
 export const etcdctl = (run: ScenarioRun, where: string, ...args: readonly string[]): Promise<string> =>
-  run.kubectl(['exec', '--namespace', run.namespace, where, '--', ...command, ...args]).then((said) => said.trim());
+  run.kubectl(['exec', '--namespace', run.namespace, where, '--', ...command, ...args]).then((output) => output.trim());

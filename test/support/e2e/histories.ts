@@ -39,10 +39,10 @@ export async function waitForBackedUp(run: ScenarioRun, wanted: string, reaching
     const { status, reason, message } = conditionOf(cluster, 'BackedUp') ?? { status: '', reason: '', message: '' };
     const { backup = {} } = cluster.status ?? {};
     const reaches = new Date(backup.until ?? 0).getTime() >= reaching;
-    const words = `${status} ${reason}: ${message} ${JSON.stringify(backup)}`;
-    return `${status} ${reason}` === wanted && reaches ? { is: { backup, words } } : { seen: words };
+    const summary = `${status} ${reason}: ${message} ${JSON.stringify(backup)}`;
+    return `${status} ${reason}` === wanted && reaches ? { is: { backup, summary } } : { seen: summary };
   });
-  run.logProgress(found.words);
+  run.logProgress(found.summary);
   return found.backup;
 }
 

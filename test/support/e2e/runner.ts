@@ -28,7 +28,7 @@ export interface ScenarioVerdict {
   readonly flaky: boolean;
   readonly seconds: number;
   /** For a person: why it failed, where to look. */
-  readonly words: string;
+  readonly details: string;
 }
 
 export interface RunOptions {
@@ -37,11 +37,17 @@ export interface RunOptions {
   readonly order: readonly IsolationGroup[];
   readonly turn: AcquireSlot;
   readonly attempt: Attempt;
-  readonly tell: (verdict: ScenarioVerdict) => void;
+  readonly onVerdict: (verdict: ScenarioVerdict) => void;
 }
 
 /** Takes what waits until nothing is left. One verdict for each that it took, also for those that could not start because their group had stopped. */
-export async function runScenarios({ waiting, order, turn, attempt, tell }: RunOptions): Promise<ScenarioVerdict[]> {
+export async function runScenarios({
+  waiting,
+  order,
+  turn,
+  attempt,
+  onVerdict,
+}: RunOptions): Promise<ScenarioVerdict[]> {
   const verdicts: ScenarioVerdict[] = [];
   let stopped: string | undefined;
   const runLane = async (lane: IsolationGroup) => {
@@ -52,7 +58,7 @@ export async function runScenarios({ waiting, order, turn, attempt, tell }: RunO
       const { verdict, left } = stopped === undefined ? await runWithRetry(next, attempt) : notStarted(next, stopped);
       stopped ??= left;
       verdicts.push(verdict);
-      tell(verdict);
+      onVerdict(verdict);
     }
   };
   for (const lane of order) {
@@ -78,7 +84,7 @@ async function runWithRetry(scenario: Scenario, attempt: Attempt): Promise<Scena
   const missed = outcome.error instanceof DeadlineMissed && outcome.left === undefined ? outcome : undefined;
   if (missed !== undefined) outcome = await attempt(scenario);
   const passed = outcome.error === undefined && outcome.left === undefined;
-  const words = [missed, passed ? undefined : outcome].flatMap((one) =>
+  const failures = [missed, passed ? undefined : outcome].flatMap((one) =>
     one === undefined ? [] : [formatOutcome(one)],
   );
   const verdict = {
@@ -86,14 +92,14 @@ async function runWithRetry(scenario: Scenario, attempt: Attempt): Promise<Scena
     passed,
     flaky: passed && missed !== undefined,
     seconds: (performance.now() - startedAt) / 1000,
-    words: words.join('\n'),
+    details: failures.join('\n'),
   };
   return { verdict, left: outcome.left };
 }
 
 function notStarted({ name }: Scenario, stopped: string): ScenarioResult {
-  const words = `not started: an earlier scenario left behind ${stopped}`;
-  return { verdict: { name, passed: false, flaky: false, seconds: 0, words } };
+  const details = `not started: an earlier scenario left behind ${stopped}`;
+  return { verdict: { name, passed: false, flaky: false, seconds: 0, details } };
 }
 
 function formatOutcome({ error, diagnostics, left }: AttemptOutcome): string {

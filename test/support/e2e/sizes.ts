@@ -9,19 +9,19 @@ import { expectNoOutage } from './writer.ts';
 export interface ResizeSequence {
   /** Sizes, the first of which the cluster is made with. */
   readonly sizes: readonly [number, ...number[]];
-  readonly wish?: ClusterSpecInput;
+  readonly spec?: ClusterSpecInput;
 }
 
 /** Creates a cluster and scales it through the sizes. At each, it must settle with all members. */
 export async function runResizeSequence(
   run: ScenarioRun,
   name: string,
-  { sizes, wish }: ResizeSequence,
+  { sizes, spec }: ResizeSequence,
 ): Promise<void> {
   const [first, ...others] = sizes;
-  const { writer } = await createClusterWithWriter(run, name, { ...wish, size: first });
+  const { writer } = await createClusterWithWriter(run, name, { ...spec, size: first });
   for (const size of others) {
-    await applyCluster(run, name, { ...wish, size });
+    await applyCluster(run, name, { ...spec, size });
     await waitUntilSettled(run, name);
     await checkMembers(run, name, { size });
     await writer.waitForWrites(50);

@@ -147,8 +147,8 @@ function expectNoLostWrites({ lost, contradictions }: WriterReport): void {
 }
 
 function formatReport({ acknowledged, maybe, longestGap }: WriterReport, members: number): string {
-  const told = `${acknowledged} acknowledged writes are on each of ${members} members`;
-  return `${told}, ${maybe} may have happened, longest gap ${longestGap.ms} ms from ${longestGap.from}`;
+  const summary = `${acknowledged} acknowledged writes are on each of ${members} members`;
+  return `${summary}, ${maybe} may have happened, longest gap ${longestGap.ms} ms from ${longestGap.from}`;
 }
 
 interface PodOptions extends Omit<WriterOptions, 'secret'> {

@@ -88,9 +88,9 @@ export async function startApiserverOver(etcdFlags: readonly string[]): Promise<
     await waitUntilReady(url, () => child.exitCode === null);
     return { kubeconfig: await writeKubeconfig(folder, url), url, restart, log, stop };
   } catch (error) {
-    const said = await log();
+    const output = await log();
     await stop();
-    throw new Error(`the apiserver did not start: ${said.slice(-2000)}`, { cause: error });
+    throw new Error(`the apiserver did not start: ${output.slice(-2000)}`, { cause: error });
   }
 }
 

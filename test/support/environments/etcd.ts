@@ -182,8 +182,8 @@ async function realTestEnv(version: string, programs: ReadonlyMap<string, string
     freeze: (place) => freeze(pidOf(processAt(place).child)),
     thaw: (place) => void processAt(place).child.kill('SIGCONT'),
     wipe: ({ name }) => rm(join(folder, name), { recursive: true, force: true }),
-    exitMessage: (place) => processAt(place).words,
-    logTail: (place) => processAt(place).said,
+    exitMessage: (place) => processAt(place).exitMessage,
+    logTail: (place) => processAt(place).output,
     raiseAlarm,
     fill,
     write: (place, key) => post(place, 'put', { key: base64(key), value: base64(valueOf(key)) }),
@@ -208,8 +208,8 @@ async function realTestEnv(version: string, programs: ReadonlyMap<string, string
 interface EtcdProcess {
   readonly child: ChildProcess;
   readonly gone: Promise<unknown>;
-  words: string | undefined;
-  said: string;
+  exitMessage: string | undefined;
+  output: string;
   stopped: boolean;
 }
 
@@ -217,19 +217,25 @@ function launch(program: string, args: readonly string[], variables: Readonly<Re
   // It must not outlive the test, however that ends.
   const command = ['--pdeathsig', 'KILL', program, ...args];
   const child = spawn('setpriv', command, { stdio: ['ignore', 'ignore', 'pipe'], env: { ...variables } });
-  const launched: EtcdProcess = { child, gone: once(child, 'close'), words: undefined, said: '', stopped: false };
+  const launched: EtcdProcess = {
+    child,
+    gone: once(child, 'close'),
+    exitMessage: undefined,
+    output: '',
+    stopped: false,
+  };
   child.stderr
     ?.setEncoding('utf8')
-    .on('data', (text: string) => (launched.said = (launched.said + text).slice(-50_000)));
+    .on('data', (text: string) => (launched.output = (launched.output + text).slice(-50_000)));
   child.on('close', (code, signal) => {
     if (launched.stopped || code === 0) return;
-    const { said } = launched;
-    launched.words = `exit ${code ?? signal}: ${said}`;
+    const { output } = launched;
+    launched.exitMessage = `exit ${code ?? signal}: ${output}`;
     // A test may expect an exit, but neither of these; what fails next would not say why. Except that etcd panics when it is asked
     // for its status between its removal and its end, and when 3.6 finds a request of the v2 API in its log.
-    const isExpected = /failed to find local ID in cluster members|detected disallowed v2 WAL/.test(said);
-    const panicked = said.includes('"level":"panic"') && !isExpected;
-    if (signal !== null || panicked) process.stderr.write(`etcd ended, ${launched.words}\n`);
+    const isExpected = /failed to find local ID in cluster members|detected disallowed v2 WAL/.test(output);
+    const panicked = output.includes('"level":"panic"') && !isExpected;
+    if (signal !== null || panicked) process.stderr.write(`etcd ended, ${launched.exitMessage}\n`);
   });
   return launched;
 }

@@ -32,8 +32,8 @@ export async function waitUntilHealthy(env: RealTestEnv, place: MemberSite): Pro
       () => false,
     );
   while (!(await answers())) {
-    const words = env.exitMessage(place);
-    if (words !== undefined) throw new Error(words);
+    const message = env.exitMessage(place);
+    if (message !== undefined) throw new Error(message);
     await env.tick();
   }
 }

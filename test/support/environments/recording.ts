@@ -181,21 +181,21 @@ export class Recording implements AsyncDisposable {
   }
 
   /** The base for this recovery target, and the entries after it. */
-  async entries(moment: RecoveryTarget = { target: 'Newest' }, identities = '') {
-    const way = planRestore(await this.recoveryWindows(), moment);
-    if (way.kind !== 'Way') throw new Error(`no way to this moment: ${way.kind}`);
-    const { base, range } = way;
+  async entries(target: RecoveryTarget = { target: 'Newest' }, identities = '') {
+    const plan = planRestore(await this.recoveryWindows(), target);
+    if (plan.kind !== 'Restorable') throw new Error(`no restore plan for this target: ${plan.kind}`);
+    const { base, range } = plan;
     return {
       base,
       entries: await flattenBatches(
-        readHistoryEntries(this.catalog, { range, after: base.revision, moment, identities }),
+        readHistoryEntries(this.catalog, { range, after: base.revision, target, identities }),
       ),
     };
   }
 
   /** Real etcd replays the history. Returns what that etcd has then. */
-  async replay(moment?: RecoveryTarget, identities?: string) {
-    const { base, entries } = await this.entries(moment, identities);
+  async replay(target?: RecoveryTarget, identities?: string) {
+    const { base, entries } = await this.entries(target, identities);
     const { host } = this.env.place('copy');
     const folder = join(this.env.folder, `restore-${host}`);
     const data = join(this.env.folder, `copy-${host}`);

@@ -136,8 +136,8 @@ export class SecuredMembers {
           () => false,
         );
       while (!(await reads())) {
-        const words = this.env.exitMessage(place);
-        if (words !== undefined) throw new Error(words);
+        const message = this.env.exitMessage(place);
+        if (message !== undefined) throw new Error(message);
         await this.env.tick();
       }
     }

@@ -73,9 +73,9 @@ export async function startServer(command: (port: number, folder: string) => rea
   const child = spawn('setpriv', ['--pdeathsig', 'KILL', ...command(port, folder)], {
     stdio: ['ignore', 'pipe', 'pipe'],
   });
-  let said = '';
+  let output = '';
   for (const stream of [child.stdout, child.stderr]) {
-    stream.setEncoding('utf8').on('data', (text: string) => (said = (said + text).slice(-5000)));
+    stream.setEncoding('utf8').on('data', (text: string) => (output = (output + text).slice(-5000)));
   }
   const ended = once(child, 'close');
   const stop = async (): Promise<void> => {
@@ -83,7 +83,7 @@ export async function startServer(command: (port: number, folder: string) => rea
     await ended;
   };
   while (!(await isListening(port))) {
-    if (child.exitCode !== null) throw new Error(`the server of the store ended: ${said}`);
+    if (child.exitCode !== null) throw new Error(`the server of the store ended: ${output}`);
     await delay(50);
   }
   return {

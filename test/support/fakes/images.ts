@@ -5,7 +5,7 @@ import { podKind, type KubeObject, type Pod } from '../../../src/kube/objects.ts
 import type { OtherClient } from './kube.ts';
 
 /** The version that an image reports, or why its container cannot start. */
-export type ImageBehavior = { readonly says: string } | { readonly reason: string; readonly message: string };
+export type ImageBehavior = { readonly version: string } | { readonly reason: string; readonly message: string };
 
 export const isImagePod = ({ metadata }: Pod): boolean => metadata?.labels?.[labels.imagesFor] !== undefined;
 
@@ -38,7 +38,7 @@ export class FakeImages {
   pullFailureStatus({ spec }: Pod): Pod['status'] {
     for (const { name, image = '' } of spec?.initContainers ?? []) {
       const waiting = this.#images.get(image);
-      if (waiting === undefined || 'says' in waiting) continue;
+      if (waiting === undefined || 'version' in waiting) continue;
       const container = { name, image, imageID: '', ready: false, restartCount: 0, state: { waiting } };
       return { phase: 'Pending', initContainerStatuses: [container] };
     }
@@ -82,9 +82,9 @@ export class FakeImages {
   }
 
   #stateOf(at: { namespace: string; name: string }, container: string, image: string): object {
-    const what = this.#images.get(image) ?? { says: /:v([^@]+)/.exec(image)?.[1] ?? '' };
-    if (!('says' in what)) return { waiting: what };
-    this.#kube.writeLog(at, container, `etcd Version: ${what.says}\nGit SHA: 0\n`);
+    const what = this.#images.get(image) ?? { version: /:v([^@]+)/.exec(image)?.[1] ?? '' };
+    if (!('version' in what)) return { waiting: what };
+    this.#kube.writeLog(at, container, `etcd Version: ${what.version}\nGit SHA: 0\n`);
     return { terminated: { exitCode: 0, reason: 'Completed' } };
   }
 }

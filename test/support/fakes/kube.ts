@@ -269,7 +269,7 @@ function viewOf(server: FakeServer, manager: string, pass: CallInterceptor): Kub
       through(call('log', podKind, at), () => server.log(at, container, lastLines)),
     evict: async (at, uid) => through(call('evict', podKind, at), () => server.evict(at, uid)),
     watch: (kind, options) =>
-      events(options.signal, (tell) => through(call('watch', kind, {}), () => server.watch(kind, options, tell))),
+      events(options.signal, (emit) => through(call('watch', kind, {}), () => server.watch(kind, options, emit))),
   };
 }
 
@@ -285,18 +285,18 @@ function withErrorContext<R>({ verb, kind, name }: Call, change: () => R): R {
 
 async function* events<T>(
   signal: AbortSignal,
-  open: (tell: (signal: WatchSignal) => void) => () => void,
+  open: (emit: (signal: WatchSignal) => void) => () => void,
 ): AsyncGenerator<WatchEvent<T>> {
   const waiting: WatchSignal[] = [];
   let wake = () => {};
-  const tell = (next: WatchSignal) => {
+  const emit = (next: WatchSignal) => {
     waiting.push(next);
     wake();
   };
-  const stop = () => tell({ end: undefined });
+  const stop = () => emit({ end: undefined });
   if (signal.aborted) return;
   signal.addEventListener('abort', stop);
-  const close = open(tell);
+  const close = open(emit);
   try {
     for (;;) {
       const next = waiting.shift();

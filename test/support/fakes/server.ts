@@ -178,13 +178,13 @@ export class FakeServer {
   }
 
   /** Without a resourceVersion it begins with what exists. Answers how to stop it. */
-  watch(kind: AnyKind, scope: Scope & { resourceVersion?: string }, tell: (signal: WatchSignal) => void): () => void {
+  watch(kind: AnyKind, scope: Scope & { resourceVersion?: string }, emit: (signal: WatchSignal) => void): () => void {
     const since = scope.resourceVersion ?? String(this.history.version);
-    tell({ event: { type: 'OPEN' } });
+    emit({ event: { type: 'OPEN' } });
     if (scope.resourceVersion === undefined) {
-      for (const object of this.list(kind, scope).items) tell({ event: { type: 'ADDED', object } });
+      for (const object of this.list(kind, scope).items) emit({ event: { type: 'ADDED', object } });
     }
-    return this.history.watch(kind, scope, since, tell);
+    return this.history.watch(kind, scope, since, emit);
   }
 
   /** Runs the garbage collector, soon after each write. Does nothing while it is held. */

@@ -107,6 +107,6 @@ export class FakeSwitch {
       [`${kind} while members are stopped`]: running.length < notes.length,
       'TakeBack after the promotion': kind === 'TakeBack' && this.isPromoted,
     };
-    this.violations = [...this.violations, ...Object.keys(wrong).filter((words) => wrong[words])];
+    this.violations = [...this.violations, ...Object.keys(wrong).filter((violation) => wrong[violation])];
   }
 }

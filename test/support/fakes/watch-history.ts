@@ -36,13 +36,13 @@ export class FakeWatchHistory {
   }
 
   /** Sends the events since `resourceVersion`, and then each new one, until the returned function is called. */
-  watch(kind: AnyKind, scope: Scope, resourceVersion: string, tell: (signal: WatchSignal) => void): () => void {
+  watch(kind: AnyKind, scope: Scope, resourceVersion: string, emit: (signal: WatchSignal) => void): () => void {
     const since = Number(resourceVersion);
     if (since < this.#oldest) throw new KubeError('Expired', `watch ${kind.kind}: too old resource version: ${since}`);
     for (const change of this.#changes) {
-      if (change.version > since) for (const event of eventsOf(kind, scope, change)) tell({ event });
+      if (change.version > since) for (const event of eventsOf(kind, scope, change)) emit({ event });
     }
-    const watch = { kind, scope, tell };
+    const watch = { kind, scope, tell: emit };
     this.#watches.add(watch);
     return () => void this.#watches.delete(watch);
   }

@@ -18,8 +18,8 @@ export const restartSpec = (changes: Partial<EtcdOperationSpec> = {}): EtcdOpera
 });
 
 /** `says` is the kind and the reason. The words are on a screen in test/fixtures/words, because an operation has no other one. */
-export function expectProgress(plan: OperationPlan, says: string): void {
-  expect('reason' in plan ? `${plan.kind} ${plan.reason}` : plan.kind).toBe(says);
+export function expectProgress(plan: OperationPlan, expected: string): void {
+  expect('reason' in plan ? `${plan.kind} ${plan.reason}` : plan.kind).toBe(expected);
   expect('message' in plan ? plan.message : '').toMatchSnapshot();
 }
 

@@ -4,9 +4,9 @@ import type { Rule } from '../../../src/controllers/cluster/gates/rule.ts';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
 
 /** Observes and acts, as the operator would, until the rule has nothing to do. Returns the number of acts. */
-export async function settleRule(actors: Actors, rule: Rule, look: () => Promise<Observed>): Promise<number> {
+export async function settleRule(actors: Actors, rule: Rule, observe: () => Promise<Observed>): Promise<number> {
   for (let acts = 0; acts < 4; acts += 1) {
-    const o = await look();
+    const o = await observe();
     const verdict = rule.decide(o);
     if (verdict?.kind !== 'act') return acts;
     await executeSteps(actors, o, verdict.steps);

@@ -152,10 +152,10 @@ export async function findUnexpectedAnswers({ tenant, other, minor, file }: Tena
   for (const attempt of [ownKeyAttempts, otherKeyAttempts, rangeAttempts, leaseAttempts, clusterAttempts].flatMap(
     (part) => part(scene),
   )) {
-    const said = await tenant.etcdctl(attempt.args, attempt);
+    const output = await tenant.etcdctl(attempt.args, attempt);
     const expected = expectedOf(attempt, versions.etcd[minor]);
-    if (!expected.test(said) || (said.includes(secret) && !expected.source.includes(secret)))
-      found.push(`${attempt.args.join(' ')} ${JSON.stringify(attempt.input ?? '')}: ${said.slice(-200)}`);
+    if (!expected.test(output) || (output.includes(secret) && !expected.source.includes(secret)))
+      found.push(`${attempt.args.join(' ')} ${JSON.stringify(attempt.input ?? '')}: ${output.slice(-200)}`);
   }
   const valueOf = (key: string) => other.etcdctl(['get', `${other.prefix}${key}`, '--print-value-only']);
   const left = `${await valueOf('a')} ${await valueOf('leased')}`;
@@ -163,9 +163,9 @@ export async function findUnexpectedAnswers({ tenant, other, minor, file }: Tena
 }
 
 async function grantLease({ etcdctl, prefix }: Tenant, key?: string): Promise<string> {
-  const said = await etcdctl(['lease', 'grant', '600']);
-  const [, id] = /^lease (\w+) granted/.exec(said) ?? [];
-  if (id === undefined) throw new Error(`etcd grants no lease: ${said}`);
+  const output = await etcdctl(['lease', 'grant', '600']);
+  const [, id] = /^lease (\w+) granted/.exec(output) ?? [];
+  if (id === undefined) throw new Error(`etcd grants no lease: ${output}`);
   if (key !== undefined) await etcdctl(['put', `${prefix}${key}`, 'with-a-lease', `--lease=${id}`]);
   return id;
 }

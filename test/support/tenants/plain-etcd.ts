@@ -132,7 +132,7 @@ async function addUsers(root: Etcdctl, users: Parameters<PlainEtcd['addUsers']>[
     ['user', 'grant-role', '--', user, `role-${String(n)}`],
   ]);
   for (const args of [...commands, ['user', 'add', `root:${rootPassword}`], ['auth', 'enable']]) {
-    const said = await root(args);
-    if (/^Error/m.test(said)) throw new Error(`etcdctl ${args.join(' ')}: ${said}`);
+    const output = await root(args);
+    if (/^Error/m.test(output)) throw new Error(`etcdctl ${args.join(' ')}: ${output}`);
   }
 }

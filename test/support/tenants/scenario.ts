@@ -135,8 +135,8 @@ export const tryWrite = ({ etcdctl, prefix }: Pick<TenantClient, 'etcdctl' | 'pr
   etcdctl(['put', `${prefix}proof`, '1']);
 
 export async function expectCanWrite(login: TenantClient): Promise<void> {
-  const said = await tryWrite(login);
-  assertInvariant(said === 'OK', `${login.namespace}/${login.name} cannot write: ${said}`);
+  const output = await tryWrite(login);
+  assertInvariant(output === 'OK', `${login.namespace}/${login.name} cannot write: ${output}`);
 }
 
 export const untilRefused = (login: TenantClient): Promise<boolean> =>
@@ -155,6 +155,6 @@ export async function runShell(scenarioRun: ScenarioRun, script: string): Promis
   return run(['bash', '-c', `${plugin}\n${script}`]);
 }
 
-export function expectMatch(text: string, words: RegExp): void {
-  assertInvariant(words.test(text), `${String(words)} is missing in: ${text}`);
+export function expectMatch(text: string, pattern: RegExp): void {
+  assertInvariant(pattern.test(text), `${String(pattern)} is missing in: ${text}`);
 }

@@ -49,7 +49,7 @@ describe('values', () => {
     expect(validateSpec(defaulted({ version: '3.8.0' }), { versions: ['3.7.3'] })).toEqual(told([messages.version]));
   });
 
-  test.each(onlyRefusedByOperator)('refuses $title, which the API server accepts', ({ spec, says }) => {
+  test.each(onlyRefusedByOperator)('refuses $title, which the API server accepts', ({ spec, messages: says }) => {
     expect(validateSpec(defaulted(spec))).toEqual(told(says));
   });
 

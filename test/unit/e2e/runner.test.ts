@@ -18,12 +18,12 @@ const lost = { error: new InvariantViolation('a write is gone') };
 describe('a scenario', () => {
   test('that passes has passed', async () => {
     const [verdict] = await verdictsOf({ a: [{}] });
-    expect(verdict).toMatchObject({ name: 'a', passed: true, flaky: false, words: '' });
+    expect(verdict).toMatchObject({ name: 'a', passed: true, flaky: false, details: '' });
   });
 
   test('that misses a deadline and passes then is flaky, and says what it missed', async () => {
     const [verdict] = await verdictsOf({ a: [late, {}] });
-    expect(verdict).toMatchObject({ passed: true, flaky: true, words: 'DeadlineMissed: waited 5 s' });
+    expect(verdict).toMatchObject({ passed: true, flaky: true, details: 'DeadlineMissed: waited 5 s' });
   });
 
   test('that misses a deadline twice has failed', async () => {
@@ -33,7 +33,7 @@ describe('a scenario', () => {
 
   test('that broke a promise is never run again', async () => {
     const [verdict] = await verdictsOf({ a: [lost, {}] });
-    expect(verdict).toMatchObject({ passed: false, words: 'InvariantViolation: a write is gone' });
+    expect(verdict).toMatchObject({ passed: false, details: 'InvariantViolation: a write is gone' });
   });
 
   test('that fails in another way is not run again', async () => {
@@ -43,7 +43,7 @@ describe('a scenario', () => {
 
   test('that broke a promise in its second run has failed for that', async () => {
     const [verdict] = await verdictsOf({ a: [late, lost] });
-    expect(verdict).toMatchObject({ passed: false, words: expect.stringContaining('a write is gone') });
+    expect(verdict).toMatchObject({ passed: false, details: expect.stringContaining('a write is gone') });
   });
 });
 
@@ -51,7 +51,7 @@ describe('what is left behind', () => {
   test('fails the scenario and stops its lane, where every other scenario counts as failed', async () => {
     const verdicts = await verdictsOf({ a: [{ left: 'a volume' }], b: [{}], c: [{}] }, 'operator');
     expect(verdicts.map(({ passed }) => passed)).toEqual([false, false, false]);
-    expect(verdicts[1]?.words).toBe('not started: an earlier scenario left behind a volume');
+    expect(verdicts[1]?.details).toBe('not started: an earlier scenario left behind a volume');
   });
 
   test('is not run into a second time', async () => {
@@ -108,7 +108,7 @@ function run(waiting: Scenario[], attempt: Attempt, order: readonly IsolationGro
     order,
     turn: createThrottle(() => Promise.resolve(true)),
     attempt,
-    tell: () => undefined,
+    onVerdict: () => undefined,
   });
 }
 

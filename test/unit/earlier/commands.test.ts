@@ -25,8 +25,8 @@ describe.each(releases)('of %s', (release) => {
     'kubectl etcdc $name takes its words and options',
     async ({ name, words: [least, most], options }) => {
       const today = commands[name];
-      expect(today?.words[0]).toBeLessThanOrEqual(least);
-      expect(today?.words[1]).toBeGreaterThanOrEqual(most);
+      expect(today?.argCount[0]).toBeLessThanOrEqual(least);
+      expect(today?.argCount[1]).toBeGreaterThanOrEqual(most);
       expect(today?.options ?? {}).toMatchObject(options);
       const ofAll = ['-n', 'a', '--namespace=a', '--context=b', '--kubeconfig=c', '-h', '--help'];
       expect(await runPlugin([name, ...ofAll], () => undefined)).toBe(0);

@@ -31,7 +31,7 @@ class Namespace extends Kubectl {
   run(options: Invocation['options'] = {}) {
     return checkCommand.run({
       kubectl: this,
-      words: [],
+      args: [],
       options,
       warn: () => undefined,
       say: (text) => (this.said += text),

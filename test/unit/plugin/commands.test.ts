@@ -51,7 +51,7 @@ async function said(name: string, words: readonly string[], shop: Shop = {}): Pr
   const texts: string[] = [];
   const call = {
     kubectl: new WithShop(shop),
-    words,
+    args: words,
     options: {},
     warn: (text: string) => texts.push(text),
     say: (text: string) => texts.push(text),

@@ -36,7 +36,13 @@ class WithOperator extends Kubectl {
   }
 
   run(options: Record<string, string | boolean>, command = restoreCliCommand, words = ['shop']) {
-    return command.run({ kubectl: this, words, options, warn: () => undefined, say: (text) => this.texts.push(text) });
+    return command.run({
+      kubectl: this,
+      args: words,
+      options,
+      warn: () => undefined,
+      say: (text) => this.texts.push(text),
+    });
   }
 }
 

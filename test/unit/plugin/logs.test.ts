@@ -30,7 +30,7 @@ async function shown(backup: object, recorder?: readonly string[]): Promise<read
   const said: string[] = [];
   await logsCommand.run({
     kubectl,
-    words: ['shop'],
+    args: ['shop'],
     options: { tail: '100' },
     warn: () => undefined,
     say: (text) => said.push(text.trimEnd()),

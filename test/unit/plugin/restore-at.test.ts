@@ -105,7 +105,7 @@ class Namespace extends Kubectl {
   async run(command: string, words: readonly string[], options: Invocation['options'] = {}): Promise<void> {
     await commands[command]?.run({
       kubectl: this,
-      words,
+      args: words,
       options,
       warn: () => undefined,
       say: (text) => this.said.push(text),

@@ -57,7 +57,9 @@ export class FleetMembers {
 
   /** The safety violations that the fake etcds have recorded of the operator. */
   violations(): string[] {
-    return [...this.#etcds].flatMap(([namespace, etcd]) => etcd.violations.map((words) => `${namespace}: ${words}`));
+    return [...this.#etcds].flatMap(([namespace, etcd]) =>
+      etcd.violations.map((violation) => `${namespace}: ${violation}`),
+    );
   }
 
   #markActive(namespace: string): FakeEtcd {

@@ -90,7 +90,7 @@ export async function measureIdleFleet({ api, namespaces, note }: Fleet, title: 
   const from = performance.now();
   const cpu = cpuSecondsByProgram();
   const seen = [await scrapeReplicas(api)];
-  for (let look = 0; look < (alone ? 2 : 1); look++) {
+  for (let round = 0; round < (alone ? 2 : 1); round++) {
     await sleep(scrapeSeconds * 1000);
     seen.push(await scrapeReplicas(api));
   }

@@ -54,12 +54,12 @@ export class Monitor implements AsyncDisposable {
   /** Waits for as long as new messages appear. */
   async until(what: string, isReached: () => Promise<boolean>): Promise<void> {
     this.#progressAt = Date.now();
-    const look = async () => {
+    const sample = async () => {
       const stalledMs = Date.now() - this.#progressAt;
       assertInvariant(stalledMs < this.#stallTimeoutMs, `no progress for ${stalledMs} ms while waiting for ${what}`);
       return (await isReached()) ? { is: true } : { seen: 'not yet' };
     };
-    await until(what, look, Infinity);
+    await until(what, sample, Infinity);
   }
 
   expectNoOOMKills(): void {

@@ -43,8 +43,8 @@ export async function restore(run: LifecycleRun): Promise<void> {
 /** Resolves to the revision of the delete. */
 async function deleteThird(run: LifecycleRun): Promise<number> {
   const count = Math.ceil(keyCountOf(run) / 3);
-  const call = async (...words: readonly string[]) =>
-    JSON.parse(await etcdctl(run, `svc/${clusterName}-client`, ...words, '--command-timeout=60s', '-wjson'));
+  const call = async (...args: readonly string[]) =>
+    JSON.parse(await etcdctl(run, `svc/${clusterName}-client`, ...args, '--command-timeout=60s', '-wjson'));
   const range = ['/data/', `/data/${String(count).padStart(9, '0')}`];
   const countAt = (revision: number) => call('get', ...range, '--limit=1', '--keys-only', `--rev=${revision}`);
   const before = await countAt(0);

@@ -199,8 +199,8 @@ function resizeGivenUpReason({ now }: Observed, { open, unfinished }: ResourceFa
 
 /** ` (Deferred: Node didn't have enough resource)`, or nothing. */
 export function formatKubeletReason(unfinished: ResourceFacts['unfinished']): string {
-  const words = [unfinished?.reason ?? '', unfinished?.message ?? ''].filter((each) => each !== '');
-  return words.length === 0 ? '' : ` (${words.join(': ')})`;
+  const parts = [unfinished?.reason ?? '', unfinished?.message ?? ''].filter((each) => each !== '');
+  return parts.length === 0 ? '' : ` (${parts.join(': ')})`;
 }
 
 /** For so long, the condition of the Pod can be the answer to an earlier resize. */

@@ -49,16 +49,18 @@ export function formatImageTrial(o: Observed, members: readonly ObservedMember[]
 interface ImageProblem {
   readonly node: string;
   readonly version: string;
-  readonly words: string;
+  readonly message: string;
 }
 
 /** Stalls the rollout with the first problem, and names all nodes that have the same one. */
 function stallOnImageProblems(problems: readonly ImageProblem[]): RuleVerdict | undefined {
   const [first] = problems;
   if (first === undefined) return undefined;
-  const { version, words } = first;
-  const nodes = formatShortList([...new Set(problems.filter((each) => each.words === words).map(({ node }) => node))]);
-  return stalled('RolloutStalled', `No member restarts: ${nodes} cannot run etcd ${version} (${words}).`, {
+  const { version, message } = first;
+  const nodes = formatShortList([
+    ...new Set(problems.filter((each) => each.message === message).map(({ node }) => node)),
+  ]);
+  return stalled('RolloutStalled', `No member restarts: ${nodes} cannot run etcd ${version} (${message}).`, {
     action: 'Fix the image, or change `spec.version` or `spec.image`. The rollout then continues.',
   });
 }
@@ -85,8 +87,8 @@ function imagePodAdvice({ isUnscheduled, hasNoRoom }: ImagePodFacts, node: strin
 /** The unusable images that the image check Pod has found on this member's node. */
 const imageProblemsOf = ({ pod, imagePod }: ObservedMember): readonly ImageProblem[] =>
   (imagePod?.images ?? []).flatMap((image) => {
-    const words = describeImageProblem(image);
-    return words === undefined ? [] : [{ node: pod?.node ?? '', version: image.version, words }];
+    const text = describeImageProblem(image);
+    return text === undefined ? [] : [{ node: pod?.node ?? '', version: image.version, message: text }];
   });
 
 /** Why the image is unusable: it does not run, or contains another etcd version. Undefined: no problem is known. */

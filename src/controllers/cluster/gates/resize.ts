@@ -33,8 +33,8 @@ export function finishResize(o: Observed, behind: readonly ObservedMember[]): Ru
   if (applied !== undefined) return recordAppliedResize(o, applied);
   const m = all.find(({ state }) => state === 'Sent')?.m;
   if (m === undefined) return stallOnRefusedResize(all);
-  const words = formatKubeletReason(m.pod?.resources?.unfinished);
-  return wait('WaitingForResize', `${m.name} keeps running while its kubelet applies \`resources\`${words}.`, {
+  const cause = formatKubeletReason(m.pod?.resources?.unfinished);
+  return wait('WaitingForResize', `${m.name} keeps running while its kubelet applies \`resources\`${cause}.`, {
     next: 'If the node is too small, or the resize takes 2 minutes, the member gets a new Pod.',
   });
 }

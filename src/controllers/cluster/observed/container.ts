@@ -99,7 +99,7 @@ const imageOf = (pod: Pod, container: string): string =>
 function pullFailureMessage(image: string, reason: string, message: string): string {
   const why =
     reason === 'ErrImagePull' ? message : (/^Back-off pulling image "[^"]*": (.*)$/s.exec(message)?.[1] ?? '');
-  const words = why
+  const text = why
     .replace(/^ErrImagePull: /, '')
     .replace(/^rpc error: code = \w+ desc = /, '')
     // These prefixes repeat the image, and the message of a plan has no room for that.
@@ -109,7 +109,7 @@ function pullFailureMessage(image: string, reason: string, message: string): str
     .replace(/^failed to do request: \w+ "[^"]*": /, '')
     // The local port differs each time.
     .replace(/(\d):\d+->/g, '$1->');
-  return trimTrailingPeriods(words === '' ? formatCannotPull(image) : `${formatCannotPull(image)}: ${words}`);
+  return trimTrailingPeriods(text === '' ? formatCannotPull(image) : `${formatCannotPull(image)}: ${text}`);
 }
 
 /** The status message that an image cannot be pulled, with its digest shortened. */
@@ -227,8 +227,8 @@ const trimTrailingPeriods = (text: string): string => text.replace(/[\s.]+$/, ''
 
 /** Why etcd exited, by known phrases in its last log line: empty disk, inconsistent data, or full disk. */
 function endCauseOf(message: string | undefined): EndCause | undefined {
-  const words = lastLogMessage(message);
-  return endCausesByPhrase.find(([phrase]) => words.includes(phrase))?.[1];
+  const lastMessage = lastLogMessage(message);
+  return endCausesByPhrase.find(([phrase]) => lastMessage.includes(phrase))?.[1];
 }
 
 /** Log phrases that identify why etcd exited. They are from etcd's source, the same from 3.4 to 3.7. */

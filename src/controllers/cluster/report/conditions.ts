@@ -60,17 +60,17 @@ export function clusterConditions(o: Observed, plan: Plan, failure?: ReportedFai
  */
 function kstatusConditions(o: Observed, plan: Plan): KstatusConditions {
   const { kind, reason } = plan;
-  const words = reason === 'InvalidSpec' ? stalledMessage(o, plan) : reasons[reason].meaning;
+  const text = reason === 'InvalidSpec' ? stalledMessage(o, plan) : reasons[reason].meaning;
   const is = (isSo: boolean, otherwise: string): ConditionState => ({
     status: isSo ? 'True' : 'False',
     reason,
-    message: isSo ? words : otherwise,
+    message: isSo ? text : otherwise,
   });
   const isOnPurpose = kind === 'wait' && natureOf(reason) === 'purpose';
   const isReady = kind === 'settled' || (isOnPurpose && hasWantedMembers(o));
   const isMoving = kind === 'act' || (kind === 'wait' && !isOnPurpose);
   return {
-    Ready: is(isReady, words),
+    Ready: is(isReady, text),
     Reconciling: is(isMoving, 'No change is in progress.'),
     Stalled:
       kind === 'stalled'

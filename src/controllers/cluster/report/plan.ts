@@ -182,11 +182,11 @@ const planKindAndReason = (status: EtcdClusterStatus | undefined): string =>
 /** The Event for a plan: the impact, what happens next, and what the user must do. */
 export function planEventOf(status: EtcdClusterStatus, { kind, reason, message }: Plan): EventContent {
   const isWarning = kind === 'stalled' || warningReasons.has(reason) || degradedReasonOf(status) !== undefined;
-  const words = [status.plan?.message ?? message, status.plan?.next, status.plan?.action];
+  const parts = [status.plan?.message ?? message, status.plan?.next, status.plan?.action];
   return {
     type: isWarning ? 'Warning' : 'Normal',
     reason,
-    message: words.filter((each) => each !== undefined).join(' '),
+    message: parts.filter((each) => each !== undefined).join(' '),
   };
 }
 
@@ -235,7 +235,7 @@ export function isRefusedForLong(
 
 /** The stalled plan that is reported when a rule throws. */
 export function internalErrorPlan(error: unknown): Plan {
-  const words = errorMessage(error);
+  const message = errorMessage(error);
   const action = 'Report this fault with the log of the operator.';
-  return { ...stalled('Bug', `The operator has a fault and changes nothing: ${words}.`, { action }), held: [] };
+  return { ...stalled('Bug', `The operator has a fault and changes nothing: ${message}.`, { action }), held: [] };
 }

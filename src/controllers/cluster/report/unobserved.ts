@@ -31,14 +31,14 @@ interface UnobservedCause {
  * message that is cut off still has them.
  */
 export function reportMissingPermission(cluster: EtcdCluster, now: number, refusal: string): UnobservedReport {
-  const words = refusal.replace(/\.$/, '');
+  const cause = refusal.replace(/\.$/, '');
   return buildUnobservedReport(cluster, now, {
     reason: 'MissingPermission',
-    message: `The operator lacks a permission, so it changes and repairs nothing: ${words}.`,
+    message: `The operator lacks a permission, so it changes and repairs nothing: ${cause}.`,
     next: 'The operator tries again at least every 30 s.',
     action:
       'Apply the roles of the version that runs: `kubectl apply --server-side -k manifests/rbac`, or upgrade the Helm chart.',
-    detail: `Missing permissions: ${words}.`,
+    detail: `Missing permissions: ${cause}.`,
     unknown: 'The operator is not allowed to check this. `status.members` shows an earlier state.',
   });
 }

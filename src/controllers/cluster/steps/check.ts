@@ -19,16 +19,16 @@ export const checkSteps: StepDefinitions<CheckStep> = {
   RecordCheck: {
     // Nothing to do: the operator has just written the status.
     execute: () => Promise.resolve(),
-    words: ({ note }) => `${note === undefined ? 'deletes' : 'writes'} status.check`,
+    describe: ({ note }) => `${note === undefined ? 'deletes' : 'writes'} status.check`,
     target: ({ note }) => note?.operation ?? 'none',
   },
   DeleteCheckKeys: {
     execute: ({ etcd }, o, { member }) => etcd.deleteCheckKeys(memberEndpoint(o, member)),
-    words: ({ member }) => `asks ${member} to delete the keys of tests`,
+    describe: ({ member }) => `asks ${member} to delete the keys of tests`,
     target: ({ left }) => `${String(left)} keys`,
   },
   KillPod: {
     execute: ({ kube }, o, { member, uid }) => kube.evict(namespacedName(o, member), uid, killGraceSeconds),
-    words: ({ uid }) => `evicts the Pod with UID ${uid} within a second, if the disruption budget allows it`,
+    describe: ({ uid }) => `evicts the Pod with UID ${uid} within a second, if the disruption budget allows it`,
   },
 };

@@ -21,12 +21,12 @@ export type ClaimStep =
 export const claimSteps: StepDefinitions<ClaimStep> = {
   CreateClaim: {
     execute: ({ kube }, _, { claim }) => kube.create(claimKind, claim),
-    words: ({ claim }) => `creates the PVC: ${formatSizeAndClass(claim.spec)}`,
+    describe: ({ claim }) => `creates the PVC: ${formatSizeAndClass(claim.spec)}`,
   },
   DeleteClaim: {
     isFinal: () => true,
     execute: ({ kube }, o, { member, uid }) => kube.delete(claimKind, namespacedName(o, member), uid),
-    words: ({ uid }) => `deletes the PVC with UID ${uid}, and its data with it`,
+    describe: ({ uid }) => `deletes the PVC with UID ${uid}, and its data with it`,
   },
   GrowClaim: {
     execute: ({ kube }, o, { member, uid, size }) =>
@@ -34,17 +34,17 @@ export const claimSteps: StepDefinitions<ClaimStep> = {
         metadata: { uid },
         spec: { resources: { requests: { storage: size } } },
       }),
-    words: ({ uid, size }) => `requests ${size} for the PVC with UID ${uid}`,
+    describe: ({ uid, size }) => `requests ${size} for the PVC with UID ${uid}`,
   },
   AdoptClaim: {
     execute: ({ kube }, o, { member, uid, metadata }) =>
       kube.patch(claimKind, namespacedName(o, member), { metadata: { ...metadata, uid } }),
-    words: ({ uid, metadata }) => `takes over the PVC with UID ${uid}${formatMetadata(metadata)}`,
+    describe: ({ uid, metadata }) => `takes over the PVC with UID ${uid}${formatMetadata(metadata)}`,
   },
   ReleaseClaim: {
     execute: ({ kube }, o, { member, uid }) =>
       kube.patch(claimKind, namespacedName(o, member), { metadata: { uid, labels: { [labels.clusterUID]: null } } }),
-    words: ({ uid }) => `separates the PVC with UID ${uid} from the cluster, and keeps its data`,
+    describe: ({ uid }) => `separates the PVC with UID ${uid} from the cluster, and keeps its data`,
   },
 };
 
@@ -80,7 +80,7 @@ export const latchSteps: StepDefinitions<LatchStep> = {
         metadata: { uid, annotations: written },
       });
     },
-    words: ({ on, latch, keep }) =>
+    describe: ({ on, latch, keep }) =>
       `notes on the ${targetDisplayNames[on]}${formatKeyValues({ ...latch })}${keep === true ? '; deletes the note that the member is to be removed' : ''}`,
   },
 };

@@ -27,26 +27,26 @@ export const clusterSteps: StepDefinitions<ClusterStep> = {
   RecordBootstrap: {
     // Nothing to do: the operator has just written the status.
     execute: () => Promise.resolve(),
-    words: ({ bootstrap: { members, version, size } }) =>
+    describe: ({ bootstrap: { members, version, size } }) =>
       `writes status.bootstrap: size ${String(size)}, etcd ${version}, members ${formatList(members)}, and a random token`,
     target: ({ bootstrap }) => bootstrap.members.join(','),
   },
   RecordRestore: {
     execute: () => Promise.resolve(),
-    words: ({ restore }) => `${restore === undefined ? 'deletes' : 'writes'} status.restore`,
+    describe: ({ restore }) => `${restore === undefined ? 'deletes' : 'writes'} status.restore`,
     target: ({ restore }) => restore?.bootstrap.members.join(',') ?? 'none',
   },
   ReplaceData: {
     isFinal: () => true,
     execute: () => Promise.resolve(),
-    words: ({ recovery: { clusterID } }) =>
+    describe: ({ recovery: { clusterID } }) =>
       `notes in the status that the data of the etcd cluster ${clusterID} is replaced`,
     target: ({ bootstrap }) => bootstrap.members.join(','),
   },
   AbandonRecovery: {
     isFinal: () => true,
     execute: () => Promise.resolve(),
-    words: () => 'deletes the last entry of status.recoveries, and returns to its cluster ID',
+    describe: () => 'deletes the last entry of status.recoveries, and returns to its cluster ID',
     target: () => 'last',
   },
   SetFinalizer: {
@@ -58,7 +58,7 @@ export const clusterSteps: StepDefinitions<ClusterStep> = {
       const metadata = { uid, resourceVersion, finalizers: next };
       return kube.patch(etcdClusters, namespacedName(o, clusterName(o).name), { metadata });
     },
-    words: ({ present, finalizer = retentionFinalizer }) =>
+    describe: ({ present, finalizer = retentionFinalizer }) =>
       `${present ? 'sets' : 'removes'} the finalizer ${finalizer} of the EtcdCluster`,
     target: ({ present }) => (present ? 'set' : 'removed'),
   },
@@ -76,7 +76,7 @@ export interface CreateSnapshotStep {
 export const snapshotSteps: StepDefinitions<CreateSnapshotStep> = {
   CreateSnapshot: {
     execute: ({ kube }, _, { snapshot }) => kube.create(etcdSnapshots, snapshot),
-    words: ({ snapshot }) => `creates the EtcdSnapshot ${snapshot.metadata?.name ?? ''}`,
+    describe: ({ snapshot }) => `creates the EtcdSnapshot ${snapshot.metadata?.name ?? ''}`,
     target: ({ snapshot }) => snapshot.metadata?.name ?? '',
   },
 };

@@ -18,7 +18,7 @@ interface StepDefinition<S> {
   /** The one external write. It is safe to repeat. */
   readonly execute: (clients: StepClients, o: Observed, step: S) => Promise<unknown>;
   /** Completes "The operator …". */
-  readonly words: (step: S) => string;
+  readonly describe: (step: S) => string;
   /** The step cannot be undone: a member or data is lost. */
   readonly isFinal?: (step: S) => boolean;
   /** What the step changes, for the status and the log. Default: its member. */
@@ -41,6 +41,6 @@ export const withUID = <T extends KubeObject>(object: T, uid: string): T => ({
 
 /** `: a=1 b=2`, without the prefix `etcdoperator.dev/`. Empty without entries. */
 export function formatKeyValues(all: Readonly<Record<string, unknown>>): string {
-  const words = Object.entries(all).map(([key, value]) => `${key.replace('etcdoperator.dev/', '')}=${String(value)}`);
-  return words.length === 0 ? '' : `: ${words.join(' ')}`;
+  const pairs = Object.entries(all).map(([key, value]) => `${key.replace('etcdoperator.dev/', '')}=${String(value)}`);
+  return pairs.length === 0 ? '' : `: ${pairs.join(' ')}`;
 }

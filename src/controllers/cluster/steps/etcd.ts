@@ -39,37 +39,37 @@ export type MembershipStep =
 export const membershipSteps: StepDefinitions<MembershipStep> = {
   AddLearner: {
     execute: ({ etcd }, o, { via, peerURL }) => etcd.addLearner(memberEndpoint(o, via), peerURL),
-    words: ({ peerURL, via }) => `asks ${via} to add a learner at ${peerURL}`,
+    describe: ({ peerURL, via }) => `asks ${via} to add a learner at ${peerURL}`,
   },
   Promote: {
     execute: ({ etcd }, o, { via, memberID }) => etcd.promote(memberEndpoint(o, via), fromHex(memberID)),
-    words: ({ memberID, via }) => `asks ${via} to make member ${memberID} a voter`,
+    describe: ({ memberID, via }) => `asks ${via} to make member ${memberID} a voter`,
   },
   UpdateMember: {
     execute: ({ etcd }, o, { via, memberID, peerURL }) =>
       etcd.updateMember(memberEndpoint(o, via), fromHex(memberID), peerURL),
-    words: ({ memberID, peerURL, via }) => `asks ${via} to change the peer URL of member ${memberID} to ${peerURL}`,
+    describe: ({ memberID, peerURL, via }) => `asks ${via} to change the peer URL of member ${memberID} to ${peerURL}`,
   },
   RemoveLearner: {
     execute: ({ etcd }, o, { via, memberID }) => etcd.removeMember(memberEndpoint(o, via), fromHex(memberID)),
-    words: ({ memberID, via }) => `asks ${via} to remove the learner ${memberID}`,
+    describe: ({ memberID, via }) => `asks ${via} to remove the learner ${memberID}`,
   },
   RemoveVoter: {
     isFinal: () => true,
     execute: ({ etcd }, o, { via, memberID }) => etcd.removeMember(memberEndpoint(o, via), fromHex(memberID)),
-    words: ({ memberID, via }) => `asks ${via} to remove the voter ${memberID}`,
+    describe: ({ memberID, via }) => `asks ${via} to remove the voter ${memberID}`,
   },
   MoveLeader: {
     execute: ({ etcd }, o, { via, memberID }) => etcd.moveLeader(memberEndpoint(o, via), fromHex(memberID)),
-    words: ({ memberID, via }) => `asks the leader, ${via}, to transfer leadership to ${memberID}`,
+    describe: ({ memberID, via }) => `asks the leader, ${via}, to transfer leadership to ${memberID}`,
   },
   EnableDowngrade: {
     execute: ({ etcd }, o, { member, version }) => etcd.enableDowngrade(memberEndpoint(o, member), version),
-    words: ({ member, version }) => `asks ${member} to validate and enable the downgrade to ${version}`,
+    describe: ({ member, version }) => `asks ${member} to validate and enable the downgrade to ${version}`,
   },
   CancelDowngrade: {
     execute: ({ etcd }, o, { member }) => etcd.cancelDowngrade(memberEndpoint(o, member)),
-    words: ({ member }) => `asks ${member} to cancel the downgrade`,
+    describe: ({ member }) => `asks ${member} to cancel the downgrade`,
   },
   Disarm: {
     execute: ({ etcd }, o, { member, type, memberID }) =>
@@ -77,12 +77,12 @@ export const membershipSteps: StepDefinitions<MembershipStep> = {
         type,
         ...(memberID === undefined ? {} : { memberID: fromHex(memberID) }),
       }),
-    words: ({ member, type, memberID = 'no member' }) => `asks ${member} to disarm the alarm ${type} of ${memberID}`,
+    describe: ({ member, type, memberID = 'no member' }) => `asks ${member} to disarm the alarm ${type} of ${memberID}`,
     target: ({ type, memberID = '' }) => `alarm ${type} ${memberID}`.trimEnd(),
   },
   WriteEntries: {
     execute: ({ etcd }, o, { member, entries }) => etcd.writeEntries(memberEndpoint(o, member), entries),
-    words: ({ member, entries }) => `asks ${member} for ${String(entries)} raft log entries that change no key`,
+    describe: ({ member, entries }) => `asks ${member} for ${String(entries)} raft log entries that change no key`,
     target: ({ after }) => `behind ${String(after)}`,
   },
 };
@@ -117,10 +117,11 @@ export type SpaceStep =
 export const spaceSteps: StepDefinitions<SpaceStep> = {
   Compact: {
     execute: ({ etcd }, o, { member, revision }) => etcd.compact(memberEndpoint(o, member), BigInt(revision)),
-    words: ({ member, revision }) => `asks ${member} to delete values that are older than revision ${String(revision)}`,
+    describe: ({ member, revision }) =>
+      `asks ${member} to delete values that are older than revision ${String(revision)}`,
   },
   Defragment: {
     execute: ({ etcd }, o, { member }) => etcd.defragment(memberEndpoint(o, member)),
-    words: ({ member }) => `asks ${member} to give the unused space of its database back to the disk`,
+    describe: ({ member }) => `asks ${member} to give the unused space of its database back to the disk`,
   },
 };

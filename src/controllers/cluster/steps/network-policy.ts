@@ -42,12 +42,13 @@ export const networkPolicySteps: StepDefinitions<NetworkPolicyStep> = {
         patchOf(parts, update.without),
       );
     },
-    words: (step) => `${step.update === undefined ? 'creates' : 'updates'} the NetworkPolicy ${stepPolicyName(step)}`,
+    describe: (step) =>
+      `${step.update === undefined ? 'creates' : 'updates'} the NetworkPolicy ${stepPolicyName(step)}`,
     target: stepPolicyName,
   },
   DeleteNetworkPolicy: {
     execute: ({ kube }, o, { name, uid }) => kube.delete(networkPolicyKind, namespacedName(o, name), uid),
-    words: ({ name, uid }) => `deletes the NetworkPolicy ${name} with UID ${uid}`,
+    describe: ({ name, uid }) => `deletes the NetworkPolicy ${name} with UID ${uid}`,
     target: ({ name }) => name,
   },
 };

@@ -46,13 +46,13 @@ export const serviceSteps: StepDefinitions<ServiceStep> = {
       const parts = { metadata, spec: { ...spec, ...affinity, selector } };
       return kube.patch(serviceKind, namespacedName(o, metadata?.name ?? ''), patchOf(parts, without));
     },
-    words: ({ service, uid, without }) =>
+    describe: ({ service, uid, without }) =>
       `${uid === undefined ? 'creates' : 'updates'} the Service ${service.metadata?.name ?? ''}${formatRemovedFields(without)}`,
     target: ({ service }) => service.metadata?.name ?? '',
   },
   DeleteService: {
     execute: ({ kube }, o, { member, uid }) => kube.delete(serviceKind, namespacedName(o, member), uid),
-    words: ({ member, uid }) => `deletes the Service ${member} with UID ${uid}`,
+    describe: ({ member, uid }) => `deletes the Service ${member} with UID ${uid}`,
   },
 };
 
@@ -100,18 +100,18 @@ export const budgetSteps: StepDefinitions<BudgetStep> = {
       uid === undefined
         ? kube.create(disruptionBudgetKind, budget)
         : kube.apply(disruptionBudgetKind, withUID(budget, uid)),
-    words: ({ budget, uid }) =>
+    describe: ({ budget, uid }) =>
       `${uid === undefined ? 'creates' : 'updates'} the PodDisruptionBudget: minAvailable ${String(budget.spec?.minAvailable)}`,
     target: () => 'budget',
   },
   DeleteBudget: {
     execute: ({ kube }, o, { uid }) => kube.delete(disruptionBudgetKind, namespacedName(o, clusterName(o).name), uid),
-    words: ({ uid }) => `deletes the PodDisruptionBudget with UID ${uid}`,
+    describe: ({ uid }) => `deletes the PodDisruptionBudget with UID ${uid}`,
     target: () => 'budget',
   },
   CountDisruption: {
     execute: ({ kube }, o, step) => kube.apply(disruptionBudgetKind, disruptionStatusPatch(o, step), 'status'),
-    words: () => 'notes in the PodDisruptionBudget that the Pod is about to end, as an eviction does',
+    describe: () => 'notes in the PodDisruptionBudget that the Pod is about to end, as an eviction does',
   },
 };
 
@@ -161,7 +161,7 @@ export const metadataSteps: StepDefinitions<MetadataStep> = {
         namespacedName(o, name),
         patchOf({ metadata: { ...metadata, uid } }, without),
       ),
-    words: ({ on, uid, metadata, without }) =>
+    describe: ({ on, uid, metadata, without }) =>
       `sets on the ${targetDisplayNames[on]} with UID ${uid}${formatMetadata(metadata)}${formatRemovedFields(without)}`,
     target: ({ name }) => name,
   },

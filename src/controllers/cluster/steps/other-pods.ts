@@ -31,7 +31,7 @@ export const imagePodSteps: StepDefinitions<ImagePodStep> = {
       const [first = pod, ...others] = [...placed, pod].flatMap((each) => [withoutRequests(each), each]);
       return createFirstAccepted((each) => kube.create(podKind, each), first, ...others);
     },
-    words: ({ pod }) =>
+    describe: ({ pod }) =>
       `creates the Pod ${pod.metadata?.name ?? ''}, which runs once on the member's node: ${formatList(containersOf(pod).map(({ image }) => image ?? ''))}`,
   },
   // The kubelet ends all containers of a Pod whose deadline has passed, and keeps their logs.
@@ -41,11 +41,11 @@ export const imagePodSteps: StepDefinitions<ImagePodStep> = {
         metadata: { uid },
         spec: { activeDeadlineSeconds: 1 },
       }),
-    words: ({ uid }) => `stops the containers of the image Pod with UID ${uid}`,
+    describe: ({ uid }) => `stops the containers of the image Pod with UID ${uid}`,
   },
   DeleteImagePod: {
     execute: ({ kube }, o, { member, uid }) => kube.delete(podKind, namespacedName(o, imagePodName(member)), uid),
-    words: ({ uid }) => `deletes the image Pod with UID ${uid}`,
+    describe: ({ uid }) => `deletes the image Pod with UID ${uid}`,
   },
 };
 
@@ -80,12 +80,12 @@ export const restorePodSteps: StepDefinitions<RestorePodStep> = {
   CreateRestorePod: {
     execute: ({ kube }, o, { pod }) =>
       createFirstAccepted((each) => createAgentPod(kube, each, fallbackServiceAccount(o)), pod, withFullRequests(pod)),
-    words: ({ pod }) => `creates the Pod ${pod.metadata?.name ?? ''}, which restores the snapshot to the PVC`,
+    describe: ({ pod }) => `creates the Pod ${pod.metadata?.name ?? ''}, which restores the snapshot to the PVC`,
   },
   DeleteRestorePod: {
     execute: ({ kube }, o, { member, uid, graceSeconds }) =>
       kube.delete(podKind, namespacedName(o, restorePodName(member)), uid, { graceSeconds }),
-    words: ({ member, uid }) => `deletes the Pod ${restorePodName(member)} with UID ${uid}`,
+    describe: ({ member, uid }) => `deletes the Pod ${restorePodName(member)} with UID ${uid}`,
   },
 };
 

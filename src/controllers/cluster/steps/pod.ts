@@ -54,7 +54,7 @@ export type PodStep =
 export const podSteps: StepDefinitions<PodStep> = {
   CreatePod: {
     execute: ({ kube }, _, { pod }) => kube.create(podKind, pod),
-    words({ member, pod }) {
+    describe({ member, pod }) {
       const image = pod.spec?.containers[0]?.image ?? 'no image';
       const role = pod.metadata?.labels?.[labels.role] ?? 'no role';
       return `creates the Pod: ${image}, ${role}; etcd starts when ConfigMap ${ticketName(member)} exists`;
@@ -62,49 +62,49 @@ export const podSteps: StepDefinitions<PodStep> = {
   },
   DryRunPod: {
     execute: ({ kube }, _, { pod }) => kube.create(podKind, pod, { dryRun: true }).catch(ignoreConflictWithOldPod),
-    words: () => 'creates the next Pod as a dry run',
+    describe: () => 'creates the next Pod as a dry run',
   },
   DeletePod: {
     // The data of a deleted PVC exists as long as the Pod. And another tool can be evicting a Pod that is not Ready.
     isFinal: () => true,
     execute: ({ kube }, o, { member, uid }) => kube.delete(podKind, namespacedName(o, member), uid),
-    words: ({ uid }) => `deletes the Pod with UID ${uid}`,
+    describe: ({ uid }) => `deletes the Pod with UID ${uid}`,
   },
   EvictPod: {
     execute: ({ kube }, o, { member, uid }) => kube.evict(namespacedName(o, member), uid),
-    words: ({ uid }) => `evicts the Pod with UID ${uid}, if the disruption budget allows it`,
+    describe: ({ uid }) => `evicts the Pod with UID ${uid}, if the disruption budget allows it`,
   },
   AdoptPod: {
     execute: ({ kube }, o, { member, uid, metadata }) =>
       kube.patch(podKind, namespacedName(o, member), { metadata: { ...metadata, uid } }),
-    words: ({ uid, metadata }) => `takes over the Pod with UID ${uid}${formatMetadata(metadata)}`,
+    describe: ({ uid, metadata }) => `takes over the Pod with UID ${uid}${formatMetadata(metadata)}`,
   },
   ReleasePod: {
     execute: ({ kube }, o, { member, uid }) =>
       kube.patch(podKind, namespacedName(o, member), {
         metadata: { uid, labels: { [labels.clusterUID]: null, [labels.role]: null } },
       }),
-    words: ({ uid }) => `separates the Pod with UID ${uid} from the cluster`,
+    describe: ({ uid }) => `separates the Pod with UID ${uid} from the cluster`,
   },
   ChangeImage: {
     execute: ({ kube }, o, step) => kube.apply(podKind, imagePatch(o, step)),
-    words: ({ uid, image }) => `sets the image ${image} in the Pod with UID ${uid}; its container restarts`,
+    describe: ({ uid, image }) => `sets the image ${image} in the Pod with UID ${uid}; its container restarts`,
   },
   TouchPod: {
     execute: ({ kube }, o, { member, uid, at: time }) =>
       kube.patch(podKind, namespacedName(o, member), {
         metadata: { uid, annotations: { [annotations.touched]: time } },
       }),
-    words: ({ uid }) => `annotates the Pod with UID ${uid}, so that its kubelet looks at it`,
+    describe: ({ uid }) => `annotates the Pod with UID ${uid}, so that its kubelet looks at it`,
   },
   SetInQuorum: {
     execute: ({ kube }, o, step) => kube.apply(podKind, readinessGatePatch(o, step), 'status'),
-    words: ({ inQuorum, message }) => `sets the readiness gate to ${inQuorum ? 'True' : 'False'}: ${message}`,
+    describe: ({ inQuorum, message }) => `sets the readiness gate to ${inQuorum ? 'True' : 'False'}: ${message}`,
   },
   SetRole: {
     execute: ({ kube }, o, { member, uid, role }) =>
       kube.patch(podKind, namespacedName(o, member), { metadata: { uid, labels: { [labels.role]: role } } }),
-    words: ({ role }) => `labels the Pod as ${role}`,
+    describe: ({ role }) => `labels the Pod as ${role}`,
   },
 };
 

@@ -41,12 +41,12 @@ export const resizeSteps: StepDefinitions<ResizeStep> = {
         [annotations.resize]: JSON.stringify(step.open),
         ...(step.open.sentAt === undefined ? { [annotations.resizeRefusal]: null } : {}),
       }),
-    words: ({ open }) => `notes on the Pod that a resize ${open.sentAt === undefined ? 'begins' : 'was sent'}`,
+    describe: ({ open }) => `notes on the Pod that a resize ${open.sentAt === undefined ? 'begins' : 'was sent'}`,
   },
   ResizePod: {
     execute: ({ kube }, o, step) =>
       applyResize(kube, o, step).catch((error: unknown) => recordResizeRefusal(kube, o, step, error)),
-    words: ({ resources }) => `resizes the running Pod${formatKeyValues(flattenResources(resources))}`,
+    describe: ({ resources }) => `resizes the running Pod${formatKeyValues(flattenResources(resources))}`,
   },
   FinishResize: {
     execute: ({ kube }, o, step) =>
@@ -57,7 +57,7 @@ export const resizeSteps: StepDefinitions<ResizeStep> = {
         [annotations.resizeRefusal]: null,
         ...(step.resized === undefined ? {} : { [annotations.resized]: JSON.stringify(step.resized) }),
       }),
-    words: () => 'notes on the Pod that it has the resources of the spec',
+    describe: () => 'notes on the Pod that it has the resources of the spec',
   },
 };
 

@@ -89,7 +89,7 @@ export function isIrreversibleStep<K extends StepKind>(step: Extract<Step, { kin
 
 /** What the step writes, for `explain`: completes "The operator …". */
 export function describeStep<K extends StepKind>(step: Extract<Step, { kind: K }>): string {
-  return stepDefinitions[step.kind].words(step);
+  return stepDefinitions[step.kind].describe(step);
 }
 
 /** What the step changes, for the status and the log. */

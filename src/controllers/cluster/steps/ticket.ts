@@ -40,7 +40,7 @@ export const ticketSteps: StepDefinitions<TicketStep> = {
         data: { ...removed, ...data },
       });
     },
-    words({ ticket, uid }) {
+    describe({ ticket, uid }) {
       const { [ticketKeys.state]: state = '', [ticketKeys.initialCluster]: list = '' } = ticket.data ?? {};
       const name = ticket.metadata?.name ?? '';
       return `${uid === undefined ? 'creates' : 'updates'} ConfigMap ${name}: state ${state}, list ${list}`;
@@ -48,7 +48,7 @@ export const ticketSteps: StepDefinitions<TicketStep> = {
   },
   DeleteTicket: {
     execute: ({ kube }, o, { member, uid }) => kube.delete(configMapKind, namespacedName(o, ticketName(member)), uid),
-    words: ({ member, uid }) => `deletes ConfigMap ${ticketName(member)} with UID ${uid}`,
+    describe: ({ member, uid }) => `deletes ConfigMap ${ticketName(member)} with UID ${uid}`,
   },
 };
 

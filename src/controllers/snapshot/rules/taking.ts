@@ -32,10 +32,10 @@ export function planTakeSnapshot(o: ObservedSnapshot): SnapshotPlan {
   if (leftMs > 0 && !isRetryUseless(o, decided))
     return { ...decided, againMs: Math.min(decided.againMs ?? leftMs, leftMs) };
   // Between two attempts, the last failure says more than the next attempt.
-  const words = progress.kind === 'stalled' ? progress.message : (lastFailureMessage(o) ?? progress.message);
+  const text = progress.kind === 'stalled' ? progress.message : (lastFailureMessage(o) ?? progress.message);
   const cause =
     leftMs > 0 ? 'is not tried again, because no version change waits for it' : `was not complete after ${timeout}`;
-  const message = `The snapshot ${cause}. ${words}`;
+  const message = `The snapshot ${cause}. ${text}`;
   return {
     progress: { ...progress, kind: 'failed', reason: 'SnapshotFailed', message },
     steps: deleteAgentSteps(o.agents),
@@ -44,9 +44,9 @@ export function planTakeSnapshot(o: ObservedSnapshot): SnapshotPlan {
 
 /** Whether a snapshot in trouble has lost its purpose. An attempt that works goes on: ending it would leave partial data in the store. */
 function isRetryUseless({ snapshot, cluster, agents }: ObservedSnapshot, { progress }: SnapshotPlan): boolean {
-  const isInTrouble =
+  const hasProblem =
     progress?.kind === 'stalled' || (snapshot.status?.lastFailure !== undefined && agents.length === 0);
-  return isInTrouble && cluster !== undefined && isAbandonedVersionSnapshot(snapshot, cluster);
+  return hasProblem && cluster !== undefined && isAbandonedVersionSnapshot(snapshot, cluster);
 }
 
 const lastFailureMessage = ({ snapshot }: ObservedSnapshot): string | undefined =>

@@ -59,7 +59,7 @@ test.each([2, 4, 6])('a segment that goes after the list ends the reading with a
   const ranges = await history.recoveryWindows();
   history.store.objects.delete(history.segments()[number] ?? '');
   const read = ranges.map((range) =>
-    flattenBatches(readHistoryEntries(history.catalog, { range, after: 11n, moment: newest, identities: '' })),
+    flattenBatches(readHistoryEntries(history.catalog, { range, after: 11n, target: newest, identities: '' })),
   );
   await expect(Promise.all(read)).rejects.toMatchObject({ reason: 'SnapshotNotFound' });
 });

@@ -86,7 +86,7 @@ describe.each([
       }
       const read = (await history.recoveryWindows()).map((range) =>
         flattenBatches(
-          readHistoryEntries(history.catalog, { range, after: 7n, moment: { target: 'Newest' }, identities }),
+          readHistoryEntries(history.catalog, { range, after: 7n, target: { target: 'Newest' }, identities }),
         ),
       );
       expect(await Promise.all(read)).toEqual([all]);

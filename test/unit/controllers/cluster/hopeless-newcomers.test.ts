@@ -26,7 +26,7 @@ testRuleTable(scaleRule, {
         member('e', noPod(), claim({ phase: 'Lost' })),
       ),
     ),
-    says: {
+    expected: {
       kind: 'act',
       reason: 'RemovingSpareMembers',
       steps: [
@@ -48,6 +48,6 @@ testRuleTable(unstartedLearnerRule, {
         member('d', added(), noPod(), latch({ memberID: 'd1', claimUID: 'claim-d' }), claim({ volumeGone: true })),
       ),
     ),
-    says: { kind: 'act', reason: 'RemovingLearner', steps: ['Latch shop-ddddd', 'RemoveLearner shop-ddddd'] },
+    expected: { kind: 'act', reason: 'RemovingLearner', steps: ['Latch shop-ddddd', 'RemoveLearner shop-ddddd'] },
   },
 });

@@ -22,7 +22,7 @@ describe('commands', () => {
       kind: 'wordy',
       command: 'run',
       name: 'a',
-      words: ['etcdctl', '--name', 'b', '--help'],
+      args: ['etcdctl', '--name', 'b', '--help'],
     });
   });
 
@@ -31,7 +31,7 @@ describe('commands', () => {
       kind: 'wordy',
       command: 'kubectl',
       name: 'default',
-      words: ['--help'],
+      args: ['--help'],
     });
   });
 

@@ -7,7 +7,7 @@ const sinceTime = '2030-01-01T00:00:00Z';
 const waits = (message: string): PlanStatus => ({ kind: 'Wait', reason: 'WaitingForMembers', message, sinceTime });
 
 const told = (before: Partial<EtcdClusterStatus> | undefined, after: Partial<EtcdClusterStatus>) =>
-  linesBetween(before, after).map(({ tone, words }) => `${tone}: ${words}`);
+  linesBetween(before, after).map(({ tone, text: words }) => `${tone}: ${words}`);
 
 describe('the story', () => {
   test('tells nothing of a cluster that the operator has not seen', () => {

@@ -6,7 +6,7 @@ test('a step that throws has failed, and those after it run all the same', async
   const lines: string[] = [];
   const steps = [
     { name: 'throws', run: () => Promise.reject(new Error('no such program')) },
-    { name: 'passes', run: () => Promise.resolve({ passed: 2, failed: 0, words: '' }) },
+    { name: 'passes', run: () => Promise.resolve({ passed: 2, failed: 0, details: '' }) },
   ];
   const total = await runSteps(steps, (line) => lines.push(line));
   expect(total).toEqual({ passed: 2, failed: 1 });
@@ -16,9 +16,9 @@ test('a step that throws has failed, and those after it run all the same', async
 
 test('at the end all are told again, for what matters has scrolled away', async () => {
   const lines: string[] = [];
-  const step = (name: string, words: string) => ({
+  const step = (name: string, details: string) => ({
     name,
-    run: () => Promise.resolve({ passed: 0, failed: words === '' ? 0 : 1, words }),
+    run: () => Promise.resolve({ passed: 0, failed: details === '' ? 0 : 1, details }),
   });
   await runSteps([step('a', 'what is wrong'), step('b', '')], (line) => lines.push(line));
   expect(lines).toHaveLength(3);
@@ -34,7 +34,7 @@ test('those in a list of their own run side by side, and those after them once a
       if (until === undefined) resolve(undefined);
       else await until;
       ended.push(name);
-      return { passed: 1, failed: 0, words: '' };
+      return { passed: 1, failed: 0, details: '' };
     },
   });
   const lines: string[] = [];

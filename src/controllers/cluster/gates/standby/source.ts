@@ -123,8 +123,8 @@ function describeSourceChange(kept: ReplicatedPosition, source: ReplicatedPositi
     [source.revision < kept.revision, 'revision', 'revision'],
     [source.term < kept.term, 'raft term', 'term'],
   ] as const;
-  const [, words, key] = parts.find(([differs]) => differs) ?? [];
-  return key && `The source has the ${words ?? ''} ${String(source[key])}, and had ${String(kept[key])} before.`;
+  const [, label, key] = parts.find(([differs]) => differs) ?? [];
+  return key && `The source has the ${label ?? ''} ${String(source[key])}, and had ${String(kept[key])} before.`;
 }
 
 /** The causes of a feeder's halt that only a person can resolve: the source is another one, or went back in time. */

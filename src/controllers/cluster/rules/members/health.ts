@@ -65,18 +65,18 @@ function describeFaultTolerance(o: Observed): string {
 function outlookOf(o: Observed, unhealthy: readonly ObservedMember[]): Pick<Held, 'next' | 'action'> {
   const all = outlooks.flatMap((outlook) => {
     const members = unhealthy.filter((m) => outlooks.find(({ is }) => is(o, m)) === outlook);
-    return members.length === 0 ? [] : [outlook.words(o, members)];
+    return members.length === 0 ? [] : [outlook.describe(o, members)];
   });
   const full = unhealthy.filter(isDiskFull);
   const grow = full.length === 0 ? [] : [`Raise storage.size: the volume of ${formatMemberNames(full)} is full.`];
-  const action = [...grow, ...all.flatMap((words) => words.action ?? [])].join(' ');
+  const action = [...grow, ...all.flatMap((each) => each.action ?? [])].join(' ');
   return { next: all.map(({ next }) => next).join(' '), ...(action === '' ? {} : { action }) };
 }
 
 /** One case of an unhealthy member: a predicate, and the texts on what happens next. */
 interface Outlook {
   readonly is: (o: Observed, m: ObservedMember) => boolean;
-  readonly words: (
+  readonly describe: (
     o: Observed,
     members: readonly ObservedMember[],
   ) => { readonly next: string; readonly action?: string };
@@ -86,62 +86,62 @@ interface Outlook {
 const outlooks: readonly Outlook[] = [
   {
     is: (_, m) => exitedOnInconsistentData(m),
-    words: (_, members) => ({
+    describe: (_, members) => ({
       next: `${notReplacedMessage(members)}, because a person must decide which data is right.`,
     }),
   },
   {
     is: (_, m) => m.answer.reachable,
-    words: (_, members) => ({ next: `${notReplacedMessage(members)}, because etcd still answers.` }),
+    describe: (_, members) => ({ next: `${notReplacedMessage(members)}, because etcd still answers.` }),
   },
   {
     is: (_, m) => m.pod === undefined && m.claim?.deleting === true,
-    words: (_, members) => ({
+    describe: (_, members) => ({
       next: `When Kubernetes has deleted the PVC, the operator replaces ${formatMemberNames(members)}.`,
     }),
   },
   {
     is: (o, m) => mayBeDefragmentingAtStart(o, m) || mayBeLoadingDatabase(o, m),
-    words: () => ({
+    describe: () => ({
       next: 'etcd starts. Possibly the member defragments its database first, which can take some minutes.',
     }),
   },
   {
     is: isBlamedOnSpec,
-    words: (o, members) => ({
+    describe: (o, members) => ({
       next: `${notReplacedMessage(members)}, because no healthy member has the same spec: a new member would fail too.`,
       action: `Fix or revert ${formatChangedFields(o)}.`,
     }),
   },
   {
     is: (o, m) => isDown(o, m) && replaceAfterMs(o.cluster.spec) !== undefined,
-    words: (o, members) => ({
+    describe: (o, members) => ({
       next: `After ${o.cluster.spec.recovery.replaceAfter} of downtime, the operator replaces ${formatMemberNames(members)}.`,
     }),
   },
   {
     is: isDown,
-    words: (_, members) => ({
+    describe: (_, members) => ({
       next: `${notReplacedMessage(members)}, because recovery.replaceAfter is Never.`,
       action: 'Repair the member, or set recovery.replaceAfter, for example to 5m.',
     }),
   },
   {
     is: (_, m) => isSlow(m),
-    words: (o, members) => ({
+    describe: (o, members) => ({
       next: `etcd is slow or hangs. The operator replaces ${formatMemberNames(members)} only if probes and connections to other members fail.`,
       action: slowMemberAdvice(o, members),
     }),
   },
   {
     is: (o, m) => healthyVoters(o).some((voter) => isConnectionUndecided(o, voter, m)),
-    words: (_, members) => ({
+    describe: (_, members) => ({
       next: `Other members are possibly still connected to ${formatMemberNames(members)}. The operator knows that within two minutes.`,
     }),
   },
   {
     is: (o, m) => peerConnectionReports(o, m).includes(true),
-    words: (o, members) => ({
+    describe: (o, members) => ({
       next: `${notReplacedMessage(members)}, because other members report working connections.`,
       ...(members.some((m) => isRunning(o, m)) && {
         action: 'If this lasts, look for a NetworkPolicy that blocks the operator, or a missing route to the Pod.',
@@ -150,18 +150,18 @@ const outlooks: readonly Outlook[] = [
   },
   {
     is: (o, m) => !isVisiblyDown(o, m) && !m.answer.reachable && m.answer.refused === true,
-    words: () => ({ next: 'etcd has just ended or is starting. The kubelet reports this soon.' }),
+    describe: () => ({ next: 'etcd has just ended or is starting. The kubelet reports this soon.' }),
   },
   {
     is: (o, m) => !isVisiblyDown(o, m) && o.nodes[m.pod?.node ?? ''] === undefined,
-    words: (_, members) => ({
+    describe: (_, members) => ({
       next: `${notReplacedMessage(members)}, because the last report of the kubelet was good.`,
       action: 'Check the node yourself. To let the operator read Nodes, set rbac.clusterRead=true in the Helm chart.',
     }),
   },
   {
     is: (o, m) => !isVisiblyDown(o, m),
-    words: (o, members) => ({
+    describe: (o, members) => ({
       next: `The operator replaces ${formatMemberNames(members)} only if the probes of the kubelet fail too.`,
       action:
         'If this lasts, look for a NetworkPolicy that blocks the member. If etcd hangs, restart it: ' +
@@ -170,7 +170,7 @@ const outlooks: readonly Outlook[] = [
   },
   {
     is: () => true,
-    words: (_, members) => ({
+    describe: (_, members) => ({
       next: `${notReplacedMessage(members)}, because no healthy member reports its connections.`,
       action: `Look for a NetworkPolicy that blocks port ${String(metricsPort)} between the operator and the members.`,
     }),

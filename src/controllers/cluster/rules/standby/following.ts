@@ -55,8 +55,8 @@ export const followingRule: Rule = {
 function closeReadinessGates(o: Observed): RuleVerdict | undefined {
   const steps = standbyMembers(o).flatMap(({ name: member, pod }): Step[] => {
     if (pod === undefined || pod.deleting || !pod.inQuorum) return [];
-    const words = { reason: 'Copy', message: 'The member belongs to a standby.' };
-    return [{ kind: 'SetInQuorum', member, uid: pod.uid, inQuorum: false, ...words, at: rfc3339(o.now) }];
+    const details = { reason: 'Copy', message: 'The member belongs to a standby.' };
+    return [{ kind: 'SetInQuorum', member, uid: pod.uid, inQuorum: false, ...details, at: rfc3339(o.now) }];
   });
   return actIfAny('UpdatingPods', 'The operator takes members of the standby out of the Services for clients.', steps);
 }

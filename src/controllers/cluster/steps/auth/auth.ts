@@ -33,7 +33,7 @@ export const authSteps: StepDefinitions<AuthStep> = {
   ChangeAuth: {
     execute: ({ etcd }, o, { via, entry, isWanted }) =>
       etcd.changeAuthentication(memberEndpoint(o, via), entry, isWanted),
-    words: ({ via, entry, isWanted }) => `asks ${via} to ${isWanted ? 'add' : 'remove'} ${formatAuthEntry(entry)}`,
+    describe: ({ via, entry, isWanted }) => `asks ${via} to ${isWanted ? 'add' : 'remove'} ${formatAuthEntry(entry)}`,
     target: authTarget,
   },
   SetPassword: {
@@ -52,7 +52,7 @@ export const authSteps: StepDefinitions<AuthStep> = {
           });
       });
     },
-    words: ({ via, user, secret }) =>
+    describe: ({ via, user, secret }) =>
       `asks ${via} to set the password of ${quoteIfUnusual(user)}: ${secret === undefined ? 'a random one' : `that in Secret ${secret.name}`}`,
     target: authTarget,
   },
@@ -63,18 +63,18 @@ export const authSteps: StepDefinitions<AuthStep> = {
       const data = { [operatorPasswordKey]: btoa(etcd.randomPassword()) };
       return kube.create(secretKind, { apiVersion: 'v1', kind: 'Secret', metadata, data });
     },
-    words: ({ secret }) => `creates Secret ${secret} with a random password`,
+    describe: ({ secret }) => `creates Secret ${secret} with a random password`,
     target: authTarget,
   },
   DeleteLogin: {
     execute: ({ kube }, o, { secret, uid }) => kube.delete(secretKind, namespacedName(o, secret), uid),
-    words: ({ secret }) => `deletes Secret ${secret}`,
+    describe: ({ secret }) => `deletes Secret ${secret}`,
     target: authTarget,
   },
   NoteAuth: {
     execute: ({ kube }, _, { notes, uid }) =>
       uid === undefined ? kube.create(configMapKind, notes) : kube.apply(configMapKind, withUID(notes, uid)),
-    words: ({ notes }) => `notes in ConfigMap ${notes.metadata?.name ?? ''} what it adds to etcd`,
+    describe: ({ notes }) => `notes in ConfigMap ${notes.metadata?.name ?? ''} what it adds to etcd`,
     target: authTarget,
   },
 };

@@ -39,7 +39,7 @@ export const grantSteps: StepDefinitions<GrantStep> = {
           ),
         Promise.resolve(),
       ),
-    words: ({ via, user }) => `asks ${via} to update the user ${quoteIfUnusual(user)} and its role`,
+    describe: ({ via, user }) => `asks ${via} to update the user ${quoteIfUnusual(user)} and its role`,
     // Only a consistent list proves that an EtcdUser has gone.
     isFinal: ({ changes }) => changes.some(isRemovalChange),
     target: ({ user }) => `user ${user}`,
@@ -47,19 +47,19 @@ export const grantSteps: StepDefinitions<GrantStep> = {
   NoteGrants: {
     execute: ({ kube }, _, { notes, uid }) =>
       uid === undefined ? kube.create(configMapKind, notes) : kube.apply(configMapKind, withUID(notes, uid)),
-    words: ({ notes }) => `notes in ConfigMap ${notes.metadata?.name ?? ''} what EtcdUsers have`,
+    describe: ({ notes }) => `notes in ConfigMap ${notes.metadata?.name ?? ''} what EtcdUsers have`,
     target: () => sharedStepTargets.notes,
   },
   CreateSeed: {
     execute: ({ kube, etcd }, _, { metadata }) =>
       kube.create(secretKind, { metadata, immutable: true, data: { [passwordSeedKey]: btoa(etcd.randomPassword()) } }),
-    words: ({ metadata }) => `creates Secret ${metadata.name ?? ''}, from which the passwords of EtcdUsers follow`,
+    describe: ({ metadata }) => `creates Secret ${metadata.name ?? ''}, from which the passwords of EtcdUsers follow`,
     target: () => sharedStepTargets.seed,
   },
   OwnSeed: {
     execute: ({ kube }, o, { metadata }) =>
       kube.patch(secretKind, namespacedName(o, passwordSeedSecretName(clusterName(o).name)), { metadata }),
-    words: () => 'makes the PVCs owners of the Secret from which the passwords of EtcdUsers follow',
+    describe: () => 'makes the PVCs owners of the Secret from which the passwords of EtcdUsers follow',
     target: () => sharedStepTargets.seed,
   },
 };

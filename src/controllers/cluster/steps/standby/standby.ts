@@ -52,17 +52,17 @@ export const standbySteps: StepDefinitions<StandbyStep> = {
   SetPhase: {
     // Nothing to do: the operator has just written the status.
     execute: () => Promise.resolve(),
-    words: ({ phase }) => `writes status.standby.phase: ${phase}`,
+    describe: ({ phase }) => `writes status.standby.phase: ${phase}`,
     target: ({ phase }) => phase,
   },
   CreateFeeder: {
     execute: ({ kube }, _, step) => createFirstAcceptedPod(kube, step.pods),
-    words: (step) => `creates the Pod ${step.pods.pod.metadata?.name ?? ''}, which replicates to the standby`,
+    describe: (step) => `creates the Pod ${step.pods.pod.metadata?.name ?? ''}, which replicates to the standby`,
     target: () => 'feeder',
   },
   DeleteFeeder: {
     execute: ({ kube }, o, { name, uid }) => kube.delete(podKind, namespacedName(o, name), uid),
-    words: ({ name, uid }) => `deletes the Pod ${name} with UID ${uid}`,
+    describe: ({ name, uid }) => `deletes the Pod ${name} with UID ${uid}`,
     target: ({ name }) => name,
   },
   CreateFeederKey: {
@@ -71,12 +71,12 @@ export const standbySteps: StepDefinitions<StandbyStep> = {
       const data = { [feederKeyFile]: btoa(etcd.randomPassword()) };
       return kube.create(secretKind, { apiVersion: 'v1', kind: 'Secret', metadata, data });
     },
-    words: () => 'creates the Secret of the feeder with a random key',
+    describe: () => 'creates the Secret of the feeder with a random key',
     target: () => 'feeder',
   },
   DeleteFeederKey: {
     execute: ({ kube }, o, { uid }) => kube.delete(secretKind, feederSecretKey(o), uid),
-    words: ({ uid }) => `deletes the Secret of the feeder with UID ${uid}`,
+    describe: ({ uid }) => `deletes the Secret of the feeder with UID ${uid}`,
     target: () => 'feeder',
   },
   OrderFeeder: {
@@ -87,7 +87,7 @@ export const standbySteps: StepDefinitions<StandbyStep> = {
           throw new EtcdError('Unavailable', 'the members have not taken over yet');
         return state;
       }),
-    words: ({ order }) => `gives the feeder the order ${order.kind}`,
+    describe: ({ order }) => `gives the feeder the order ${order.kind}`,
     target: ({ order }) => order.kind,
   },
 };

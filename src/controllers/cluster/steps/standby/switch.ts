@@ -39,7 +39,7 @@ const sourcePodGraceSeconds = 1;
 export const switchSteps: StepDefinitions<SwitchStep> = {
   RecordSwitch: {
     execute: () => Promise.resolve(),
-    words: () => 'writes status.switch',
+    describe: () => 'writes status.switch',
     target: ({ note }) => note.operation,
   },
   MoveService: {
@@ -53,7 +53,7 @@ export const switchSteps: StepDefinitions<SwitchStep> = {
         dryRun: how === 'Try' || undefined,
       });
     },
-    words: ({ name, selector, how, owners }) =>
+    describe: ({ name, selector, how, owners }) =>
       `${how === 'Try' ? 'as a dry run, ' : ''}${owners === undefined ? '' : 'separates the Service from its EtcdCluster, and '}sets the selector of the Service ${name}${formatKeyValues(selector)}${how === 'Usual' ? '' : ', also for Pods that are not ready'}`,
     target: ({ name }) => name,
   },
@@ -62,13 +62,13 @@ export const switchSteps: StepDefinitions<SwitchStep> = {
       kube.patch(etcdClusters, namespacedName(o, name), {
         metadata: { uid, annotations: { [annotations.replacedBy]: note } },
       }),
-    words: ({ name }) => `notes on the EtcdCluster ${name} which cluster has taken over`,
+    describe: ({ name }) => `notes on the EtcdCluster ${name} which cluster has taken over`,
     target: ({ name }) => name,
   },
   DeleteOldPod: {
     execute: ({ kube }, o, { name, uid, dryRun }) =>
       kube.delete(podKind, namespacedName(o, name), uid, { graceSeconds: sourcePodGraceSeconds, dryRun }),
-    words: ({ name, uid, dryRun }) =>
+    describe: ({ name, uid, dryRun }) =>
       `${dryRun === true ? 'as a dry run, ' : ''}deletes the old Pod ${name} with UID ${uid}, with a grace period of 1 s`,
     target: ({ name }) => name,
   },

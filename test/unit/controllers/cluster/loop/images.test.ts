@@ -8,7 +8,7 @@ import { expectVersionChanged, specVersion } from '../../../../support/loop/vers
 const newest = 'gcr.io/etcd-development/etcd:v3.7.3';
 
 const bad = [
-  ['contains another version than its tag', { says: '3.6.1' }, '3.6.1)'],
+  ['contains another version than its tag', { version: '3.6.1' }, '3.6.1)'],
   ['cannot be pulled', { reason: 'ErrImagePull', message: 'no such tag' }, 'no such tag'],
 ] as const;
 

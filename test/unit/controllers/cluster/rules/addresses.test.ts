@@ -26,18 +26,18 @@ const changed: MemberModifier = (m) => ({
   service: { uid: 'theirs', changed: { addedSelectors: [], without: none } },
 });
 
-const says = { kind: 'act', reason: 'ApplyingMemberServices', steps: ['ApplyService shop-ccccc'] } as const;
+const expected = { kind: 'act', reason: 'ApplyingMemberServices', steps: ['ApplyService shop-ccccc'] } as const;
 
 const withThird = (...is: readonly MemberModifier[]) =>
   members(member('a', voter()), member('b', voter()), member('c', ...is));
 
 testRuleTable(addressesRule, {
   'each member has its Service': { given: observed() },
-  'the Service of a voter is deleted': { given: observed(withThird(voter(), deleted)), says },
-  'also without quorum': { given: observed(withThird(voter(), deleted), withoutQuorum), says },
-  'another client has changed the Service': { given: observed(withThird(voter(), changed)), says },
-  'a new member has a PVC only': { given: observed(withThird(noPod(), deleted)), says },
-  'a new member waits for its ticket': { given: observed(withThird(awaitingTicket(), deleted)), says },
+  'the Service of a voter is deleted': { given: observed(withThird(voter(), deleted)), expected },
+  'also without quorum': { given: observed(withThird(voter(), deleted), withoutQuorum), expected },
+  'another client has changed the Service': { given: observed(withThird(voter(), changed)), expected },
+  'a new member has a PVC only': { given: observed(withThird(noPod(), deleted)), expected },
+  'a new member waits for its ticket': { given: observed(withThird(awaitingTicket(), deleted)), expected },
   'the operator deletes a member that never joined': {
     given: observed(withThird(pod({ deleting: true }), claim({ deleting: true }), deleted)),
   },

@@ -42,7 +42,7 @@ testRuleTable(alarmsRule, {
       corrupt({ type: 'CORRUPT', memberID: 'b1' }, { type: 'CORRUPT' }),
       withComparedHashes({ a: 'x', b: 'x', c: 'x' }),
     ),
-    says: { kind: 'act', reason: 'FalseAlarm', steps: ['Disarm alarm CORRUPT b1', 'Disarm alarm CORRUPT'] },
+    expected: { kind: 'act', reason: 'FalseAlarm', steps: ['Disarm alarm CORRUPT b1', 'Disarm alarm CORRUPT'] },
   },
   'CORRUPT, and the member with other data has just left': {
     given: observed(
@@ -53,14 +53,14 @@ testRuleTable(alarmsRule, {
       ),
       withComparedHashes({ a: 'x', b: 'x', c: 'y' }),
     ),
-    says: disarming,
+    expected: disarming,
   },
   'CORRUPT, and etcd does not start on the member with other data': {
     given: observed(
       members(member('a', voter(), alarmed()), member('b', voter(), alarmed()), member('c', voter(), stopped, noted)),
       withComparedHashes({ a: 'x', b: 'x' }),
     ),
-    says: disarming,
+    expected: disarming,
   },
   'CORRUPT, and a member does not answer: clients possibly still use it': {
     given: observed(
@@ -71,17 +71,17 @@ testRuleTable(alarmsRule, {
       ),
       withComparedHashes({ a: 'x', b: 'x' }),
     ),
-    says: { kind: 'wait', reason: 'ComparingData', holds: rulesBlockedBy(['same data']) },
+    expected: { kind: 'wait', reason: 'ComparingData', holds: rulesBlockedBy(['same data']) },
     names: ['shop-ccccc'],
   },
   'CORRUPT, and the only voter': {
     given: observed(members(member('a', voter(), alarmed()))),
-    says: { kind: 'act', reason: 'FalseAlarm', steps: ['Disarm alarm CORRUPT'] },
+    expected: { kind: 'act', reason: 'FalseAlarm', steps: ['Disarm alarm CORRUPT'] },
   },
   'CORRUPT without quorum': { given: observed(corrupt(), withoutQuorum) },
   'an alarm of a newer etcd': {
     given: observed(raising({ type: 'UNKNOWN', memberID: 'b1' })),
-    says: {
+    expected: {
       kind: 'stalled',
       reason: 'UnknownAlarm',
       holds: ['learners', 'scale', 'rollout', 'faults', 'defragmentation'],

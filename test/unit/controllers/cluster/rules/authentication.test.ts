@@ -69,16 +69,16 @@ testRuleTable(authenticationRule, {
   'users that others made': { given: observed(inEtcd([...all, { kind: 'Enabled' }])) },
   'etcd does not answer': {
     given: observed(wanted),
-    says: later,
+    expected: later,
     printed: true,
   },
   'new users are noted first': {
     given: observed(wanted, https, inEtcd([])),
-    says: { kind: 'act', reason: 'ChangingUsers', steps: ['NoteAuth authentication'] },
+    expected: { kind: 'act', reason: 'ChangingUsers', steps: ['NoteAuth authentication'] },
   },
   'then they are created, and their passwords are noted last': {
     given: observed(wanted, https, inEtcd(rootEntries), noted(all, {})),
-    says: {
+    expected: {
       kind: 'act',
       reason: 'ChangingUsers',
       steps: [
@@ -95,7 +95,7 @@ testRuleTable(authenticationRule, {
       inEtcd(all),
       restored(rootEntries, entriesOfApp),
     ),
-    says: {
+    expected: {
       kind: 'act',
       reason: 'ChangingUsers',
       steps: [...entriesOfApp.map(() => 'ChangeAuth authentication'), 'NoteAuth authentication'],
@@ -108,31 +108,31 @@ testRuleTable(authenticationRule, {
       inEtcd(all),
       noted(all, { app: 'uid/0' }),
     ),
-    says: later,
+    expected: later,
     printed: true,
   },
   'passwords wait until a member accepts https': {
     given: observed(withSpec({ auth: authSpec(), tls: tlsSpec('Allow', 'Disabled') }), inEtcd([])),
-    says: later,
+    expected: later,
     printed: true,
   },
   'the spec has users, and no client TLS': {
     given: observed(withSpec({ auth: authSpec({ enabled: false }) }), inEtcd(all), noted(all, { app: 'uid/0' })),
-    says: { kind: 'stalled', reason: 'PasswordsNeedTLS', holds: [] },
+    expected: { kind: 'stalled', reason: 'PasswordsNeedTLS', holds: [] },
   },
   'a Secret does not exist': {
     given: observed(wanted, inEtcd(all, {}), noted(all, {})),
-    says: { kind: 'stalled', reason: 'PasswordMissing', holds: [] },
+    expected: { kind: 'stalled', reason: 'PasswordMissing', holds: [] },
     commands: ['kubectl -n prod create secret generic login --from-literal=password=PASSWORD'],
   },
   'a Secret has no such key': {
     given: observed(wanted, inEtcd([...all, { kind: 'Enabled' }], { 'login/password': '' }), noted(all, {})),
-    says: { kind: 'stalled', reason: 'PasswordMissing', holds: [] },
+    expected: { kind: 'stalled', reason: 'PasswordMissing', holds: [] },
     commands: ['kubectl -n prod patch secret login -p \'{"stringData":{"password":"PASSWORD"}}\''],
   },
   'some members have no TLS yet': {
     given: observed(wanted, inEtcd(all), noted(all)),
-    says: later,
+    expected: later,
     printed: true,
   },
   'authentication is to be off': {
@@ -142,7 +142,7 @@ testRuleTable(authenticationRule, {
       inEtcd([...all, { kind: 'Enabled' }]),
       noted(all),
     ),
-    says: { kind: 'act', reason: 'SwitchingAuthentication', steps: ['ChangeAuth authentication'] },
+    expected: { kind: 'act', reason: 'SwitchingAuthentication', steps: ['ChangeAuth authentication'] },
   },
   'everything is as the spec says': {
     given: observed(wanted, https, inEtcd([...all, { kind: 'Enabled' }]), noted([...all, { kind: 'Enabled' }])),

@@ -39,7 +39,7 @@ const noNode = pending('Unschedulable');
 testRuleTable(bootstrapRule, {
   'the operator creates PVCs and Pods with the recorded names': {
     given: observed(bootstrapping()),
-    says: {
+    expected: {
       kind: 'act',
       reason: 'CreatingMembers',
       steps: [
@@ -57,7 +57,7 @@ testRuleTable(bootstrapRule, {
   },
   'after an interruption, the operator creates only what is missing': {
     given: observed(bootstrapping(member('a', awaitingTicket()), member('c', awaitingTicket()))),
-    says: {
+    expected: {
       kind: 'act',
       reason: 'CreatingMembers',
       steps: ['CreateClaim shop-bbbbb', 'ApplyService shop-bbbbb', 'CreatePod shop-bbbbb'],
@@ -71,7 +71,7 @@ testRuleTable(bootstrapRule, {
         member('c', pending('Unschedulable: 0/3 nodes are available')),
       ),
     ),
-    says: { kind: 'wait', reason: 'WaitingForMembers', holds: rulesBlockedBy(['running members']) },
+    expected: { kind: 'wait', reason: 'WaitingForMembers', holds: rulesBlockedBy(['running members']) },
     names: ['shop-ccccc'],
     mentions: ['Unschedulable'],
   },
@@ -84,7 +84,7 @@ testRuleTable(bootstrapRule, {
       ),
       withStatus({ bootstrap: { ...started, size: 5 } }),
     ),
-    says: { kind: 'wait', reason: 'WaitingForMembers', holds: rulesBlockedBy(['running members']) },
+    expected: { kind: 'wait', reason: 'WaitingForMembers', holds: rulesBlockedBy(['running members']) },
     printed: true,
   },
   'the scheduler does not say that the PVC has no StorageClass': {
@@ -95,7 +95,7 @@ testRuleTable(bootstrapRule, {
         member('c', pending('Unschedulable: pod has unbound immediate PersistentVolumeClaims')),
       ),
     ),
-    says: { kind: 'wait', reason: 'WaitingForMembers', holds: rulesBlockedBy(['running members']) },
+    expected: { kind: 'wait', reason: 'WaitingForMembers', holds: rulesBlockedBy(['running members']) },
     mentions: ['storage.storageClassName'],
   },
   'no member starts while another one has no Service': {
@@ -106,14 +106,14 @@ testRuleTable(bootstrapRule, {
         member('c', awaitingTicket(), noService()),
       ),
     ),
-    says: { kind: 'wait', reason: 'WaitingForMembers', holds: rulesBlockedBy(['running members']) },
+    expected: { kind: 'wait', reason: 'WaitingForMembers', holds: rulesBlockedBy(['running members']) },
     printed: true,
   },
   'all members are ready: the operator notes their PVCs and writes all tickets': {
     given: observed(
       bootstrapping(member('a', awaitingTicket()), member('b', awaitingTicket()), member('c', awaitingTicket())),
     ),
-    says: {
+    expected: {
       kind: 'act',
       reason: 'StartingMembers',
       steps: [
@@ -138,7 +138,7 @@ testRuleTable(bootstrapRule, {
         member('c', awaitingTicket(), latch(placed('c'))),
       ),
     ),
-    says: {
+    expected: {
       kind: 'act',
       reason: 'StartingMembers',
       steps: [
@@ -158,7 +158,7 @@ testRuleTable(bootstrapRule, {
         member('c', down('etcd ended with code 2 (Error): panic'), ticket('new')),
       ),
     ),
-    says: {
+    expected: {
       kind: 'wait',
       reason: 'WaitingForStart',
       holds: [
@@ -187,7 +187,7 @@ testRuleTable(bootstrapRule, {
         member('c', noClaim(), noPod(), ticket('new')),
       ),
     ),
-    says: { kind: 'stalled', reason: 'BootstrapInterrupted', holds: all },
+    expected: { kind: 'stalled', reason: 'BootstrapInterrupted', holds: all },
     names: ['shop-ccccc'],
     commands: ['kubectl -n prod delete etcdclusters.etcdoperator.dev/shop pvc/shop-aaaaa pvc/shop-bbbbb'],
   },
@@ -195,7 +195,7 @@ testRuleTable(bootstrapRule, {
     given: observed(
       members(member('a', voter()), member('b', voter()), member('c', listedAs('voter'), awaitingTicket())),
     ),
-    says: {
+    expected: {
       kind: 'act',
       reason: 'StartingMembers',
       steps: ['Latch shop-ccccc', 'WriteTicket shop-ccccc', 'TouchPod shop-ccccc'],
@@ -212,7 +212,7 @@ testRuleTable(bootstrapRule, {
       withSpec({ size: 3, storage: { size: '1Gi', medium: 'Memory' } }),
       withStatus({ bootstrap: inMemory }),
     ),
-    says: {
+    expected: {
       kind: 'act',
       reason: 'CreatingMembers',
       steps: [

@@ -26,11 +26,11 @@ testRuleTable(budgetRule, {
   },
   'the budget of a single voter is deleted': {
     given: observed(members(member('a', voter())), budgetOf(3)),
-    says: { kind: 'act', reason: 'RemovingBudget', steps: ['DeleteBudget budget'] },
+    expected: { kind: 'act', reason: 'RemovingBudget', steps: ['DeleteBudget budget'] },
   },
   'the budget rises before a learner becomes a voter': {
     given: observed(members(member('a', voter()), member('b', learner())), budgetOf(1)),
-    says: { kind: 'act', reason: 'ApplyingBudget', steps: ['ApplyBudget budget'] },
+    expected: { kind: 'act', reason: 'ApplyingBudget', steps: ['ApplyBudget budget'] },
   },
   'a learner that is far behind does not count, so that nodes can be drained': {
     given: observed(
@@ -43,7 +43,7 @@ testRuleTable(budgetRule, {
       members(...three, member('d', learner(), running({ raftAppliedIndex: 700 }))),
       withSpec({ size: 5 }),
     ),
-    says: { kind: 'act', reason: 'ApplyingBudget', steps: ['ApplyBudget budget'] },
+    expected: { kind: 'act', reason: 'ApplyingBudget', steps: ['ApplyBudget budget'] },
   },
   'a raised budget stays until the learner is a voter': {
     given: observed(
@@ -54,11 +54,11 @@ testRuleTable(budgetRule, {
   },
   'the budget falls when the learner must leave': {
     given: observed(members(...three, member('d', learner())), budgetOf(4)),
-    says: { kind: 'act', reason: 'ApplyingBudget', steps: ['ApplyBudget budget'] },
+    expected: { kind: 'act', reason: 'ApplyingBudget', steps: ['ApplyBudget budget'] },
   },
   'the budget falls after a voter was removed': {
     given: observed(members(...three, member('d', latched({ removed: 'Scaled' }))), budgetOf(4)),
-    says: { kind: 'act', reason: 'ApplyingBudget', steps: ['ApplyBudget budget'] },
+    expected: { kind: 'act', reason: 'ApplyingBudget', steps: ['ApplyBudget budget'] },
   },
   'a learner that never joined does not count': {
     given: observed(members(member('a', voter()), member('b', added())), budgetOf(1)),
@@ -69,11 +69,11 @@ testRuleTable(budgetRule, {
       members(member('a', voter()), member('b', voter()), member('c', voter())),
       budgetOf(5),
     ),
-    says: { kind: 'act', reason: 'ApplyingBudget', steps: ['ApplyBudget budget'] },
+    expected: { kind: 'act', reason: 'ApplyingBudget', steps: ['ApplyBudget budget'] },
   },
   'with disruptionBudget None the budget is deleted': {
     given: observed(withSpec({ disruptionBudget: 'None' })),
-    says: { kind: 'act', reason: 'RemovingBudget', steps: ['DeleteBudget budget'] },
+    expected: { kind: 'act', reason: 'RemovingBudget', steps: ['DeleteBudget budget'] },
     printed: true,
   },
   'with disruptionBudget None no budget is created': {

@@ -31,7 +31,7 @@ const byCertManager = tlsSpec('Require', 'Disabled', { issuer: { type: 'CertMana
 const secure = (m: ObservedMember): ObservedMember => latch({ peerTLS: 'On', clientTLS: 'Require' })(noPod()(m));
 const lost = members(member('a', voter()), member('b', voter()), member('c', voter(), secure));
 
-const says = { kind: 'wait', reason: 'WaitingForCertificates' } as const;
+const expected = { kind: 'wait', reason: 'WaitingForCertificates' } as const;
 const ofNewPods = ['first-members', 'bootstrap', 'scale', 'rollout', 'faults'];
 
 testRuleTable(certificatesRule, {
@@ -39,25 +39,25 @@ testRuleTable(certificatesRule, {
   'they exist': { given: observed(withSpec({ tls }), issued) },
   'a new cluster': {
     given: observed(withSpec({ tls }), beforeBootstrap),
-    says: { ...says, holds: ofNewPods },
+    expected: { ...expected, holds: ofNewPods },
     printed: true,
   },
   'a running cluster without TLS until now: repairs continue': {
     given: observed(withSpec({ tls })),
-    says: { ...says, holds: [] },
+    expected: { ...expected, holds: [] },
   },
   'they exist for one side only': {
     given: observed(withSpec({ tls }), onlyForClients),
-    says: { ...says, holds: [] },
+    expected: { ...expected, holds: [] },
   },
-  'a member with TLS has lost its Pod': { given: observed(lost), says: { ...says, holds: ofNewPods } },
+  'a member with TLS has lost its Pod': { given: observed(lost), expected: { ...expected, holds: ofNewPods } },
   'a new cluster needs a Secret that is wrong': {
     given: observed(
       withSpec({ tls }),
       beforeBootstrap,
       withProblem((o) => o),
     ),
-    says: { kind: 'stalled', reason: 'WrongSecret', holds: ofNewPods },
+    expected: { kind: 'stalled', reason: 'WrongSecret', holds: ofNewPods },
   },
   'cert-manager has not written its Secret yet': {
     given: observed(
@@ -65,7 +65,7 @@ testRuleTable(certificatesRule, {
       beforeBootstrap,
       withProblem((o) => o),
     ),
-    says: { kind: 'wait', reason: 'WaitingForCertificates', holds: ofNewPods },
+    expected: { kind: 'wait', reason: 'WaitingForCertificates', holds: ofNewPods },
     printed: true,
   },
   'a hibernated cluster needs no Pods': { given: observed(withSpec({ tls, size: 0 })) },

@@ -19,20 +19,20 @@ testRuleTable(performanceCheckRule, {
   'a test that is not accepted': { given: observed(withOperation({ type }, { check: { uid: 'u' } })) },
   'an accepted test': {
     given: observed(running),
-    says: { kind: 'act', reason: 'StartingCheck', steps: ['RecordCheck now'] },
+    expected: { kind: 'act', reason: 'StartingCheck', steps: ['RecordCheck now'] },
   },
   'the test runs': { given: observed(running, noted()) },
   'the test has its verdict': {
     given: observed(judged, noted(), left(9_000)),
-    says: deletes('DeleteCheckKeys 9000 keys'),
+    expected: deletes('DeleteCheckKeys 9000 keys'),
   },
-  'the operation is deleted': { given: observed(noted(), left(5)), says: deletes('DeleteCheckKeys 5 keys') },
+  'the operation is deleted': { given: observed(noted(), left(5)), expected: deletes('DeleteCheckKeys 5 keys') },
   'the next test has the same name': {
     given: observed(running, noted('old'), left(5)),
-    says: deletes('DeleteCheckKeys 5 keys'),
+    expected: deletes('DeleteCheckKeys 5 keys'),
   },
-  'the agent can still write': { given: observed(noted(), left(0, true)), says: waits, printed: true },
-  'the leader does not answer': { given: observed(noted()), says: waits, printed: true },
-  'no key is left': { given: observed(judged, noted(), left(0)), says: deletes('RecordCheck none') },
+  'the agent can still write': { given: observed(noted(), left(0, true)), expected: waits, printed: true },
+  'the leader does not answer': { given: observed(noted()), expected: waits, printed: true },
+  'no key is left': { given: observed(judged, noted(), left(0)), expected: deletes('RecordCheck none') },
   'a test with a verdict does not begin again': { given: observed(judged) },
 });

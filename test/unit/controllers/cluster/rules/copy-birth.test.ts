@@ -14,29 +14,29 @@ const unfit = { kind: 'stalled', reason: 'SourceUnfit', holds: [] } as const;
 testRuleTable(standbyBootstrapRule, {
   'a cluster without standby': { given: observed() },
   'a copy that follows': { given: birth('Following') },
-  'the feeder takes a snapshot first': { given: first, says: begins },
+  'the feeder takes a snapshot first': { given: first, expected: begins },
   'that takes its time': {
     given: withState(first, { base: { progressPercent: 41.5 } }),
-    says: { kind: 'wait', reason: 'Copying', holds: [] },
+    expected: { kind: 'wait', reason: 'Copying', holds: [] },
   },
   'a snapshot that other members have followed is not used again': {
     given: withState(offered, { copy: { base: 'old', members: [], hasUsers: true } }),
-    says: begins,
+    expected: begins,
   },
-  'a newer source': { given: withSource(first, { version: '3.7.0' }), says: unfit, mentions: ['spec.version'] },
-  'a newer patch is no obstacle': { given: withSource(first, { version: '3.6.99' }), says: begins },
+  'a newer source': { given: withSource(first, { version: '3.7.0' }), expected: unfit, mentions: ['spec.version'] },
+  'a newer patch is no obstacle': { given: withSource(first, { version: '3.6.99' }), expected: begins },
   'a source with users': {
     given: withSource(first, { hasAuth: true }),
-    says: unfit,
+    expected: unfit,
     mentions: ['spec.tls.client.mode'],
   },
-  'a large source': { given: withSource(first, { size: 2 ** 34 }), says: unfit, mentions: ['spec.storage.size'] },
+  'a large source': { given: withSource(first, { size: 2 ** 34 }), expected: unfit, mentions: ['spec.storage.size'] },
   'a wrong password': {
     given: withState(first, {
       source: undefined,
       trouble: { cause: 'LoginRefused', message: 'The source refuses root.' },
     }),
-    says: { kind: 'stalled', reason: 'CannotFollow', holds: [] },
+    expected: { kind: 'stalled', reason: 'CannotFollow', holds: [] },
     mentions: ['spec.standby.endpoints.passwordSecret'],
   },
 });

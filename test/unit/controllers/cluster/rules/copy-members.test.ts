@@ -36,32 +36,32 @@ function besideEarlier(revision: number, latch: Latch = {}, clusterID = 'abc'): 
 testRuleTable(standbyMembersRule, {
   'a cluster without standby': { given: observed() },
   'a copy that follows': { given: follows },
-  'the PVCs get their revision first': { given: halted, says: noting, mentions: ['compacted revision 101'] },
+  'the PVCs get their revision first': { given: halted, expected: noting, mentions: ['compacted revision 101'] },
   'and then the copy gets other members': {
     given: withNotes(halted, { removed: 'Superseded' }),
-    says: { ...noting, steps: [`RecordBootstrap ${next}`] },
+    expected: { ...noting, steps: [`RecordBootstrap ${next}`] },
   },
   'not twice in 30 s': {
     given: withState(follows, { halt }),
-    says: { kind: 'wait', reason: 'CopyInterrupted', holds },
+    expected: { kind: 'wait', reason: 'CopyInterrupted', holds },
   },
   'never during a switch': { given: withStandby(halted, { phase: 'Fencing' }) },
   'not while the source is away': {
     given: withState(halted, { trouble: { cause: 'SourceUnreachable', message: 'Nothing answers.' } }),
-    says: { kind: 'wait', reason: 'CopyInterrupted', holds },
+    expected: { kind: 'wait', reason: 'CopyInterrupted', holds },
   },
   'not from a source that has lost writes': {
     given: withSource(halted, { revision: '99' }),
-    says: { kind: 'stalled', reason: 'SourceChanged', holds },
+    expected: { kind: 'stalled', reason: 'SourceChanged', holds },
     printed: true,
   },
   'a new feeder does not have the snapshot of the old one': {
     given: withState(birth('Copying', 'CreateRestorePod'), { base: undefined }),
-    says: { ...noting, steps: [`RecordBootstrap ${birth('Copying', 'CreateRestorePod').freshNames[0] ?? ''}`] },
+    expected: { ...noting, steps: [`RecordBootstrap ${birth('Copying', 'CreateRestorePod').freshNames[0] ?? ''}`] },
   },
   'an earlier PVC is deleted when the copy has its revision': {
     given: besideEarlier(100),
-    says: { kind: 'act', reason: 'DeletingPVCs', steps: ['DeleteClaim shop-older'] },
+    expected: { kind: 'act', reason: 'DeletingPVCs', steps: ['DeleteClaim shop-older'] },
   },
   'not before': { given: besideEarlier(101) },
   'never one of another source': { given: besideEarlier(100, {}, 'def') },

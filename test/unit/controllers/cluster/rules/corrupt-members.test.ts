@@ -64,17 +64,17 @@ describe('the member leaves', () => {
   testRuleTable(departuresRule, {
     'when its successor is ready': {
       given: observed(members(a, b, c), differ),
-      says: waits,
+      expected: waits,
       printed: true,
     },
-    'then at once': { given: observed(members(a, b, c, ready), differ, ledBy('a')), says: removed('c') },
+    'then at once': { given: observed(members(a, b, c, ready), differ, ledBy('a')), expected: removed('c') },
     'without its successor while an alarm stops all writes': {
       given: observed(members(well('a', { alarms: [{ type: 'CORRUPT' }] }), b, c), differ, ledBy('a')),
-      says: removed('c'),
+      expected: removed('c'),
     },
     'a look after leadership has moved': {
       given: observed(members(a, b, c, ready), differ),
-      says: { kind: 'wait', reason: 'WaitingForLeader', holds: [] },
+      expected: { kind: 'wait', reason: 'WaitingForLeader', holds: [] },
       names: ['shop-aaaaa', 'shop-ccccc'],
     },
     'not while another voter is not healthy': {
@@ -84,7 +84,7 @@ describe('the member leaves', () => {
         withComparedHashes({ a: 'x', b: 'x', c: 'y', d: 'x' }),
         ledBy('a'),
       ),
-      says: { kind: 'wait', reason: 'WaitingForVoters', holds: [] },
+      expected: { kind: 'wait', reason: 'WaitingForVoters', holds: [] },
       names: ['shop-ccccc', 'shop-eeeee'],
     },
     'also not if the member itself is down, so that quorum would allow its removal': {
@@ -94,15 +94,15 @@ describe('the member leaves', () => {
         withComparedHashes({ a: 'x', b: 'x', c: 'y', d: 'x' }),
         ledBy('a'),
       ),
-      says: { kind: 'wait', reason: 'WaitingForVoters', holds: [] },
+      expected: { kind: 'wait', reason: 'WaitingForVoters', holds: [] },
     },
     'though its successor finds no node as long as it runs': {
       given: observed(members(a, b, c, member('z', pod({ unschedulableSince: 0 }))), differ, ledBy('a')),
-      says: removed('c'),
+      expected: removed('c'),
     },
     'with a large database: when its successor is a voter': {
       given: observed(members(largeA, largeB, largeC, ready), differ, ledBy('a')),
-      says: waits,
+      expected: waits,
       printed: true,
     },
     'then with a large database too': {
@@ -111,7 +111,7 @@ describe('the member leaves', () => {
         withComparedHashes({ a: 'x', b: 'x', c: 'y', d: 'x' }),
         ledBy('a'),
       ),
-      says: removed('c'),
+      expected: removed('c'),
     },
     'with a large database, while the cluster grows: when three others vote': {
       given: observed(
@@ -120,7 +120,7 @@ describe('the member leaves', () => {
         withComparedHashes({ a: 'x', b: 'x', c: 'y', d: 'x' }),
         ledBy('a'),
       ),
-      says: removed('c'),
+      expected: removed('c'),
     },
     'also with a large database, if etcd does not start there: no successor could join beside it': {
       given: observed(
@@ -128,7 +128,7 @@ describe('the member leaves', () => {
         withComparedHashes({ a: 'x', b: 'x' }),
         ledBy('a'),
       ),
-      says: { ...removed('c'), steps: ['Latch shop-ccccc', 'RemoveVoter shop-ccccc'] },
+      expected: { ...removed('c'), steps: ['Latch shop-ccccc', 'RemoveVoter shop-ccccc'] },
       printed: true,
     },
     'after a learner that has possibly copied its data': {
@@ -166,7 +166,7 @@ describe('the member leaves', () => {
         replacing('b'),
         ledBy('a'),
       ),
-      says: removed('b'),
+      expected: removed('b'),
     },
   });
 });
@@ -177,7 +177,7 @@ describe('leadership moves', () => {
   testRuleTable(leadershipRule, {
     'away from wrong data': {
       given: observed(ledWrongly, differ),
-      says: { kind: 'act', reason: 'MovingLeader', steps: ['MoveLeader shop-aaaaa'] },
+      expected: { kind: 'act', reason: 'MovingLeader', steps: ['MoveLeader shop-aaaaa'] },
     },
     'after a learner has left that copies this data': {
       given: observed(members(well('a', c1), well('b', c1), corrupt('c', c1), member('d', learner())), differ),
@@ -191,7 +191,7 @@ describe('a new member joins', () => {
     'only after the member with wrong data has left': { given: observed(members(a, b, c, ready), differ, ledBy('a')) },
     'before that with a large database, from a leader with the right data': {
       given: observed(members(largeA, largeB, largeC, ready), differ),
-      says: adding,
+      expected: adding,
     },
     'never from a leader with wrong data': {
       given: observed(
@@ -222,10 +222,10 @@ describe('a learner', () => {
   } as const;
   const d = member('d', learner(), ticket('voided'));
   testRuleTable(learnersRule, {
-    'leaves if it has possibly copied wrong data': { given: observed(members(a, b, c, d), differ), says: leaves },
+    'leaves if it has possibly copied wrong data': { given: observed(members(a, b, c, d), differ), expected: leaves },
     'of a large database stays, if the leader has the right data': {
       given: observed(members(largeA, largeB, largeC, d), differ, previousLearnerLag('d', 0)),
-      says: { kind: 'act', reason: 'PromotingLearner', steps: ['Promote shop-ddddd'] },
+      expected: { kind: 'act', reason: 'PromotingLearner', steps: ['Promote shop-ddddd'] },
     },
   });
 });
@@ -234,12 +234,12 @@ describe('an EtcdOperation asks for another member', () => {
   testRuleTable(departuresRule, {
     'a healthy one stays until its successor is a voter': {
       given: observed(members(a, b, well('c'), ready), replacing('c')),
-      says: { kind: 'wait', reason: 'WaitingForReplacement', holds: [] },
+      expected: { kind: 'wait', reason: 'WaitingForReplacement', holds: [] },
       printed: true,
     },
     'one that is down leaves when its successor is ready': {
       given: observed(members(a, b, member('c', voter(), down()), ready), replacing('c')),
-      says: { kind: 'act', reason: 'RemovingVoter', steps: ['Latch shop-ccccc', 'RemoveVoter shop-ccccc'] },
+      expected: { kind: 'act', reason: 'RemovingVoter', steps: ['Latch shop-ccccc', 'RemoveVoter shop-ccccc'] },
     },
   });
 });

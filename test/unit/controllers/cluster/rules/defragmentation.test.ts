@@ -46,16 +46,16 @@ testRuleTable(defragmentationRule, {
   'members that can restart are left to the rule `rollout`': { given: observed(three(...wasteful)) },
   '3.4 cannot defragment at its start, so its members do that while they run': {
     given: observed(withSpec({ version: '3.4.31' }), three(...wasteful, version('3.4.31')), withWithdrawn('b')),
-    says: { kind: 'act', reason: 'Defragmenting', steps: ['Defragment shop-bbbbb', 'Latch shop-bbbbb'] },
+    expected: { kind: 'act', reason: 'Defragmenting', steps: ['Defragment shop-bbbbb', 'Latch shop-bbbbb'] },
     printed: true,
   },
   'a restart would lose data in memory': {
     given: observed(withSpec({ storage: { medium: 'Memory' } }), three(...wasteful, inMemory()), withWithdrawn('b')),
-    says: { kind: 'act', reason: 'Defragmenting', steps: ['Defragment shop-bbbbb', 'Latch shop-bbbbb'] },
+    expected: { kind: 'act', reason: 'Defragmenting', steps: ['Defragment shop-bbbbb', 'Latch shop-bbbbb'] },
   },
   'an only member is defragmented when it is nearly full': {
     given: observed(members(member('a', voter(), ...wasteful))),
-    says: { kind: 'act', reason: 'Defragmenting', steps: ['Defragment shop-aaaaa', 'Latch shop-aaaaa'] },
+    expected: { kind: 'act', reason: 'Defragmenting', steps: ['Defragment shop-aaaaa', 'Latch shop-aaaaa'] },
   },
   'an only member is not silent for half an empty file': {
     given: observed(members(member('a', voter(), filled(0.5, 0.1), old))),
@@ -71,7 +71,7 @@ testRuleTable(defragmentationRule, {
 
   'an EtcdOperation asks for all members, also where little comes back': {
     given: observed(three(), withOperation({ type: 'Defragment' }), withWithdrawn('b')),
-    says: { kind: 'act', reason: 'Defragmenting', steps: ['Defragment shop-bbbbb', 'Latch shop-bbbbb'] },
+    expected: { kind: 'act', reason: 'Defragmenting', steps: ['Defragment shop-bbbbb', 'Latch shop-bbbbb'] },
     printed: true,
   },
   'the leader comes last': {
@@ -83,7 +83,7 @@ testRuleTable(defragmentationRule, {
       ),
       withOperation({ type: 'Defragment' }),
     ),
-    says: { kind: 'act', reason: 'MovingLeader', steps: ['MoveLeader shop-bbbbb'] },
+    expected: { kind: 'act', reason: 'MovingLeader', steps: ['MoveLeader shop-bbbbb'] },
   },
   'an EtcdOperation asks for one member, and gives old values up': {
     given: observed(
@@ -91,7 +91,7 @@ testRuleTable(defragmentationRule, {
       withOperation({ type: 'Defragment', member: 'shop-ccccc', compact: true }),
       withWithdrawn('c'),
     ),
-    says: {
+    expected: {
       kind: 'act',
       reason: 'Defragmenting',
       steps: ['Compact shop-ccccc', 'Defragment shop-ccccc', 'Latch shop-ccccc'],
@@ -102,35 +102,35 @@ testRuleTable(defragmentationRule, {
   },
   'a note of the second in which the EtcdOperation was created can be that of a deleted one': {
     given: observed(three(defragmented(60_000)), withOperation({ type: 'Defragment' }), withWithdrawn('b')),
-    says: { kind: 'act', reason: 'Defragmenting', steps: ['Defragment shop-bbbbb', 'Latch shop-bbbbb'] },
+    expected: { kind: 'act', reason: 'Defragmenting', steps: ['Defragment shop-bbbbb', 'Latch shop-bbbbb'] },
   },
   'an EtcdOperation that is possibly refused asks for nothing yet': {
     given: observed(three(), withOperation({ type: 'Defragment' }, {})),
   },
   'an EtcdOperation waits for a maintenance window': {
     given: observed(closed, three(), withOperation({ type: 'Defragment' })),
-    says: { kind: 'wait', reason: 'WaitingForWindow', holds: [] },
+    expected: { kind: 'wait', reason: 'WaitingForWindow', holds: [] },
     mentions: ['2026-01-01T12:00:00Z'],
     waitsMs: 43_200_000,
   },
   'an EtcdOperation ignores maintenance windows': {
     given: observed(closed, three(), withOperation({ type: 'Defragment', ignoreWindow: true }), withWithdrawn('b')),
-    says: { kind: 'act', reason: 'Defragmenting', steps: ['Defragment shop-bbbbb', 'Latch shop-bbbbb'] },
+    expected: { kind: 'act', reason: 'Defragmenting', steps: ['Defragment shop-bbbbb', 'Latch shop-bbbbb'] },
   },
 
   'the data itself fills most of the quota': {
     given: observed(three(filled(0.85, 0.82))),
-    says: { kind: 'wait', reason: 'AlmostFull', holds: [] },
+    expected: { kind: 'wait', reason: 'AlmostFull', holds: [] },
     mentions: ['12Gi'],
   },
   'the data fills most of a quota in the spec': {
     given: observed(withFixedQuota, three(filled(0.85, 0.82))),
-    says: { kind: 'wait', reason: 'AlmostFull', holds: [] },
+    expected: { kind: 'wait', reason: 'AlmostFull', holds: [] },
     printed: true,
   },
   'the size that is needed never falls while the data needs one': {
     given: observed(withStatus({ neededStorageSize: '16Gi' }), three(filled(0.85, 0.72))),
-    says: { kind: 'wait', reason: 'AlmostFull', holds: [] },
+    expected: { kind: 'wait', reason: 'AlmostFull', holds: [] },
     mentions: ['16Gi'],
   },
   'the spec asks for enough already': {

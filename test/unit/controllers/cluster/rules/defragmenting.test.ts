@@ -21,7 +21,7 @@ testRuleTable(defragmentingRule, {
   'all members answer': { given: observed() },
   'meanwhile no member joins, leaves or restarts': {
     given: observed(three(running(), running(), whileDefragmenting())),
-    says: {
+    expected: {
       kind: 'wait',
       reason: 'Defragmenting',
       holds: [

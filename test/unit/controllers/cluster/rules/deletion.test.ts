@@ -47,7 +47,7 @@ describe('deletion', () => {
     },
     'whenDeleted is Delete: all PVCs are deleted before the cluster': {
       given: observed(deletes, deleting(ours)),
-      says: {
+      expected: {
         kind: 'act',
         reason: 'DeletingPVCs',
         steps: ['DeleteClaim shop-aaaaa', 'DeleteClaim shop-bbbbb', 'DeleteClaim shop-ccccc'],
@@ -63,12 +63,12 @@ describe('deletion', () => {
           member('r', latched({ removed: 'Corrupt' }), noPod()),
         ),
       ),
-      says: { kind: 'act', reason: 'FinishingDeletion', steps: released },
+      expected: { kind: 'act', reason: 'FinishingDeletion', steps: released },
       printed: true,
     },
     'a PVC that was being restored is deleted as well': {
       given: observed(deletes, deleting(ours), members(), (o) => ({ ...o, successor: member('s', noPod()) })),
-      says: { kind: 'act', reason: 'DeletingPVCs', steps: ['DeleteClaim shop-sssss'] },
+      expected: { kind: 'act', reason: 'DeletingPVCs', steps: ['DeleteClaim shop-sssss'] },
     },
     'the PVC of a removed member is deleted as well': {
       given: observed(
@@ -80,65 +80,65 @@ describe('deletion', () => {
           member('r', noPod()),
         ),
       ),
-      says: { kind: 'act', reason: 'DeletingPVCs', steps: ['DeleteClaim shop-qqqqq', 'DeleteClaim shop-rrrrr'] },
+      expected: { kind: 'act', reason: 'DeletingPVCs', steps: ['DeleteClaim shop-qqqqq', 'DeleteClaim shop-rrrrr'] },
     },
     'one PVC is left': {
       given: observed(deletes, deleting(ours), members(member('a', deletedClaim()), member('b'))),
-      says: { kind: 'act', reason: 'DeletingPVCs', steps: ['DeleteClaim shop-bbbbb'] },
+      expected: { kind: 'act', reason: 'DeletingPVCs', steps: ['DeleteClaim shop-bbbbb'] },
     },
     'all PVCs are being deleted: the finalizer is removed': {
       given: observed(deletes, deleting(ours), allDeleted),
-      says: { kind: 'act', reason: 'FinishingDeletion', steps: released },
+      expected: { kind: 'act', reason: 'FinishingDeletion', steps: released },
       names: ['shop-aaaaa', 'shop-bbbbb'],
     },
     'there is no PVC: the finalizer is removed': {
       given: observed(deletes, deleting(ours), members()),
-      says: { kind: 'act', reason: 'FinishingDeletion', steps: released },
+      expected: { kind: 'act', reason: 'FinishingDeletion', steps: released },
       printed: true,
     },
     'whenDeleted was set to Retain during the deletion: the PVCs stay': {
       given: observed(whenDeleted('Retain'), deleting(ours)),
-      says: { kind: 'act', reason: 'FinishingDeletion', steps: released },
+      expected: { kind: 'act', reason: 'FinishingDeletion', steps: released },
       names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
     },
     'whenDeleted was set to Retain too late for these PVCs': {
       given: observed(whenDeleted('Retain'), deleting(ours), allDeleted),
-      says: { kind: 'act', reason: 'FinishingDeletion', steps: released },
+      expected: { kind: 'act', reason: 'FinishingDeletion', steps: released },
     },
     'cascade=orphan: the PVCs stay, whatever the spec says': {
       given: observed(deletes, deleting('orphan', ours)),
-      says: { kind: 'act', reason: 'FinishingDeletion', steps: released },
+      expected: { kind: 'act', reason: 'FinishingDeletion', steps: released },
       printed: true,
     },
     'cascade=orphan, seen only by Services without an owner': {
       given: observed(deletes, deleting(ours), withoutOwner),
-      says: { kind: 'act', reason: 'FinishingDeletion', steps: released },
+      expected: { kind: 'act', reason: 'FinishingDeletion', steps: released },
     },
     'cascade=orphan, seen only by Pods without an owner': {
       given: observed(deletes, deleting(ours), podsWithoutOwner, (o) => ({ ...o, services: [] })),
-      says: { kind: 'act', reason: 'FinishingDeletion', steps: released },
+      expected: { kind: 'act', reason: 'FinishingDeletion', steps: released },
     },
     'whenDeleted was set to Delete too late: the PVCs stay': {
       given: observed(deletes, deleting('foregroundDeletion')),
-      says: { kind: 'wait', reason: 'Deleting', holds: all },
+      expected: { kind: 'wait', reason: 'Deleting', holds: all },
       names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
       commands: ['kubectl -n prod delete pvc shop-aaaaa shop-bbbbb shop-ccccc'],
     },
     'whenDeleted is Retain: Kubernetes deletes the cluster': {
       given: observed(deleting('foregroundDeletion')),
-      says: { kind: 'wait', reason: 'Deleting', holds: all },
+      expected: { kind: 'wait', reason: 'Deleting', holds: all },
       commands: [],
       printed: true,
     },
     'the finalizer of another tool keeps the cluster': {
       given: observed(deletes, deleting('example.com/theirs'), allDeleted),
-      says: { kind: 'wait', reason: 'Deleting', holds: all },
+      expected: { kind: 'wait', reason: 'Deleting', holds: all },
       commands: [],
       printed: true,
     },
     'cascade=orphan without our finalizer': {
       given: observed(deletes, deleting('orphan'), members(member('a', voter()))),
-      says: { kind: 'wait', reason: 'Deleting', holds: all },
+      expected: { kind: 'wait', reason: 'Deleting', holds: all },
       commands: [],
       printed: true,
     },
@@ -148,7 +148,7 @@ describe('deletion', () => {
         members(member('a', voter(), pod({ deleting: true }))),
         nodeIs('a', { ready: false }),
       ),
-      says: { kind: 'wait', reason: 'Deleting', holds: all },
+      expected: { kind: 'wait', reason: 'Deleting', holds: all },
       names: ['shop-aaaaa'],
       mentions: ['node-a'],
       commands: ['kubectl taint node node-a node.kubernetes.io/out-of-service=nodeshutdown:NoExecute'],

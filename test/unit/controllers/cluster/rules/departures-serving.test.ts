@@ -32,12 +32,12 @@ const meshed = (...all: readonly string[]) =>
 testRuleTable(departuresRule, {
   'a voter whose PVC is being deleted stays until its replacement is a voter': {
     given: observed(members(a, b, voterOnDeletedClaim('c'), member('d', awaitingTicket()))),
-    says: { kind: 'wait', reason: 'WaitingForReplacement', holds: [] },
+    expected: { kind: 'wait', reason: 'WaitingForReplacement', holds: [] },
     names: ['shop-ccccc'],
   },
   'a voter whose PVC has lost its volume leaves in the same way': {
     given: observed(members(...meshed('a', 'b', 'd'), member('c', voter(), claim({ phase: 'Lost' })))),
-    says: {
+    expected: {
       kind: 'act',
       reason: 'RemovingVoter',
       steps: ['Latch shop-ccccc', 'SetRole shop-ccccc', 'RemoveVoter shop-ccccc'],
@@ -45,7 +45,7 @@ testRuleTable(departuresRule, {
   },
   'a voter whose PVC is being deleted leaves when its replacement is a voter': {
     given: observed(members(...meshed('a', 'b', 'd'), voterOnDeletedClaim('c'))),
-    says: {
+    expected: {
       kind: 'act',
       reason: 'RemovingVoter',
       steps: ['Latch shop-ccccc', 'SetRole shop-ccccc', 'RemoveVoter shop-ccccc'],
@@ -60,7 +60,7 @@ testRuleTable(departuresRule, {
         member('d', voter(), connectedTo('a')),
       ),
     ),
-    says: { kind: 'wait', reason: 'WaitingForConnections', holds: [] },
+    expected: { kind: 'wait', reason: 'WaitingForConnections', holds: [] },
     names: ['shop-aaaaa', 'shop-ddddd'],
   },
   'a voter that reads through the leader is connected to it': {
@@ -72,7 +72,7 @@ testRuleTable(departuresRule, {
         voterOnDeletedClaim('c'),
       ),
     ),
-    says: {
+    expected: {
       kind: 'act',
       reason: 'RemovingVoter',
       steps: ['Latch shop-ccccc', 'SetRole shop-ccccc', 'RemoveVoter shop-ccccc'],
@@ -80,7 +80,7 @@ testRuleTable(departuresRule, {
   },
   'a voter that must leave stays while another one is down': {
     given: observed(members(...meshed('a', 'b'), downVoter('d'), voterOnDeletedClaim('c'))),
-    says: { kind: 'wait', reason: 'WaitingForVoters', holds: [] },
+    expected: { kind: 'wait', reason: 'WaitingForVoters', holds: [] },
     names: ['shop-ccccc', 'shop-ddddd'],
   },
 
@@ -91,7 +91,7 @@ testRuleTable(departuresRule, {
       nodeIs('a', {}),
       members(leading('a'), voterOnDeletedClaim('b')),
     ),
-    says: {
+    expected: {
       kind: 'act',
       reason: 'RemovingVoter',
       steps: ['Latch shop-bbbbb', 'SetRole shop-bbbbb', 'RemoveVoter shop-bbbbb'],
@@ -99,7 +99,7 @@ testRuleTable(departuresRule, {
   },
   'a leader that must leave hands over first': {
     given: observed(members(...meshed('b', 'c', 'd'), voterOnDeletedClaim('a', connectedTo('b')))),
-    says: { kind: 'act', reason: 'MovingLeader', steps: ['MoveLeader shop-bbbbb'] },
+    expected: { kind: 'act', reason: 'MovingLeader', steps: ['MoveLeader shop-bbbbb'] },
   },
   'a voter that is behind does not become the leader': {
     given: observed(
@@ -110,11 +110,11 @@ testRuleTable(departuresRule, {
         voterOnDeletedClaim('a'),
       ),
     ),
-    says: { kind: 'act', reason: 'MovingLeader', steps: ['MoveLeader shop-ccccc'] },
+    expected: { kind: 'act', reason: 'MovingLeader', steps: ['MoveLeader shop-ccccc'] },
   },
   'after three failed transfers the leader leaves without one': {
     given: observed(members(...meshed('b', 'c', 'd'), voterOnDeletedClaim('a')), leadershipMovedFrom('a', 3)),
-    says: {
+    expected: {
       kind: 'act',
       reason: 'RemovingVoter',
       steps: ['Latch shop-aaaaa', 'SetRole shop-aaaaa', 'RemoveVoter shop-aaaaa'],
@@ -122,7 +122,7 @@ testRuleTable(departuresRule, {
   },
   'three voters become one: the followers leave': {
     given: observed(withSpec({ size: 1 }), members(...meshed('a', 'b', 'c'))),
-    says: {
+    expected: {
       kind: 'act',
       reason: 'RemovingVoter',
       steps: ['Latch shop-bbbbb', 'SetRole shop-bbbbb', 'RemoveVoter shop-bbbbb'],
@@ -130,7 +130,7 @@ testRuleTable(departuresRule, {
   },
   'two voters become one: the leader stays': {
     given: observed(withSpec({ size: 1 }), members(a, b)),
-    says: {
+    expected: {
       kind: 'act',
       reason: 'RemovingVoter',
       steps: ['Latch shop-bbbbb', 'SetRole shop-bbbbb', 'RemoveVoter shop-bbbbb'],
@@ -138,7 +138,7 @@ testRuleTable(departuresRule, {
   },
   'a voter that is down leaves first': {
     given: observed(withSpec({ size: 3 }), members(...meshed('a', 'b', 'c', 'd'), downVoter('e'))),
-    says: { kind: 'act', reason: 'RemovingVoter', steps: ['Latch shop-eeeee', 'RemoveVoter shop-eeeee'] },
+    expected: { kind: 'act', reason: 'RemovingVoter', steps: ['Latch shop-eeeee', 'RemoveVoter shop-eeeee'] },
   },
   'a voter leaves the zone with the most voters': {
     given: observed(
@@ -149,7 +149,7 @@ testRuleTable(departuresRule, {
       members(...meshed('a', 'b', 'c', 'd', 'e')),
       nodeIs('e', { zone: 'west' }),
     ),
-    says: {
+    expected: {
       kind: 'act',
       reason: 'RemovingVoter',
       steps: ['Latch shop-ccccc', 'SetRole shop-ccccc', 'RemoveVoter shop-ccccc'],
@@ -157,14 +157,14 @@ testRuleTable(departuresRule, {
   },
   'the note about a removal is deleted when the removal is no longer needed': {
     given: observed(members(a, b, member('c', voter(), latched({ removed: 'Scaled' })))),
-    says: { kind: 'act', reason: 'KeepingMembers', steps: ['Latch shop-ccccc'] },
+    expected: { kind: 'act', reason: 'KeepingMembers', steps: ['Latch shop-ccccc'] },
   },
   'a voter that was chosen before is chosen again': {
     given: observed(
       withSpec({ size: 1 }),
       members(...meshed('a', 'b'), member('c', voter(), connectedTo('a', 'b'), latched({ removed: 'Scaled' }))),
     ),
-    says: { kind: 'act', reason: 'RemovingVoter', steps: ['SetRole shop-ccccc', 'RemoveVoter shop-ccccc'] },
+    expected: { kind: 'act', reason: 'RemovingVoter', steps: ['SetRole shop-ccccc', 'RemoveVoter shop-ccccc'] },
   },
   'a voter that has the label of a learner already is not labeled again': {
     given: observed(
@@ -174,11 +174,11 @@ testRuleTable(departuresRule, {
         member('c', voter(), connectedTo('a', 'b'), latched({ removed: 'Scaled' }), pod({ role: 'learner' })),
       ),
     ),
-    says: { kind: 'act', reason: 'RemovingVoter', steps: ['RemoveVoter shop-ccccc'] },
+    expected: { kind: 'act', reason: 'RemovingVoter', steps: ['RemoveVoter shop-ccccc'] },
   },
   'the only voter on a cordoned node stays until its replacement is a voter': {
     given: observed(withSpec({ size: 1 }), members(member('a', voter())), nodeIs('a', { cordoned: true })),
-    says: { kind: 'wait', reason: 'WaitingForReplacement', holds: [] },
+    expected: { kind: 'wait', reason: 'WaitingForReplacement', holds: [] },
     printed: true,
   },
   'the only voter on a cordoned node leaves when its replacement is a voter': {
@@ -187,7 +187,7 @@ testRuleTable(departuresRule, {
       members(member('a', voter(), running({ leader: 'b1' })), member('b', voter(), running({ leader: 'b1' }))),
       nodeIs('a', { cordoned: true }),
     ),
-    says: {
+    expected: {
       kind: 'act',
       reason: 'RemovingVoter',
       steps: ['Latch shop-aaaaa', 'SetRole shop-aaaaa', 'RemoveVoter shop-aaaaa'],
@@ -201,7 +201,7 @@ testRuleTable(departuresRule, {
       nodeIs('a', { cordoned: true }),
       imagesVerified,
     ),
-    says: { kind: 'act', reason: 'MovingLeader', steps: ['MoveLeader shop-bbbbb'] },
+    expected: { kind: 'act', reason: 'MovingLeader', steps: ['MoveLeader shop-bbbbb'] },
   },
   'one of three voters on a cordoned node stays': { given: observed(nodeIs('c', { cordoned: true })) },
 });

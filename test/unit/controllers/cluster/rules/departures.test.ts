@@ -38,18 +38,18 @@ testRuleTable(departuresRule, {
 
   'a lost voter stays a member until its replacement is ready': {
     given: observed(members(a, b, lostVoter('c'), member('d', pending('Unschedulable: no node')))),
-    says: { kind: 'wait', reason: 'WaitingForReplacement', holds: [] },
+    expected: { kind: 'wait', reason: 'WaitingForReplacement', holds: [] },
     names: ['shop-ccccc', 'shop-ddddd'],
   },
   'a lost voter leaves when its replacement is ready': {
     given: observed(members(a, b, lostVoter('c'), member('d', awaitingTicket()))),
-    says: { kind: 'act', reason: 'RemovingVoter', steps: ['RemoveVoter shop-ccccc'] },
+    expected: { kind: 'act', reason: 'RemovingVoter', steps: ['RemoveVoter shop-ccccc'] },
   },
   'a lost voter that possibly still runs stays while quorum needs it': {
     given: observed(
       members(member('a', voter(), connectedTo('c')), downVoter('b'), lostVoter('c'), member('d', awaitingTicket())),
     ),
-    says: { kind: 'wait', reason: 'WaitingForVoters', holds: [] },
+    expected: { kind: 'wait', reason: 'WaitingForVoters', holds: [] },
     names: ['shop-bbbbb', 'shop-ccccc'],
     mentions: ['etcd ended with code 1'],
   },
@@ -63,7 +63,7 @@ testRuleTable(departuresRule, {
       ),
       nodeIs('b', { ready: false }),
     ),
-    says: { kind: 'wait', reason: 'WaitingForVoters', holds: [] },
+    expected: { kind: 'wait', reason: 'WaitingForVoters', holds: [] },
     printed: true,
   },
   'a voter that only the operator cannot reach counts for quorum': {
@@ -75,14 +75,14 @@ testRuleTable(departuresRule, {
         member('d', awaitingTicket()),
       ),
     ),
-    says: { kind: 'act', reason: 'RemovingVoter', steps: ['RemoveVoter shop-ccccc'] },
+    expected: { kind: 'act', reason: 'RemovingVoter', steps: ['RemoveVoter shop-ccccc'] },
   },
   'a voter whose PVC is only missing in a list stays': {
     given: observed(members(a, b, member('c', voter(), noPod(), noClaim()), member('d', awaitingTicket()))),
   },
   'a dead voter leaves, and the reason is noted on its PVC first': {
     given: observed(members(a, b, downVoter('c'), member('d', awaitingTicket())), downFor('c', 5 * minutes)),
-    says: { kind: 'act', reason: 'RemovingVoter', steps: ['Latch shop-ccccc', 'RemoveVoter shop-ccccc'] },
+    expected: { kind: 'act', reason: 'RemovingVoter', steps: ['Latch shop-ccccc', 'RemoveVoter shop-ccccc'] },
   },
   'a voter that is down for less than replaceAfter stays': {
     given: observed(members(a, b, downVoter('c'), member('d', awaitingTicket())), downFor('c', 5 * minutes - 1)),
@@ -144,7 +144,7 @@ testRuleTable(departuresRule, {
         member('g', awaitingTicket()),
       ),
     ),
-    says: { kind: 'act', reason: 'RemovingVoter', steps: ['RemoveVoter shop-ddddd'] },
+    expected: { kind: 'act', reason: 'RemovingVoter', steps: ['RemoveVoter shop-ddddd'] },
   },
   'with one replacement ready the second lost voter stays': {
     given: observed(
@@ -162,7 +162,7 @@ testRuleTable(departuresRule, {
         member('g', pending('no node')),
       ),
     ),
-    says: { kind: 'act', reason: 'RemovingVoter', steps: ['RemoveVoter shop-eeeee'] },
+    expected: { kind: 'act', reason: 'RemovingVoter', steps: ['RemoveVoter shop-eeeee'] },
   },
   'a lost voter leaves first where a learner cannot become a voter because of it': {
     given: observed(
@@ -170,6 +170,6 @@ testRuleTable(departuresRule, {
       members(a, b, lostVoter('c'), member('d', learner())),
       previousLearnerLag('d', 0),
     ),
-    says: { kind: 'act', reason: 'RemovingVoter', steps: ['RemoveVoter shop-ccccc'] },
+    expected: { kind: 'act', reason: 'RemovingVoter', steps: ['RemoveVoter shop-ccccc'] },
   },
 });

@@ -25,17 +25,21 @@ testRuleTable(downgradeRule, {
   'the spec asks for the downgrade': { given: observed(allAt('3.7.3', under), wantsVersion('3.6.16')) },
   'all members have the older version': {
     given: observed(allAt('3.6.16', { downgradeTo: '3.6' }), wantsVersion('3.6.16')),
-    says: { kind: 'wait', reason: 'WaitingForDowngrade', holds: [] },
+    expected: { kind: 'wait', reason: 'WaitingForDowngrade', holds: [] },
     mentions: ['3.6'],
   },
   'the spec no longer asks for the downgrade': {
     given: observed(allAt('3.7.3', under), wantsVersion('3.7.3'), withStatus({ downgrade: '3.6' })),
-    says: cancels,
+    expected: cancels,
     printed: true,
   },
   'another tool enabled the downgrade': {
     given: observed(allAt('3.7.3', under), wantsVersion('3.7.3')),
-    says: { kind: 'wait', reason: 'ForeignDowngrade', holds: ['departures', 'learners', 'scale', 'rollout', 'faults'] },
+    expected: {
+      kind: 'wait',
+      reason: 'ForeignDowngrade',
+      holds: ['departures', 'learners', 'scale', 'rollout', 'faults'],
+    },
     mentions: ['3.6'],
     commands: ['kubectl -n prod exec svc/shop-client -- etcdctl downgrade cancel'],
   },
@@ -49,7 +53,7 @@ testRuleTable(downgradeRule, {
       wantsVersion('3.6.16'),
       withStatus({ downgrade: '3.6' }),
     ),
-    says: cancels,
+    expected: cancels,
     names: ['shop-ccccc'],
     printed: true,
   },
@@ -63,12 +67,12 @@ testRuleTable(downgradeRule, {
       wantsVersion('3.6.16'),
       withStatus({ downgrade: '3.6' }),
     ),
-    says: cancels,
+    expected: cancels,
     names: ['shop-ccccc'],
   },
   'new members must join first': {
     given: observed(allAt('3.7.3', under), withSpec({ version: '3.6.16', size: 5 }), withStatus({ downgrade: '3.6' })),
-    says: cancels,
+    expected: cancels,
     printed: true,
   },
   'the downgrade of another tool stays, even if a member is lost': {
@@ -80,7 +84,11 @@ testRuleTable(downgradeRule, {
       ),
       wantsVersion('3.7.3'),
     ),
-    says: { kind: 'wait', reason: 'ForeignDowngrade', holds: ['departures', 'learners', 'scale', 'rollout', 'faults'] },
+    expected: {
+      kind: 'wait',
+      reason: 'ForeignDowngrade',
+      holds: ['departures', 'learners', 'scale', 'rollout', 'faults'],
+    },
   },
 });
 
@@ -92,14 +100,14 @@ function lost(m: ObservedMember): ObservedMember {
 testRuleTable(scaleRule, {
   'no member is created during a downgrade': {
     given: observed(allAt('3.7.3', under), withSpec({ version: '3.6.16', size: 5 })),
-    says: { kind: 'wait', reason: 'WaitingForDowngrade', holds: [] },
+    expected: { kind: 'wait', reason: 'WaitingForDowngrade', holds: [] },
   },
   'members that join during an upgrade': {
     given: observed(
       members(voterAt('3.6.16', 'a', { clusterVersion: '3.5' }), voterAt('3.5.35', 'b'), voterAt('3.5.35', 'c')),
       withSpec({ version: '3.6.16', size: 5 }),
     ),
-    says: {
+    expected: {
       kind: 'act',
       reason: 'CreatingMembers',
       steps: [

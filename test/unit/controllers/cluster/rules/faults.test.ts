@@ -48,18 +48,18 @@ const cordoned: Modifier = (o) => ({
 testRuleTable(faultsRule, {
   'no test runs': { given: observed() },
   'the agent has just begun': { given: observed(writingFor(1)) },
-  'the first fault is due': { given: observed(writingFor(5)), says: acts('EvictPod shop-aaaaa'), printed: true },
+  'the first fault is due': { given: observed(writingFor(5)), expected: acts('EvictPod shop-aaaaa'), printed: true },
   'the second one is not due yet': { given: observed(writingFor(20, afterFirst)) },
-  'the second one is due': { given: observed(writingFor(30, afterFirst)), says: acts('KillPod shop-aaaaa') },
+  'the second one is due': { given: observed(writingFor(30, afterFirst)), expected: acts('KillPod shop-aaaaa') },
   'the agent would not see the end of the fault': { given: observed(writingFor(55, afterFirst)) },
   'all have happened': { given: observed(writingFor(50, { faults: [...afterFirst.faults, ...afterFirst.faults] })) },
   'the operator was killed before the eviction': {
     given: observed(writingFor(5, ending())),
-    says: acts('EvictPod shop-aaaaa'),
+    expected: acts('EvictPod shop-aaaaa'),
   },
   'the noted Pod has gone, so the fault is not made twice': {
     given: observed(writingFor(5, ending('gone'))),
-    says: acts(),
+    expected: acts(),
   },
   'the Pod has possibly gone after the last write': { given: observed(writingFor(61, ending('gone'))) },
   'the note is of another operation': { given: observed(writingFor(5, { uid: 'other' })) },
@@ -78,6 +78,6 @@ testRuleTable(faultsRule, {
   'the window has closed': { given: observed(writingFor(5), closed) },
   'the operation ignores windows': {
     given: observed(writingFor(5, {}, true), closed),
-    says: acts('EvictPod shop-aaaaa'),
+    expected: acts('EvictPod shop-aaaaa'),
   },
 });

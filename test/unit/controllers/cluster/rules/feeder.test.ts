@@ -35,11 +35,11 @@ const takenOver = withStandby(follows, { phase: 'TakenOver' });
 const noted = { operation: 'go', askedTime: '', startTime: '' };
 
 /** The operator has another image than the feeder, which says this. */
-function upgraded(says: Partial<FeederState>): Observed {
+function upgraded(expected: Partial<FeederState>): Observed {
   const { program, state } = follows.standby ?? {};
   return withStandby(follows, {
     program: program && { ...program, image: 'next' },
-    state: state && { ...state, ...says },
+    state: state && { ...state, ...expected },
   });
 }
 
@@ -56,78 +56,94 @@ const takingBack = { operation: 'go', phase: 'TakingBack', raisedAgain: 0 } as c
 testRuleTable(feederRule, {
   'a cluster without standby': { given: observed() },
   'a feeder that answers': { given: follows },
-  'the first feeder is replaced when it finds a large source': { given: idle, says: replaced },
+  'the first feeder is replaced when it finds a large source': { given: idle, expected: replaced },
   'but not after it has begun': { given: large },
-  'the key comes first': { given: withStandby(follows, { secret: undefined }), says: starts('CreateFeederKey feeder') },
+  'the key comes first': {
+    given: withStandby(follows, { secret: undefined }),
+    expected: starts('CreateFeederKey feeder'),
+  },
   'a Secret of others is not used': {
     given: withStandby(follows, { secret: { uid: 'u', isOurs: false, isUsable: true } }),
-    says: stalls('NameTaken'),
+    expected: stalls('NameTaken'),
   },
   'a new key needs a new Pod': {
     given: withStandby(follows, { secret: { uid: 'u', isOurs: true, isUsable: true } }),
-    says: replaced,
+    expected: replaced,
   },
-  'an upgrade replaces a feeder whose members follow': { given: upgraded({}), says: replaced },
+  'an upgrade replaces a feeder whose members follow': { given: upgraded({}), expected: replaced },
   'an upgrade keeps a feeder that has the snapshot': { given: upgraded({ base }) },
   'and one whose members still catch up': {
     given: upgraded({ copy: { base: 'base', members: [], hasUsers: true, completeTime: '2000-01-01T00:00:00Z' } }),
   },
   'but not one whose disk is full': {
     given: upgraded({ base, trouble: { cause: 'DiskFull', message: 'Full.' } }),
-    says: replaced,
+    expected: replaced,
   },
   'nor one whose source has an early patch of 3.4': {
     given: sourceIs({ version: '3.4.16' })(upgraded({ base })),
-    says: replaced,
+    expected: replaced,
   },
   'nor one with another key': {
     given: withStandby(upgraded({ base }), { secret: { uid: 'u', isOurs: true, isUsable: true } }),
-    says: replaced,
+    expected: replaced,
   },
   'an upgrade keeps the feeder of a switch': { given: withStatus({ switch: noted })(upgraded({ switch: takingBack })) },
   'unless that feeder fails': {
     given: withStatus({ switch: noted })(upgraded({ switch: { ...takingBack, failure } })),
-    says: replaced,
+    expected: replaced,
   },
   'a Pod that is being deleted is not waited for': {
     given: withFeederPod(follows, { deleting: true }),
-    says: starts('CreateFeeder feeder'),
+    expected: starts('CreateFeeder feeder'),
   },
-  'a feeder that ends at once gets a pause': { given: justEnded, says: waits, mentions: ['OOMKilled'], waitsMs: 6_000 },
-  'and then another Pod': { given: later(justEnded, 6_000), says: replaced, mentions: ['OOMKilled'] },
-  'at once during a switch': { given: withStandby(justEnded, { phase: 'Fencing' }), says: replaced },
+  'a feeder that ends at once gets a pause': {
+    given: justEnded,
+    expected: waits,
+    mentions: ['OOMKilled'],
+    waitsMs: 6_000,
+  },
+  'and then another Pod': { given: later(justEnded, 6_000), expected: replaced, mentions: ['OOMKilled'] },
+  'at once during a switch': { given: withStandby(justEnded, { phase: 'Fencing' }), expected: replaced },
   'a feeder that ran out of memory gets no successor': {
     given: killed,
-    says: stalls('OutOfMemory'),
+    expected: stalls('OutOfMemory'),
     waitsMs: 1_200_000,
   },
-  'until its settings change': { given: withFeederPod(killed, { madeFrom: 'other' }), says: replaced },
-  'or a long time has passed': { given: later(killed, 3_600_000), says: replaced },
-  'unless it had run for long': { given: withFeederPod(killed, { createdAt: 0 }), says: replaced },
-  'or a fence has to be lifted': { given: withStandby(killed, { phase: 'TakingBack' }), says: replaced },
-  'a Pod without a node': { given: pending, says: waits, mentions: ['0/3 nodes'] },
-  'for five minutes': { given: later(pending, 300_000), says: stalls('FeederStuck'), mentions: ['spec.backup.agent'] },
-  'one answer that is late': { given: later(silent, 600_000), says: waits },
+  'until its settings change': { given: withFeederPod(killed, { madeFrom: 'other' }), expected: replaced },
+  'or a long time has passed': { given: later(killed, 3_600_000), expected: replaced },
+  'unless it had run for long': { given: withFeederPod(killed, { createdAt: 0 }), expected: replaced },
+  'or a fence has to be lifted': { given: withStandby(killed, { phase: 'TakingBack' }), expected: replaced },
+  'a Pod without a node': { given: pending, expected: waits, mentions: ['0/3 nodes'] },
+  'for five minutes': {
+    given: later(pending, 300_000),
+    expected: stalls('FeederStuck'),
+    mentions: ['spec.backup.agent'],
+  },
+  'one answer that is late': { given: later(silent, 600_000), expected: waits },
   'a feeder that is silent for a minute': {
     given: withStatus({
       plan: { kind: 'Wait', reason: 'WaitingForFeeder', message: '', sinceTime: rfc3339(silent.now) },
     })(later(silent, 60_000)),
-    says: stalls('FeederStuck'),
+    expected: stalls('FeederStuck'),
     mentions: ['2390'],
   },
-  'a busy feeder is not stuck': { given: busyFor(follows, 60_000), says: waits },
-  'until it has hung for long': { given: busyFor(follows, 600_000), says: stalls('FeederStuck'), mentions: ['CPU'] },
-  'an upgrade keeps a busy feeder': { given: busyFor(upgraded({}), 0), says: waits },
+  'a busy feeder is not stuck': { given: busyFor(follows, 60_000), expected: waits },
+  'until it has hung for long': {
+    given: busyFor(follows, 600_000),
+    expected: stalls('FeederStuck'),
+    mentions: ['CPU'],
+  },
+  'an upgrade keeps a busy feeder': { given: busyFor(upgraded({}), 0), expected: waits },
   'and one with a busy source': { given: upgraded({ base, trouble: { cause: 'SourceBusy', message: 'Late.' } }) },
   'an operator that does not know its image': {
     given: withStandby(follows, { pods: [], program: undefined }),
-    says: stalls('UnknownImage'),
+    expected: stalls('UnknownImage'),
   },
-  'size 0': { given: withSpec({ size: 0, standby: standbySpec })(follows), says: deletes },
+  'size 0': { given: withSpec({ size: 0, standby: standbySpec })(follows), expected: deletes },
   'after the takeover it watches the source': { given: withStatus({ switch: noted })(takenOver) },
   'until the switch is complete': {
     given: withStatus({ switch: { ...noted, completionTime: '' } })(takenOver),
-    says: deletes,
+    expected: deletes,
   },
 });
 

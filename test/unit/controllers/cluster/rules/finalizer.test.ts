@@ -23,14 +23,14 @@ testRuleTable(finalizerRule, {
   },
   'whenDeleted is Delete: the finalizer is set before the first PVC exists': {
     given: observed(beforeBootstrap, deletes),
-    says: { kind: 'act', reason: 'SettingFinalizer', steps: ['SetFinalizer set'] },
+    expected: { kind: 'act', reason: 'SettingFinalizer', steps: ['SetFinalizer set'] },
   },
   'the finalizer is set already, beside that of another tool': {
     given: observed(deletes, withFinalizers('example.com/theirs', ours)),
   },
   'whenDeleted is Retain: the finalizer is removed': {
     given: observed(withFinalizers(ours)),
-    says: { kind: 'act', reason: 'RemovingFinalizer', steps: ['SetFinalizer removed'] },
+    expected: { kind: 'act', reason: 'RemovingFinalizer', steps: ['SetFinalizer removed'] },
   },
   'storage in memory has no PVCs': {
     given: observed(deletes, inMemory, members(member('a', noClaim(), voter()))),

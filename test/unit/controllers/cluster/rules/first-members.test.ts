@@ -57,7 +57,7 @@ const started = { ...bootstrapStatus, size: 3, members: ['a', 'b', 'c'].map(name
 testRuleTable(rule, {
   'the operator records the names of the first members before it creates any object': {
     given: observed(beforeBootstrap),
-    says: {
+    expected: {
       kind: 'act',
       reason: 'Bootstrapping',
       steps: [
@@ -77,7 +77,7 @@ testRuleTable(rule, {
   },
   'one member, with the version of the spec': {
     given: observed(beforeBootstrap, withSpec({ size: 1, version: '3.5.35' })),
-    says: {
+    expected: {
       kind: 'act',
       reason: 'Bootstrapping',
       steps: [
@@ -94,7 +94,7 @@ testRuleTable(rule, {
       ...o,
       cluster: { ...o.cluster, spec: withoutVersion(o.cluster.spec) },
     })),
-    says: {
+    expected: {
       kind: 'act',
       reason: 'Bootstrapping',
       steps: [
@@ -113,7 +113,7 @@ testRuleTable(rule, {
   },
   'a name that an old PVC has is not used again': {
     given: observed(beforeBootstrap, leaves('v'), withSpec({ size: 1 })),
-    says: {
+    expected: {
       kind: 'act',
       reason: 'Bootstrapping',
       steps: [
@@ -127,11 +127,11 @@ testRuleTable(rule, {
   },
   'with too few free names, the operator chooses again': {
     given: observed(beforeBootstrap, leaves('v'), withSpec({ size: 5 })),
-    says: { kind: 'wait', reason: 'Bootstrapping', holds: all },
+    expected: { kind: 'wait', reason: 'Bootstrapping', holds: all },
   },
   'the spec has changed before any member started: others are chosen': {
     given: observed(bootstrapping(member('a', awaitingTicket()), member('b', awaitingTicket())), withSpec({ size: 5 })),
-    says: {
+    expected: {
       kind: 'act',
       reason: 'Bootstrapping',
       steps: ['RecordBootstrap shop-vvvvv,shop-wwwww,shop-xxxxx,shop-yyyyy,shop-zzzzz'],
@@ -140,7 +140,7 @@ testRuleTable(rule, {
   },
   'members for an earlier spec are deleted': {
     given: observed(bootstrapping(member('a', awaitingTicket()), member('d', awaitingTicket()))),
-    says: {
+    expected: {
       kind: 'act',
       reason: 'RemovingSpareMembers',
       steps: ['DeletePod shop-ddddd', 'DeleteService shop-ddddd', 'DeleteClaim shop-ddddd'],
@@ -154,7 +154,7 @@ testRuleTable(rule, {
         member('c', awaitingTicket()),
       ),
     ),
-    says: { kind: 'act', reason: 'CreatingMembers', steps: ['DeletePod shop-aaaaa'] },
+    expected: { kind: 'act', reason: 'CreatingMembers', steps: ['DeletePod shop-aaaaa'] },
   },
   'three of five find a node: they start without the others': {
     given: fiveBorn(
@@ -164,7 +164,7 @@ testRuleTable(rule, {
       member('d', withoutNode(60)),
       member('e', awaitingTicket()),
     ),
-    says: { kind: 'act', reason: 'Bootstrapping', steps: ['RecordBootstrap shop-aaaaa,shop-ccccc,shop-eeeee'] },
+    expected: { kind: 'act', reason: 'Bootstrapping', steps: ['RecordBootstrap shop-aaaaa,shop-ccccc,shop-eeeee'] },
   },
   'four of five find a node: an odd number starts': {
     given: fiveBorn(
@@ -174,7 +174,7 @@ testRuleTable(rule, {
       member('d', awaitingTicket()),
       member('e', withoutNode(30)),
     ),
-    says: { kind: 'act', reason: 'Bootstrapping', steps: ['RecordBootstrap shop-aaaaa,shop-bbbbb,shop-ccccc'] },
+    expected: { kind: 'act', reason: 'Bootstrapping', steps: ['RecordBootstrap shop-aaaaa,shop-bbbbb,shop-ccccc'] },
   },
   'two of five find a node: the cluster waits for a third': {
     given: fiveBorn(

@@ -36,7 +36,7 @@ const fields: readonly (readonly [FeederErrorCause, string])[] = [
 
 const ofField = ([cause, field]: (typeof fields)[number]): [string, RuleCase] => [
   `${cause} leads to ${field}`,
-  { given: troubled(cause), says: held('stalled', 'CannotFollow'), mentions: [field, 'words of the feeder'] },
+  { given: troubled(cause), expected: held('stalled', 'CannotFollow'), mentions: [field, 'words of the feeder'] },
 ];
 
 testRuleTable(followingRule, {
@@ -44,36 +44,36 @@ testRuleTable(followingRule, {
   'a copy that follows': { given: follows },
   'a new feeder learns the members': {
     given: newFeeder,
-    says: { kind: 'act', reason: 'Copying', steps: ['OrderFeeder Follow'] },
+    expected: { kind: 'act', reason: 'Copying', steps: ['OrderFeeder Follow'] },
   },
   'during a switch, only its orders count': { given: withStandby(newFeeder, { phase: 'TakingOver' }) },
   'a copy that is behind': {
     given: withState(follows, { time: rfc3339(follows.now + 11_000) }),
-    says: held('wait', 'CopyBehind'),
+    expected: held('wait', 'CopyBehind'),
   },
   'a member without a Pod': {
     given: withoutPod,
-    says: held('wait', 'CopyInterrupted'),
+    expected: held('wait', 'CopyInterrupted'),
     printed: true,
   },
-  'for five minutes': { given: later(withoutPod, 300_000), says: held('stalled', 'CannotFollow') },
+  'for five minutes': { given: later(withoutPod, 300_000), expected: held('stalled', 'CannotFollow') },
   'a source that possibly restarts': {
     given: troubled('SourceUnreachable'),
-    says: held('wait', 'CopyInterrupted'),
+    expected: held('wait', 'CopyInterrupted'),
     mentions: ['endpoints.urls'],
   },
   'but not for five minutes': {
     given: later(troubled('SourceUnreachable'), 300_000),
-    says: held('stalled', 'CannotFollow'),
+    expected: held('stalled', 'CannotFollow'),
   },
   'members that the feeder does not reach': {
     given: troubled('MembersUnreachable'),
-    says: held('wait', 'CopyInterrupted'),
+    expected: held('wait', 'CopyInterrupted'),
     mentions: ['NetworkPolicy'],
   },
   'another source': {
     given: withState(follows, { halt: { cause: 'OtherCluster', message: 'The source has the cluster ID def.' } }),
-    says: held('stalled', 'SourceChanged'),
+    expected: held('stalled', 'SourceChanged'),
   },
   ...Object.fromEntries(fields.map(ofField)),
 });

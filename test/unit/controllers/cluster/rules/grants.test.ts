@@ -75,14 +75,14 @@ const http = members(...['a', 'b', 'c'].map((short) => member(short, voter())));
 
 testRuleTable(grantsRule, {
   'a cluster without EtcdUsers': { given: observed() },
-  'a new EtcdUser is noted first': { given: seen(undefined, []), says: acts('NoteGrants notes') },
-  'one step creates the whole user': { given: seen(note, []), says: changes },
-  'a whole user is noted as given': { given: seen(note, whole), says: acts('NoteGrants notes') },
+  'a new EtcdUser is noted first': { given: seen(undefined, []), expected: acts('NoteGrants notes') },
+  'one step creates the whole user': { given: seen(note, []), expected: changes },
+  'a whole user is noted as given': { given: seen(note, whole), expected: acts('NoteGrants notes') },
   'nothing is left to do': { given: seen(given, whole) },
   'nothing follows while etcd has not answered about the account': {
     given: seen(given, whole, { users: [], found: {} }),
   },
-  'the user of an EtcdUser that has gone is removed': { given: seen(given, whole, { users: [] }), says: changes },
+  'the user of an EtcdUser that has gone is removed': { given: seen(given, whole, { users: [] }), expected: changes },
   'an EtcdUser in a namespace that is not listed has not gone': {
     given: seen(given, whole, { users: [], listed: ['prod'] }),
   },
@@ -90,7 +90,7 @@ testRuleTable(grantsRule, {
   'no user is added between 3.4 and 3.5': { given: seen(note, [], {}, three(latch({ version: '3.4.37' }))) },
   'a user is removed between 3.4 and 3.5': {
     given: seen(given, whole, { users: [] }, three(latch({ version: '3.4.37' }))),
-    says: changes,
+    expected: changes,
   },
   'an EtcdUser that is being deleted gets nothing': {
     given: seen(note, [], { users: [{ ...etcdUser, isDeleting: true }] }),

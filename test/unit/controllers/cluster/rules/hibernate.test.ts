@@ -77,7 +77,7 @@ describe('hibernate', () => {
     },
     'all Pods are deleted, and all PVCs stay': {
       given: observed(sizeZero, members(member('a', voter()), member('b', voter()), member('c', awaitingTicket()))),
-      says: {
+      expected: {
         kind: 'act',
         reason: 'Hibernating',
         steps: ['DeletePod shop-aaaaa', 'DeletePod shop-bbbbb', 'DeletePod shop-ccccc'],
@@ -89,7 +89,7 @@ describe('hibernate', () => {
         members(member('a', stopped()), member('b', voter(), down(), pod({ finished: true }))),
         withoutQuorum,
       ),
-      says: { kind: 'act', reason: 'Hibernating', steps: ['DeletePod shop-bbbbb'] },
+      expected: { kind: 'act', reason: 'Hibernating', steps: ['DeletePod shop-bbbbb'] },
     },
     'deleted Pods are still terminating': {
       given: observed(
@@ -98,12 +98,12 @@ describe('hibernate', () => {
         withoutQuorum,
         (o) => ({ ...o, nodes: { 'node-b': { gone: false, ready: true, cordoned: false } } }),
       ),
-      says: { kind: 'wait', reason: 'Hibernating', holds: needsMembers },
+      expected: { kind: 'wait', reason: 'Hibernating', holds: needsMembers },
       names: ['shop-bbbbb'],
     },
     'a Pod that protects a deleted PVC stays, and the other Pods are deleted': {
       given: observed(sizeZero, members(member('a', voter()), member('b', voter(), claim({ deleting: true })))),
-      says: { kind: 'act', reason: 'Hibernating', steps: ['DeletePod shop-aaaaa'] },
+      expected: { kind: 'act', reason: 'Hibernating', steps: ['DeletePod shop-aaaaa'] },
     },
     'a Pod that protects a deleted PVC: the user must decide about the data': {
       given: observed(
@@ -111,7 +111,7 @@ describe('hibernate', () => {
         members(member('a', stopped()), member('b', voter(), claim({ deleting: true }))),
         withoutQuorum,
       ),
-      says: { kind: 'stalled', reason: 'PVCDeleted', holds: needsMembers },
+      expected: { kind: 'stalled', reason: 'PVCDeleted', holds: needsMembers },
       names: ['shop-bbbbb'],
       commands: ['kubectl -n prod delete pod shop-bbbbb'],
     },
@@ -122,29 +122,29 @@ describe('hibernate', () => {
         withoutQuorum,
         (o) => ({ ...o, nodes: { 'node-b': { gone: false, ready: true, cordoned: false } } }),
       ),
-      says: { kind: 'wait', reason: 'Hibernating', holds: needsMembers },
+      expected: { kind: 'wait', reason: 'Hibernating', holds: needsMembers },
     },
     'all Pods are deleted: the cluster is hibernated': {
       given: observed(allStopped),
-      says: { kind: 'wait', reason: 'Hibernated', holds: needsMembers },
+      expected: { kind: 'wait', reason: 'Hibernated', holds: needsMembers },
     },
     'one PVC keeps the data': {
       given: observed(sizeZero, members(member('a', stopped())), withoutQuorum),
-      says: { kind: 'wait', reason: 'Hibernated', holds: needsMembers },
+      expected: { kind: 'wait', reason: 'Hibernated', holds: needsMembers },
     },
     'the PVCs of members that never ran have no data': {
       given: observed(bootstrapping(member('a', noPod())), sizeZero),
-      says: { kind: 'wait', reason: 'Hibernated', holds: needsMembers },
+      expected: { kind: 'wait', reason: 'Hibernated', holds: needsMembers },
       printed: true,
     },
     'a new cluster with size 0 has no members': {
       given: observed(beforeBootstrap, sizeZero),
-      says: { kind: 'wait', reason: 'Hibernated', holds: needsMembers },
+      expected: { kind: 'wait', reason: 'Hibernated', holds: needsMembers },
       printed: true,
     },
     'all PVCs were deleted: the data is lost': {
       given: observed(sizeZero, members(member('a', noPod(), noClaim(), ticket('voided'))), withoutQuorum),
-      says: { kind: 'stalled', reason: 'DataLost', holds: needsMembers },
+      expected: { kind: 'stalled', reason: 'DataLost', holds: needsMembers },
       commands: ['kubectl -n prod delete etcdclusters.etcdoperator.dev/shop'],
     },
     'an invalid spec stops no member': {
@@ -155,7 +155,7 @@ describe('hibernate', () => {
     },
     'an invalid spec starts no member': {
       given: observed(allStopped, withSpec({ size: 3 }), invalid, withStatus({ wantedSize: 0 })),
-      says: { kind: 'wait', reason: 'Hibernated', holds: needsMembers },
+      expected: { kind: 'wait', reason: 'Hibernated', holds: needsMembers },
     },
   });
 });

@@ -59,7 +59,11 @@ describe('the operator tries again', () => {
     },
     'then the operator creates another one': {
       given: observed(allAt('3.5.35'), wantsVersion('3.6.16'), noRoom('c', 10_000)),
-      says: { kind: 'act', reason: 'PullingImages', steps: ['DeleteImagePod shop-ccccc', 'CreateImagePod shop-ccccc'] },
+      expected: {
+        kind: 'act',
+        reason: 'PullingImages',
+        steps: ['DeleteImagePod shop-ccccc', 'CreateImagePod shop-ccccc'],
+      },
     },
     'after 30 s without room, only every five minutes': {
       given: observed(allAt('3.5.35'), wantsVersion('3.6.16'), noRoom('c', 290_000)),
@@ -70,7 +74,7 @@ describe('the operator tries again', () => {
         ...o,
         cluster: { ...o.cluster, metadata: { ...o.cluster.metadata, generation: 2 } },
       })),
-      says: {
+      expected: {
         kind: 'act',
         reason: 'PullingImages',
         steps: ['CreateImagePod shop-aaaaa', 'CreateImagePod shop-bbbbb', 'CreateImagePod shop-ccccc'],
@@ -83,7 +87,7 @@ describe('no member restarts', () => {
   testRuleTable(rolloutRule, {
     'while the node has no room for the check': {
       given: observed(allAt('3.6.15'), wantsVersion('3.6.16'), noRoom('b', 29_000)),
-      says: { kind: 'wait', reason: 'PullingImages', holds: [] },
+      expected: { kind: 'wait', reason: 'PullingImages', holds: [] },
     },
   });
 });
@@ -97,12 +101,12 @@ describe('a member is the trial of its image', () => {
   testRuleTable(rolloutRule, {
     'if Kubernetes refuses the Pods that check images': {
       given: observed(allAt('3.6.15'), to('3.6.16'), refusedPods),
-      says: trial,
+      expected: trial,
       mentions: ['3.6.16', 'exceeded quota'],
     },
     'if its node has had no room for 30 s': {
       given: observed(allAt('3.6.15'), wantsVersion('3.6.16'), noRoom('b', 30_000)),
-      says: trial,
+      expected: trial,
       printed: true,
     },
   });

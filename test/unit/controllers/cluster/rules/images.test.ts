@@ -48,7 +48,7 @@ describe('images', () => {
     },
     'each node gets the images that its member is about to run': {
       given: observed(allAt('3.5.35'), to('3.7.3')),
-      says: {
+      expected: {
         kind: 'act',
         reason: 'PullingImages',
         steps: ['CreateImagePod shop-aaaaa', 'CreateImagePod shop-bbbbb', 'CreateImagePod shop-ccccc'],
@@ -59,7 +59,7 @@ describe('images', () => {
         members(voterAt('3.5.35', 'a', {}, pod({ deleting: true })), voterAt('3.5.35', 'b'), voterAt('3.6.16', 'c')),
         to('3.6.16'),
       ),
-      says: { kind: 'act', reason: 'PullingImages', steps: ['CreateImagePod shop-bbbbb'] },
+      expected: { kind: 'act', reason: 'PullingImages', steps: ['CreateImagePod shop-bbbbb'] },
     },
     'no check while the rollout is paused': { given: observed(allAt('3.5.35'), to('3.6.16'), paused) },
     'no check for a change that keeps the image': {
@@ -72,7 +72,7 @@ describe('images', () => {
     'image Pods stay until they have checked all images': { given: observed(allAt('3.5.35'), wantsVersion('3.7.3')) },
     'a sidecar is stopped after the check': {
       given: observed(allAt('3.5.35'), wantsVersion('3.6.16'), shows({ lingers: true }, 'a')),
-      says: { kind: 'act', reason: 'DeletingImagePods', steps: ['StopImagePod shop-aaaaa'] },
+      expected: { kind: 'act', reason: 'DeletingImagePods', steps: ['StopImagePod shop-aaaaa'] },
     },
     'but not before the operator knows the result': {
       given: observed(allAt('3.5.35'), wantsVersion('3.6.16'), shows({ lingers: true, ...image({}) }, 'a')),
@@ -83,7 +83,7 @@ describe('images', () => {
         wantsVersion('3.6.16'),
         withSpec({ backup: { agent: { annotations: { mesh: 'no' } } } }),
       ),
-      says: deletes('shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'),
+      expected: deletes('shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'),
     },
     'image Pods stay in the middle of an upgrade': {
       given: observed(allAt('3.5.35'), wantsVersion('3.7.3'), (o) =>
@@ -97,11 +97,11 @@ describe('images', () => {
     },
     'image Pods for an old spec are deleted': {
       given: observed(allAt('3.5.35'), wantsVersion('3.6.16'), shows({ podHash: 'earlier' }, 'a', 'b')),
-      says: deletes('shop-aaaaa', 'shop-bbbbb'),
+      expected: deletes('shop-aaaaa', 'shop-bbbbb'),
     },
     'image Pods without a needed image are deleted': {
       given: observed(allAt('3.5.35'), wantsVersion('3.6.16'), shows({ images: [] }, 'b')),
-      says: deletes('shop-bbbbb'),
+      expected: deletes('shop-bbbbb'),
     },
     'an image Pod that is being deleted needs no step': {
       given: observed(allAt('3.5.35'), wantsVersion('3.6.16'), shows({ podHash: 'earlier', deleting: true }, 'a')),
@@ -110,7 +110,7 @@ describe('images', () => {
       given: observed(allAt('3.5.35'), wantsVersion('3.6.16'), (o) =>
         members(...o.members.map((m) => ({ ...m, ...voterAt('3.6.16', m.name.at(-1) ?? '') })))(o),
       ),
-      says: { ...deletes('shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'), reason: 'DeletingImagePods' },
+      expected: { ...deletes('shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'), reason: 'DeletingImagePods' },
     },
   });
 });
@@ -122,17 +122,17 @@ describe('no member restarts', () => {
   testRuleTable(rolloutRule, {
     'before the images are pulled': {
       given: observed(allAt('3.5.35', {}, proven), to('3.6.16')),
-      says: pulls,
+      expected: pulls,
       names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
     },
     'while the version of an image is unknown': {
       given: observed(allAt('3.5.35', {}, proven), wantsVersion('3.6.16'), shows(image({}), 'a')),
-      says: pulls,
+      expected: pulls,
       names: ['shop-aaaaa'],
     },
     'for an image with another etcd version': {
       given: observed(allAt('3.5.35', {}, proven), wantsVersion('3.6.16'), shows(image({ says: '3.5.9' }), 'c')),
-      says: stops,
+      expected: stops,
       commands: [],
       printed: true,
     },
@@ -142,13 +142,13 @@ describe('no member restarts', () => {
         wantsVersion('3.6.16'),
         shows(image({ says: '3.5.9' }), 'a', 'c'),
       ),
-      says: stops,
+      expected: stops,
       mentions: ['node-x', '3.6.16', '3.5.9', 'spec.image'],
       commands: [],
     },
     'for an image without etcd': {
       given: observed(allAt('3.5.35', {}, proven), wantsVersion('3.6.16'), shows(image({ says: '' }), 'c')),
-      says: stops,
+      expected: stops,
       commands: [],
       printed: true,
     },
@@ -158,7 +158,7 @@ describe('no member restarts', () => {
         wantsVersion('3.6.16'),
         shows(image({ trouble: 'no such image' }), 'b'),
       ),
-      says: stops,
+      expected: stops,
       mentions: ['node-b', '3.6.16', 'no such image', 'spec.image'],
       commands: [],
     },
@@ -176,23 +176,23 @@ describe('no member restarts', () => {
           'a',
         ),
       ),
-      says: stops,
+      expected: stops,
       mentions: ['node-a', '3.7.3', 'no such image', 'spec.image'],
       commands: [],
     },
     'and no downgrade starts before the images are checked': {
       given: observed(allAt('3.7.3'), to('3.6.16')),
-      says: pulls,
+      expected: pulls,
       names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
     },
     'after a check for an old spec': {
       given: observed(allAt('3.5.35', {}, proven), wantsVersion('3.6.16'), shows({ podHash: 'earlier' }, 'b')),
-      says: pulls,
+      expected: pulls,
       names: ['shop-bbbbb'],
     },
     'until all images are checked': {
       given: observed(allAt('3.5.35', {}, proven), to('3.6.16'), imagesVerified),
-      says: {
+      expected: {
         kind: 'act',
         reason: 'RestartingMember',
         steps: ['WriteTicket shop-bbbbb', 'Latch shop-bbbbb', 'ChangeImage shop-bbbbb'],

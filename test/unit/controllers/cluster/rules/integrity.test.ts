@@ -42,7 +42,7 @@ testRuleTable(integrityRule, {
   },
   'members with the same data get the check back': {
     given: observed(members(started('a'), started('b'), started('c')), withComparedHashes({ a: 'x', b: 'x', c: 'x' })),
-    says: {
+    expected: {
       kind: 'act',
       reason: 'ComparingData',
       steps: ['WriteTicket shop-aaaaa', 'WriteTicket shop-bbbbb', 'WriteTicket shop-ccccc'],
@@ -50,38 +50,38 @@ testRuleTable(integrityRule, {
   },
   'a majority does not wait for the last member': {
     given: observed(members(started('a'), started('b'), starting('c')), withComparedHashes({ a: 'x', b: 'x' })),
-    says: { kind: 'act', reason: 'ComparingData', steps: ['WriteTicket shop-aaaaa', 'WriteTicket shop-bbbbb'] },
+    expected: { kind: 'act', reason: 'ComparingData', steps: ['WriteTicket shop-aaaaa', 'WriteTicket shop-bbbbb'] },
   },
   'a member that comes later is compared with the others': {
     given: observed(
       members(member('a', voter()), member('b', voter()), started('c')),
       withComparedHashes({ a: 'x', b: 'x', c: 'x' }),
     ),
-    says: { kind: 'act', reason: 'ComparingData', steps: ['WriteTicket shop-ccccc'] },
+    expected: { kind: 'act', reason: 'ComparingData', steps: ['WriteTicket shop-ccccc'] },
   },
   'two of five members are no majority': {
     given: observed(
       members(started('a'), started('b'), starting('c'), starting('d'), starting('e')),
       withComparedHashes({ a: 'x', b: 'x' }),
     ),
-    says: { kind: 'wait', reason: 'ComparingData', holds: allThatNeedData },
+    expected: { kind: 'wait', reason: 'ComparingData', holds: allThatNeedData },
     names: ['shop-aaaaa', 'shop-bbbbb'],
   },
   'hashes that are not comparable say nothing': {
     given: observed(members(started('a'), started('b'), started('c')), withComparedHashes({ a: '', b: '', c: '' })),
-    says: { kind: 'wait', reason: 'ComparingData', holds: allThatNeedData },
+    expected: { kind: 'wait', reason: 'ComparingData', holds: allThatNeedData },
     names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
   },
   'the only voter has nothing to compare': {
     given: observed(members(started('a'))),
-    says: { kind: 'act', reason: 'ComparingData', steps: ['WriteTicket shop-aaaaa'] },
+    expected: { kind: 'act', reason: 'ComparingData', steps: ['WriteTicket shop-aaaaa'] },
   },
   'hashes that have differed for less than 3 s: a false alarm is possible': {
     given: observed(
       members(started('a'), started('b'), started('c')),
       withComparedHashes({ a: 'y', b: 'x', c: 'z' }, 2_999),
     ),
-    says: { kind: 'wait', reason: 'ComparingData', holds: allThatNeedData },
+    expected: { kind: 'wait', reason: 'ComparingData', holds: allThatNeedData },
     names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
   },
   'a member with other data than most voters: first a note on its PVC': {
@@ -89,41 +89,41 @@ testRuleTable(integrityRule, {
       members(member('a', voter()), member('b', voter()), started('c')),
       withComparedHashes({ a: 'x', b: 'x', c: 'y' }),
     ),
-    says: { kind: 'act', reason: 'ComparingData', steps: ['Latch shop-ccccc'] },
+    expected: { kind: 'act', reason: 'ComparingData', steps: ['Latch shop-ccccc'] },
   },
   'not after less than 3 s': {
     given: observed(
       members(member('a', voter()), member('b', voter()), started('c')),
       withComparedHashes({ a: 'x', b: 'x', c: 'y' }, 2_999),
     ),
-    says: { kind: 'wait', reason: 'ComparingData', holds: allThatNeedData },
+    expected: { kind: 'wait', reason: 'ComparingData', holds: allThatNeedData },
     names: ['shop-ccccc'],
   },
   'a failed check at boot is noted on the PVC': {
     given: observed(members(member('a', voter()), member('b', voter()), member('c', voter(), unreachable(), failed))),
-    says: { kind: 'act', reason: 'ComparingData', steps: ['Latch shop-ccccc'] },
+    expected: { kind: 'act', reason: 'ComparingData', steps: ['Latch shop-ccccc'] },
   },
   'also if the container restarts already': {
     given: observed(
       members(member('a', voter()), member('b', voter()), member('c', voter(), unreachable(), restarted)),
     ),
-    says: { kind: 'act', reason: 'ComparingData', steps: ['Latch shop-ccccc'] },
+    expected: { kind: 'act', reason: 'ComparingData', steps: ['Latch shop-ccccc'] },
   },
   'and only once: then the others are compared': {
     given: observed(members(member('a', voter()), member('b', voter()), member('c', voter(), down(), failed, noted))),
-    says: { kind: 'wait', reason: 'ComparingData', holds: allThatNeedData },
+    expected: { kind: 'wait', reason: 'ComparingData', holds: allThatNeedData },
   },
   'if all others have the same data, the stopped member is the wrong one': {
     given: observed(
       members(member('a', voter()), member('b', voter()), member('c', voter(), down(), failed, noted)),
       withComparedHashes({ a: 'x', b: 'x' }, 0),
     ),
-    says: { kind: 'wait', reason: 'ReplacingCorrupt', holds: rulesBlockedBy(['same data']) },
+    expected: { kind: 'wait', reason: 'ReplacingCorrupt', holds: rulesBlockedBy(['same data']) },
     names: ['shop-ccccc'],
   },
   'a member that passes a later check is still compared': {
     given: observed(members(member('a', voter()), member('b', voter()), member('c', voter(), restarted, noted))),
-    says: { kind: 'wait', reason: 'ComparingData', holds: allThatNeedData },
+    expected: { kind: 'wait', reason: 'ComparingData', holds: allThatNeedData },
     names: ['shop-ccccc'],
   },
   'the note is removed when its data is the same': {
@@ -131,7 +131,7 @@ testRuleTable(integrityRule, {
       members(member('a', voter()), member('b', voter()), member('c', voter(), restarted, noted)),
       withComparedHashes({ a: 'x', b: 'x', c: 'x' }),
     ),
-    says: { kind: 'act', reason: 'ComparingData', steps: ['Latch shop-ccccc'] },
+    expected: { kind: 'act', reason: 'ComparingData', steps: ['Latch shop-ccccc'] },
   },
   'the last end of its container then proves nothing': {
     given: observed(
@@ -146,7 +146,7 @@ testRuleTable(integrityRule, {
         member('c', voter(), unreachable(), failed, latched({ data: 'Same' })),
       ),
     ),
-    says: { kind: 'act', reason: 'ComparingData', steps: ['Latch shop-ccccc'] },
+    expected: { kind: 'act', reason: 'ComparingData', steps: ['Latch shop-ccccc'] },
   },
 });
 

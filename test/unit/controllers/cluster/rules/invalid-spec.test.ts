@@ -3,7 +3,7 @@ import { invalidSpecRule } from '../../../../../src/controllers/cluster/rules/ob
 import { observed, beforeBootstrap, withSpec } from '../../../../support/builders/observed.ts';
 import { testRuleTable } from '../../../../support/rule-table.ts';
 
-const says = {
+const expected = {
   kind: 'stalled' as const,
   reason: 'InvalidSpec',
   holds: [
@@ -28,11 +28,11 @@ testRuleTable(invalidSpecRule, {
   },
   'a size that admission refuses': {
     given: observed(withSpec({ size: 2 })),
-    says,
+    expected,
   },
   'a new cluster has no members yet': {
     given: observed(beforeBootstrap, withSpec({ size: 2 })),
-    says,
+    expected,
     printed: true,
   },
   'a smaller size is valid': {
@@ -43,7 +43,7 @@ testRuleTable(invalidSpecRule, {
   },
   'a version that the members cannot reach': {
     given: observed(withSpec({ version: '3.4.31' })),
-    says,
+    expected,
     printed: true,
   },
 });

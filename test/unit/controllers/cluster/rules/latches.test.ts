@@ -41,13 +41,13 @@ testRuleTable(latchesRule, {
         member('b', listedAs('voter'), running(), latch({ version: '3.6.16' }), ticket('new')),
       ),
     ),
-    says: { kind: 'act', reason: 'RecordingMembers', steps: ['Latch shop-bbbbb', 'WriteTicket shop-bbbbb'] },
+    expected: { kind: 'act', reason: 'RecordingMembers', steps: ['Latch shop-bbbbb', 'WriteTicket shop-bbbbb'] },
   },
   'a member that has published its client URL has run, although the operator cannot reach it': {
     given: observed(
       members(member('a', voter()), member('b', listedAs('voter'), published(), down(), placed, ticket('new'))),
     ),
-    says: { kind: 'act', reason: 'RecordingMembers', steps: ['Latch shop-bbbbb', 'WriteTicket shop-bbbbb'] },
+    expected: { kind: 'act', reason: 'RecordingMembers', steps: ['Latch shop-bbbbb', 'WriteTicket shop-bbbbb'] },
   },
   'a listed member that has published nothing is not latched': {
     given: observed(
@@ -70,15 +70,15 @@ testRuleTable(latchesRule, {
   },
   'a started member without a ticket gets a voided ticket': {
     given: observed(members(member('a', voter(), ticket('none')), member('b', voter()))),
-    says: { kind: 'act', reason: 'RecordingMembers', steps: ['WriteTicket shop-aaaaa'] },
+    expected: { kind: 'act', reason: 'RecordingMembers', steps: ['WriteTicket shop-aaaaa'] },
   },
   'the ticket of an adopted member gets the new cluster as its owner': {
     given: observed(members(member('a', voter()), member('b', voter(), orphanedTicket()))),
-    says: { kind: 'act', reason: 'RecordingMembers', steps: ['WriteTicket shop-bbbbb'] },
+    expected: { kind: 'act', reason: 'RecordingMembers', steps: ['WriteTicket shop-bbbbb'] },
   },
   'the ticket of a started member is voided, also while the member is down': {
     given: observed(members(member('a', voter()), member('b', voter(), down(), ticket('new')))),
-    says: { kind: 'act', reason: 'RecordingMembers', steps: ['WriteTicket shop-bbbbb'] },
+    expected: { kind: 'act', reason: 'RecordingMembers', steps: ['WriteTicket shop-bbbbb'] },
   },
   'a Pod that waits for its ticket, which exists: the operator asks the kubelet to look': {
     given: observed(
@@ -87,7 +87,7 @@ testRuleTable(latchesRule, {
         member('b', added(), awaitingTicket(), ticket({ joins: ['a', 'b'] }), latch({ memberID: 'b1' })),
       ),
     ),
-    says: { kind: 'act', reason: 'NotifyingKubelets', steps: ['TouchPod shop-bbbbb'] },
+    expected: { kind: 'act', reason: 'NotifyingKubelets', steps: ['TouchPod shop-bbbbb'] },
   },
   'the kubelet is not asked again within two seconds': {
     given: observed(
@@ -114,11 +114,11 @@ testRuleTable(latchesRule, {
     given: observed(
       members(member('a', voter()), member('b', voter(), latched({ removed: 'Scaled' }), ticket('none'))),
     ),
-    says: { kind: 'act', reason: 'RecordingMembers', steps: ['WriteTicket shop-bbbbb'] },
+    expected: { kind: 'act', reason: 'RecordingMembers', steps: ['WriteTicket shop-bbbbb'] },
   },
   'a member has the data of another etcd cluster': {
     given: observed(members(member('a', voter()), member('b', voter(), running({ clusterID: 'c2' })))),
-    says: {
+    expected: {
       kind: 'stalled',
       reason: 'ForeignCluster',
       holds: ['recover-quorum', 'peer-urls', 'login', 'unstarted-learner', 'learners', 'scale', 'authentication'],

@@ -36,7 +36,7 @@ const asksFor = (short: string) => withOperation({ type: 'MoveLeader', member: `
 const asked = { kind: 'act', reason: 'MovingLeader', steps: ['MoveLeader shop-ccccc'] } as const;
 
 testRuleTable(leadershipRule, {
-  'an EtcdOperation names the next leader': { given: observed(asksFor('c')), says: asked, printed: true },
+  'an EtcdOperation names the next leader': { given: observed(asksFor('c')), expected: asked, printed: true },
   'an EtcdOperation names the leader': { given: observed(asksFor('a')) },
   'an EtcdOperation names a member whose node is cordoned': { given: observed(asksFor('c'), ...cordoned('c')) },
   'an EtcdOperation is possibly refused': {
@@ -45,13 +45,13 @@ testRuleTable(leadershipRule, {
   'a healthy leader stays the leader': { given: observed(members(...allConnected('a', 'b', 'c'))) },
   'a leader on a cordoned node hands over': {
     given: observed(...cordoned('a')),
-    says: moved('shop-bbbbb'),
+    expected: moved('shop-bbbbb'),
     names: ['shop-aaaaa', 'shop-bbbbb'],
     mentions: ['node-a'],
   },
   'a voter on a cordoned node does not become the leader': {
     given: observed(...cordoned('a', 'b')),
-    says: moved('shop-ccccc'),
+    expected: moved('shop-ccccc'),
     printed: true,
   },
   'where all nodes are cordoned, the leader stays': { given: observed(...cordoned('a', 'b', 'c')) },
@@ -69,7 +69,7 @@ testRuleTable(leadershipRule, {
       ),
       ...cordoned('a'),
     ),
-    says: moved('shop-iiiii'),
+    expected: moved('shop-iiiii'),
   },
   'no transfer while a voter is down: later it is possibly connected to this leader only': {
     given: observed(members(...allConnected('a', 'b', 'c'), downVoter('d')), ...cordoned('a')),
@@ -81,11 +81,11 @@ testRuleTable(leadershipRule, {
   'after three failed transfers the leader stays': { given: observed(...cordoned('a'), leadershipMovedFrom('a', 3)) },
   'failed transfers of another leader do not count': {
     given: observed(...cordoned('a'), leadershipMovedFrom('b', 3)),
-    says: moved('shop-bbbbb'),
+    expected: moved('shop-bbbbb'),
   },
   'a leader that wrongly reports a voter as disconnected for two seconds hands over': {
     given: observed(members(a, b, c), timerRunningFor('apart a1 c1', 2_000)),
-    says: moved('shop-bbbbb'),
+    expected: moved('shop-bbbbb'),
     names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
   },
   'before two seconds the leader stays: a voter has possibly just started': {
@@ -93,7 +93,7 @@ testRuleTable(leadershipRule, {
   },
   'a voter that is not connected to all others does not become the leader': {
     given: observed(members(a, member('b', voter(), connectedTo('a')), c), timerRunningFor('apart a1 c1', 2_000)),
-    says: moved('shop-ccccc'),
+    expected: moved('shop-ccccc'),
     printed: true,
   },
   'where no voter is connected to all others, the leader stays': {
@@ -117,7 +117,7 @@ function bothMisjudge() {
   return {
     'two voters that report each other as disconnected, while etcd refuses new members: one restarts': {
       given: observed(both, refused, long),
-      says: { kind: 'act', reason: 'ReconnectingMember', steps: ['DeletePod shop-bbbbb'] },
+      expected: { kind: 'act', reason: 'ReconnectingMember', steps: ['DeletePod shop-bbbbb'] },
     },
     'no restart within the first half minute': {
       given: observed(both, refused, timerRunningFor('apart a1 b1', 29_000)),
@@ -125,7 +125,7 @@ function bothMisjudge() {
     'no restart while etcd refuses nothing': { given: observed(both, long) },
     'no restart where the other voter reports the connection: it becomes the leader': {
       given: observed(knows, refused, long),
-      says: moved('shop-bbbbb'),
+      expected: moved('shop-bbbbb'),
     },
     'no restart with data in memory, because the data would be lost': {
       given: observed(

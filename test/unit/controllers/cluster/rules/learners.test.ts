@@ -34,43 +34,43 @@ testRuleTable(learnersRule, {
   },
   'a learner that does not answer does not become a voter': {
     given: observed(members(member('a', voter()), member('b', learner(), unreachable()))),
-    says: { kind: 'wait', reason: 'WaitingForLearner', holds: [] },
+    expected: { kind: 'wait', reason: 'WaitingForLearner', holds: [] },
     names: ['shop-bbbbb'],
     mentions: ['no answer within 3 s'],
   },
   'a learner that waits for its own announcement stays, also for longer than replaceAfter': {
     given: observed(announcing, impatient, timerRunningFor('stuck b1', 29_000)),
-    says: { kind: 'wait', reason: 'WaitingForLearner', holds: [] },
+    expected: { kind: 'wait', reason: 'WaitingForLearner', holds: [] },
     printed: true,
   },
   'a learner whose announcement never comes is removed': {
     given: observed(announcing, impatient, timerRunningFor('stuck b1', 32_000)),
-    says: { kind: 'act', reason: 'RemovingLearner', steps: ['Latch shop-bbbbb', 'RemoveLearner shop-bbbbb'] },
+    expected: { kind: 'act', reason: 'RemovingLearner', steps: ['Latch shop-bbbbb', 'RemoveLearner shop-bbbbb'] },
   },
   'in an idle cluster, a learner that serves no clients gets the log entry that it possibly waits for': {
     given: observed(silent, timerRunningFor('silent b1', 3_000), timerRunningFor('quiet b1 1000', 3_000)),
-    says: { kind: 'act', reason: 'WritingEntries', steps: ['WriteEntries behind 1000'] },
+    expected: { kind: 'act', reason: 'WritingEntries', steps: ['WriteEntries behind 1000'] },
   },
   'the learner gets the entry also if the operator could not look for ten seconds': {
     given: observed(silent, timerRunningFor('silent b1', 12_000), timerRunningFor('quiet b1 1000', 12_000)),
-    says: { kind: 'act', reason: 'WritingEntries', steps: ['WriteEntries behind 1000'] },
+    expected: { kind: 'act', reason: 'WritingEntries', steps: ['WriteEntries behind 1000'] },
   },
   'while clients write, the learner needs no entry of the operator': {
     given: observed(silent, timerRunningFor('silent b1', 3_000), timerRunningFor('quiet b1 999', 3_000)),
-    says: { kind: 'wait', reason: 'WaitingForLearner', holds: [] },
+    expected: { kind: 'wait', reason: 'WaitingForLearner', holds: [] },
   },
   'if an entry did not help, the operator soon writes no more': {
     given: observed(silent, timerRunningFor('silent b1', 30_000), timerRunningFor('quiet b1 1000', 3_000)),
-    says: { kind: 'wait', reason: 'WaitingForLearner', holds: [] },
+    expected: { kind: 'wait', reason: 'WaitingForLearner', holds: [] },
   },
   'a learner that is far behind: the status says how far': {
     given: observed(members(member('a', voter()), member('b', learner(), running({ raftAppliedIndex: 1000 - 301 })))),
-    says: { kind: 'wait', reason: 'LearnerCatchingUp', holds: [] },
+    expected: { kind: 'wait', reason: 'LearnerCatchingUp', holds: [] },
     names: ['shop-bbbbb'],
   },
   'a learner that has caught up is checked once more': {
     given: observed(members(member('a', voter()), member('b', learner()))),
-    says: { kind: 'wait', reason: 'LearnerCatchingUp', holds: [] },
+    expected: { kind: 'wait', reason: 'LearnerCatchingUp', holds: [] },
     printed: true,
   },
   'a learner that was behind at the last look is checked once more': {
@@ -78,7 +78,7 @@ testRuleTable(learnersRule, {
       members(member('a', voter()), member('b', learner()), member('c', awaitingTicket())),
       previousLearnerLag('b', 301),
     ),
-    says: { kind: 'wait', reason: 'LearnerCatchingUp', holds: [] },
+    expected: { kind: 'wait', reason: 'LearnerCatchingUp', holds: [] },
   },
   'a learner that is not recorded on its PVC does not become a voter': {
     given: observed(
@@ -89,11 +89,11 @@ testRuleTable(learnersRule, {
       ),
       previousLearnerLag('b', 0),
     ),
-    says: { kind: 'wait', reason: 'LearnerCatchingUp', holds: [] },
+    expected: { kind: 'wait', reason: 'LearnerCatchingUp', holds: [] },
   },
   'a second voter waits until a third member is ready': {
     given: observed(members(member('a', voter()), member('b', learner())), previousLearnerLag('b', 0)),
-    says: { kind: 'wait', reason: 'WaitingForThirdMember', holds: [] },
+    expected: { kind: 'wait', reason: 'WaitingForThirdMember', holds: [] },
     names: ['shop-bbbbb'],
   },
   'a learner without a connection to the only voter does not become the second voter': {
@@ -101,7 +101,7 @@ testRuleTable(learnersRule, {
       members(member('a', voter()), member('b', learner()), member('c', awaitingTicket())),
       previousLearnerLag('b', 0),
     ),
-    says: { kind: 'wait', reason: 'WaitingForConnections', holds: [] },
+    expected: { kind: 'wait', reason: 'WaitingForConnections', holds: [] },
     names: ['shop-aaaaa', 'shop-bbbbb'],
   },
   'a second voter is added when the third member is ready': {
@@ -109,7 +109,7 @@ testRuleTable(learnersRule, {
       members(member('a', voter(), connectedTo('b')), member('b', learner()), member('c', awaitingTicket())),
       previousLearnerLag('b', 0),
     ),
-    says: { kind: 'act', reason: 'PromotingLearner', steps: ['Promote shop-bbbbb'] },
+    expected: { kind: 'act', reason: 'PromotingLearner', steps: ['Promote shop-bbbbb'] },
   },
   'with two of three voters healthy, a fourth voter would put quorum at risk': {
     given: observed(
@@ -117,7 +117,7 @@ testRuleTable(learnersRule, {
       members(member('a', voter()), member('b', voter()), member('c', voter(), down()), member('d', learner())),
       previousLearnerLag('d', 0),
     ),
-    says: { kind: 'wait', reason: 'WaitingForVoters', holds: [] },
+    expected: { kind: 'wait', reason: 'WaitingForVoters', holds: [] },
     names: ['shop-ddddd'],
   },
   'a learner whose PVC is being deleted is removed: as a voter it would be replaced at once': {
@@ -125,14 +125,14 @@ testRuleTable(learnersRule, {
       members(member('a', voter()), member('b', voter()), member('c', learner(), claim({ deleting: true }))),
       previousLearnerLag('c', 0),
     ),
-    says: { kind: 'act', reason: 'RemovingLearner', steps: ['Latch shop-ccccc', 'RemoveLearner shop-ccccc'] },
+    expected: { kind: 'act', reason: 'RemovingLearner', steps: ['Latch shop-ccccc', 'RemoveLearner shop-ccccc'] },
   },
   'a third voter is added at once, because two voters tolerate no failure': {
     given: observed(
       members(member('a', voter()), member('b', voter()), member('c', learner())),
       previousLearnerLag('c', 0),
     ),
-    says: { kind: 'act', reason: 'PromotingLearner', steps: ['Promote shop-ccccc'] },
+    expected: { kind: 'act', reason: 'PromotingLearner', steps: ['Promote shop-ccccc'] },
   },
   'a fourth voter is added when all three are healthy': {
     given: observed(
@@ -145,7 +145,7 @@ testRuleTable(learnersRule, {
       ),
       previousLearnerLag('d', 300),
     ),
-    says: { kind: 'act', reason: 'PromotingLearner', steps: ['Promote shop-ddddd'] },
+    expected: { kind: 'act', reason: 'PromotingLearner', steps: ['Promote shop-ddddd'] },
   },
 });
 

@@ -42,7 +42,7 @@ testRuleTable(leftoversRule, {
 
   'a member that another tool removed: the removal is noted first, and the PVC stays': {
     given: observed(members(...three, former(undefined))),
-    says: {
+    expected: {
       kind: 'act',
       reason: 'CleaningUpMember',
       steps: ['Latch shop-ddddd', 'DeletePod shop-ddddd', 'DeleteTicket shop-ddddd', 'DeleteService shop-ddddd'],
@@ -51,24 +51,24 @@ testRuleTable(leftoversRule, {
   },
   'the removal is noted also where only the PVC is left': {
     given: observed(members(...three, claimOnly(undefined))),
-    says: { kind: 'act', reason: 'CleaningUpMember', steps: ['Latch shop-ddddd'] },
+    expected: { kind: 'act', reason: 'CleaningUpMember', steps: ['Latch shop-ddddd'] },
   },
   'the PVC of a learner that another tool removed stays: it can have data': {
     given: observed(members(...three, member('d', latch({ memberID: 'd1' }), noPod(), noService()))),
-    says: { kind: 'act', reason: 'CleaningUpMember', steps: ['Latch shop-ddddd'] },
+    expected: { kind: 'act', reason: 'CleaningUpMember', steps: ['Latch shop-ddddd'] },
   },
   'the PVC then stays, and is not reported again': {
     given: observed(members(...three, claimOnly('ByHand'))),
   },
   'a PVC that is being deleted gets no note': {
     given: observed(members(...three, former(undefined, claim({ deleting: true }), ticket('none')))),
-    says: { kind: 'act', reason: 'CleaningUpMember', steps: ['DeletePod shop-ddddd', 'DeleteService shop-ddddd'] },
+    expected: { kind: 'act', reason: 'CleaningUpMember', steps: ['DeletePod shop-ddddd', 'DeleteService shop-ddddd'] },
     commands: [],
   },
 
   'after scaling down, Pod and ticket are deleted first, and the PVC later': {
     given: observed(members(...three, former('Scaled'))),
-    says: {
+    expected: {
       kind: 'act',
       reason: 'CleaningUpMember',
       steps: ['DeletePod shop-ddddd', 'DeleteTicket shop-ddddd', 'DeleteService shop-ddddd'],
@@ -76,11 +76,15 @@ testRuleTable(leftoversRule, {
   },
   'after a replacement it is the same': {
     given: observed(members(...three, former('Replaced', noPod()))),
-    says: { kind: 'act', reason: 'CleaningUpMember', steps: ['DeleteTicket shop-ddddd', 'DeleteService shop-ddddd'] },
+    expected: {
+      kind: 'act',
+      reason: 'CleaningUpMember',
+      steps: ['DeleteTicket shop-ddddd', 'DeleteService shop-ddddd'],
+    },
   },
   'a replaced member that never ran is cleaned up too': {
     given: observed(members(...three, member('d', latch({ claimUID: 'claim-d', removed: 'Replaced' }), ticket('new')))),
-    says: {
+    expected: {
       kind: 'act',
       reason: 'CleaningUpMember',
       steps: ['DeletePod shop-ddddd', 'DeleteTicket shop-ddddd', 'DeleteService shop-ddddd'],
@@ -88,7 +92,7 @@ testRuleTable(leftoversRule, {
   },
   'a PVC that the spec retains stays, and is reported once': {
     given: observed(keep, members(...three, former('Scaled', ticket('none')))),
-    says: { kind: 'act', reason: 'CleaningUpMember', steps: ['DeletePod shop-ddddd', 'DeleteService shop-ddddd'] },
+    expected: { kind: 'act', reason: 'CleaningUpMember', steps: ['DeletePod shop-ddddd', 'DeleteService shop-ddddd'] },
     commands: ['kubectl -n prod delete pvc shop-ddddd'],
   },
   'a PVC that the spec retains is not reported again': {
@@ -96,7 +100,7 @@ testRuleTable(leftoversRule, {
   },
   'the PVC of a member that never joined is deleted, whatever the spec retains': {
     given: observed(keep, members(...three, member('d', neverJoined, awaitingTicket(), ticket({ joins: ['a', 'd'] })))),
-    says: {
+    expected: {
       kind: 'act',
       reason: 'CleaningUpMember',
       steps: ['DeletePod shop-ddddd', 'DeleteTicket shop-ddddd', 'DeleteService shop-ddddd'],
@@ -108,13 +112,13 @@ testRuleTable(leftoversRule, {
       members(...three, former('Replaced', going, noService(), ticket('none'))),
       nodeIs('d', { ready: false }),
     ),
-    says: { kind: 'wait', reason: 'WaitingForRemovedPod', holds: [] },
+    expected: { kind: 'wait', reason: 'WaitingForRemovedPod', holds: [] },
     names: ['shop-ddddd'],
     commands: ['kubectl taint node node-d node.kubernetes.io/out-of-service=nodeshutdown:NoExecute'],
   },
   'the Pod of a deleted new member is reported in the same way': {
     given: observed(members(...three, member('d', awaitingTicket(), going, claim({ deleting: true }))), nodeIs('d')),
-    says: { kind: 'wait', reason: 'WaitingForRemovedPod', holds: [] },
+    expected: { kind: 'wait', reason: 'WaitingForRemovedPod', holds: [] },
     commands: [],
     printed: true,
   },
@@ -123,11 +127,15 @@ testRuleTable(leftoversRule, {
   },
   'a ticket without a member is deleted': {
     given: observed(members(...three, member('d', noPod(), noClaim(), ticket('voided')))),
-    says: { kind: 'act', reason: 'CleaningUpMember', steps: ['DeleteTicket shop-ddddd', 'DeleteService shop-ddddd'] },
+    expected: {
+      kind: 'act',
+      reason: 'CleaningUpMember',
+      steps: ['DeleteTicket shop-ddddd', 'DeleteService shop-ddddd'],
+    },
   },
   'a Pod whose PVC is deleted is deleted': {
     given: observed(members(...three, { ...member('d', noClaim()), claimGone: true })),
-    says: { kind: 'act', reason: 'CleaningUpMember', steps: ['DeletePod shop-ddddd', 'DeleteService shop-ddddd'] },
+    expected: { kind: 'act', reason: 'CleaningUpMember', steps: ['DeletePod shop-ddddd', 'DeleteService shop-ddddd'] },
     commands: [],
     printed: true,
   },
@@ -141,12 +149,12 @@ testRuleTable(leftoversRule, {
 
   'after scaling down, the PVC is deleted when as many voters as wanted have the data': {
     given: observed(members(...three, claimOnly('Scaled'))),
-    says: { kind: 'act', reason: 'DeletingPVC', steps: ['DeleteClaim shop-ddddd'] },
+    expected: { kind: 'act', reason: 'DeletingPVC', steps: ['DeleteClaim shop-ddddd'] },
     printed: true,
   },
   'after a replacement, the PVC is deleted in the same way': {
     given: observed(members(...three, claimOnly('Replaced'))),
-    says: { kind: 'act', reason: 'DeletingPVC', steps: ['DeleteClaim shop-ddddd'] },
+    expected: { kind: 'act', reason: 'DeletingPVC', steps: ['DeleteClaim shop-ddddd'] },
     mentions: ['storage.retention.whenReplaced'],
   },
   'a PVC stays while too few voters are healthy': {
@@ -159,12 +167,12 @@ testRuleTable(leftoversRule, {
   },
   'a PVC stays while its Pod exists': {
     given: observed(members(...three, former('Scaled', going, noService(), ticket('none'))), nodeIs('d')),
-    says: { kind: 'wait', reason: 'WaitingForRemovedPod', holds: [] },
+    expected: { kind: 'wait', reason: 'WaitingForRemovedPod', holds: [] },
     commands: [],
   },
   'the PVC of a learner that never voted is deleted at once, because no write depends on it': {
     given: observed(members(member('a', voter()), member('b', voter(), down()), claimOnly('NeverVoted'))),
-    says: { kind: 'act', reason: 'DeletingPVC', steps: ['DeleteClaim shop-ddddd'] },
+    expected: { kind: 'act', reason: 'DeletingPVC', steps: ['DeleteClaim shop-ddddd'] },
     printed: true,
   },
   'the PVC of a learner that never voted stays if the spec retains it': {
@@ -180,7 +188,7 @@ testRuleTable(leftoversRule, {
       keep,
       members(member('a', voter()), member('b', voter(), down()), member('d', neverJoined, noPod(), noService())),
     ),
-    says: { kind: 'act', reason: 'DeletingPVC', steps: ['DeleteClaim shop-ddddd'] },
+    expected: { kind: 'act', reason: 'DeletingPVC', steps: ['DeleteClaim shop-ddddd'] },
   },
   'a member that has run had data: its PVC stays, whatever the note says': {
     given: observed(members(...three, claimOnly('NeverJoined'))),

@@ -28,37 +28,37 @@ const holds = [
   'faults',
   'defragmentation',
 ];
-const says = { kind: 'stalled', reason: 'AuthenticationOn', holds } as const;
+const expected = { kind: 'stalled', reason: 'AuthenticationOn', holds } as const;
 const notes = { kind: 'act', reason: 'ChangingUsers', steps: ['NoteAuth authentication'] } as const;
 
 testRuleTable(lockoutRule, {
   'no member refuses': { given: observed(passwordOnly('uid/1')) },
   'somebody else has turned authentication on': { given: observed(all) },
-  'the refusal is noted first': { given: observed(all, passwordOnly('uid/1')), says: notes },
+  'the refusal is noted first': { given: observed(all, passwordOnly('uid/1')), expected: notes },
   'another password has let the operator in': {
     given: observed(members(member('a', voter(), running({ isStandIn: true }))), passwordOnly('uid/1')),
-    says: notes,
+    expected: notes,
   },
   'a follower restarts': {
     given: observed(all, passwordOnly('')),
-    says: { kind: 'act', reason: 'RestartingMember', steps: ['EvictPod shop-bbbbb'] },
+    expected: { kind: 'act', reason: 'RestartingMember', steps: ['EvictPod shop-bbbbb'] },
   },
   'no second member restarts': {
     given: observed(members(refusing('a'), member('b', voter(), withCertificates), refusing('c')), passwordOnly('')),
-    says,
+    expected,
   },
   'a member is down': {
     given: observed(members(refusing('a'), refusing('b'), refusing('c', unreachable())), passwordOnly('')),
-    says,
+    expected,
   },
   'quorum needs each member': {
     given: observed(members(refusing('a'), refusing('b')), passwordOnly('')),
-    says,
+    expected,
     commands: ['kubectl -n prod delete pod shop-bbbbb'],
   },
   'the data is in memory': {
     given: observed(members(...['a', 'b', 'c'].map((short) => refusing(short, inMemory()))), passwordOnly('')),
-    says,
+    expected,
     mentions: ['spec.auth.rootPasswordSecret', 'shop-operator-login'],
     commands: [],
   },

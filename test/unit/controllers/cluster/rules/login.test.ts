@@ -39,32 +39,32 @@ testRuleTable(loginRule, {
   'the operator has its user': { given: observed(three(), passwordOnly('uid/1')) },
   'the Secret has changed': {
     given: observed(three(), passwordOnly('uid/0')),
-    says: changing('SetPassword', 'NoteAuth'),
+    expected: changing('SetPassword', 'NoteAuth'),
   },
   'the user is missing': {
     given: observed(three(), passwordOnly('uid/1', [])),
-    says: changing('ChangeAuth', 'SetPassword', 'ChangeAuth', 'NoteAuth'),
+    expected: changing('ChangeAuth', 'SetPassword', 'ChangeAuth', 'NoteAuth'),
   },
   'a user that etcd has refused is replaced by certificate': {
     given: observed(three([withCertificates]), passwordOnly('')),
-    says: changing('ChangeAuth', 'ChangeAuth', 'SetPassword', 'ChangeAuth', 'NoteAuth'),
+    expected: changing('ChangeAuth', 'ChangeAuth', 'SetPassword', 'ChangeAuth', 'NoteAuth'),
   },
   'the operator never deletes the user that it is': {
     given: observed(three(), passwordOnly('')),
-    says: changing('SetPassword', 'NoteAuth'),
+    expected: changing('SetPassword', 'NoteAuth'),
   },
   'members run 3.4 and 3.5': {
     given: observed(three([], [latch({ version: '3.4.31' })]), passwordOnly('uid/0')),
-    says: { kind: 'wait', reason: 'WaitingForAuthentication', holds: [] },
+    expected: { kind: 'wait', reason: 'WaitingForAuthentication', holds: [] },
   },
   'etcd refuses to set the password': {
     given: observed(three(), passwordOnly('uid/0'), refused),
-    says: { kind: 'stalled', reason: 'PasswordMissing', holds: [] },
+    expected: { kind: 'stalled', reason: 'PasswordMissing', holds: [] },
     commands: ['kubectl -n prod delete secret shop-operator-login'],
   },
   'a member that has let the operator in restarts': {
     given: observed(three(forOperator), passwordOnly('uid/1')),
-    says: { kind: 'act', reason: 'RestartingMember', steps: ['DeletePod shop-bbbbb'] },
+    expected: { kind: 'act', reason: 'RestartingMember', steps: ['DeletePod shop-bbbbb'] },
   },
   'but not while another voter is down': {
     given: observed(three(forOperator, [unreachable()]), passwordOnly('uid/1')),

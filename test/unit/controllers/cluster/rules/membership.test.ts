@@ -43,53 +43,53 @@ testRuleTable(membershipRule, {
   },
   'members that disagree once: possibly a change is on its way': {
     given: observed(disagreeing('shop-bbbbb lists shop-aaaaa (a1)')),
-    says: { kind: 'wait', reason: 'WaitingForAgreement', holds: needsOneList },
+    expected: { kind: 'wait', reason: 'WaitingForAgreement', holds: needsOneList },
     names: ['shop-aaaaa', 'shop-bbbbb'],
   },
   'members that disagree twice stop all changes of the membership': {
     given: observed(disagreeing('shop-bbbbb lists shop-aaaaa (a1)'), timerRunningFor('diverged', 250)),
-    says: { kind: 'stalled', reason: 'MembershipDiverged', holds: needsOneList },
+    expected: { kind: 'stalled', reason: 'MembershipDiverged', holds: needsOneList },
     names: ['shop-aaaaa', 'shop-bbbbb'],
     commands: ['kubectl -n prod exec POD -c etcd -- etcdctl member list'],
   },
   'a learner of another tool is not removed while members disagree': {
     given: observed(foreign({}), strayFor(60_000), disagreeing('shop-bbbbb lists shop-aaaaa (a1)')),
-    says: { kind: 'wait', reason: 'WaitingForAgreement', holds: needsOneList },
+    expected: { kind: 'wait', reason: 'WaitingForAgreement', holds: needsOneList },
   },
 
   'a voter of another tool is reported and stays': {
     given: observed(foreign({ name: 'theirs', isLearner: false })),
-    says: { kind: 'stalled', reason: 'ForeignMember', holds: ['departures', 'learners', 'scale'] },
+    expected: { kind: 'stalled', reason: 'ForeignMember', holds: ['departures', 'learners', 'scale'] },
     commands: ['kubectl -n prod exec shop-aaaaa -c etcd -- etcdctl member remove f00'],
     printed: true,
   },
   'a voter of another tool that never started is also reported: it counts in quorum': {
     given: observed(foreign({ isLearner: false }), strayFor(60_000)),
-    says: { kind: 'stalled', reason: 'ForeignMember', holds: ['departures', 'learners', 'scale'] },
+    expected: { kind: 'stalled', reason: 'ForeignMember', holds: ['departures', 'learners', 'scale'] },
     printed: true,
   },
   'a learner of another tool that has started is reported: possibly a person moves data': {
     given: observed(foreign({ name: 'theirs' }), strayFor(60_000)),
-    says: { kind: 'stalled', reason: 'ForeignMember', holds: ['departures', 'learners', 'scale'] },
+    expected: { kind: 'stalled', reason: 'ForeignMember', holds: ['departures', 'learners', 'scale'] },
     printed: true,
   },
 
   'a learner of another tool that has not started gets some time': {
     given: observed(foreign({}), strayFor(29_999)),
-    says: { kind: 'wait', reason: 'ForeignLearner', holds: ['scale'] },
+    expected: { kind: 'wait', reason: 'ForeignLearner', holds: ['scale'] },
     waitsMs: 1,
   },
   'a learner of another tool that does not start in time is removed': {
     given: observed(foreign({}), strayFor(30_000)),
-    says: { kind: 'act', reason: 'RemovingLearner', steps: ['RemoveLearner f00'] },
+    expected: { kind: 'act', reason: 'RemovingLearner', steps: ['RemoveLearner f00'] },
   },
   'it is also removed beside a voter of another tool': {
     given: observed(foreign({}, { id: 'f01', name: 'theirs', isLearner: false }), strayFor(30_000)),
-    says: { kind: 'act', reason: 'RemovingLearner', steps: ['RemoveLearner f00'] },
+    expected: { kind: 'act', reason: 'RemovingLearner', steps: ['RemoveLearner f00'] },
   },
   'without a leader no learner is removed': {
     given: observed(leaderless, foreign({}), strayFor(30_000)),
-    says: { kind: 'wait', reason: 'WaitingForLeader', holds: ['scale'] },
+    expected: { kind: 'wait', reason: 'WaitingForLeader', holds: ['scale'] },
   },
 });
 

@@ -29,7 +29,7 @@ const labelled = withSpec({ pod: { labels: { team: 'a' }, annotations: { note: '
 const notes = { labels: { team: 'a' }, annotations: { note: 'x', [annotations.given]: fieldNames } };
 const withFields = (on: typeof claim | typeof pod): MemberModifier => on(notes);
 
-const says = (...targets: readonly string[]) => ({
+const expected = (...targets: readonly string[]) => ({
   kind: 'act' as const,
   reason: 'LabelingPVCs',
   steps: targets.map((name) => `ApplyMetadata ${name}`),
@@ -66,11 +66,11 @@ testRuleTable(metadataRule, {
       teamA,
       members(member('a', voter(), withFields(claim)), member('b', voter()), member('c', voter())),
     ),
-    says: says('shop-bbbbb', 'shop-ccccc'),
+    expected: expected('shop-bbbbb', 'shop-ccccc'),
   },
   'the PVC of a new member gets them too': {
     given: observed(teamA, members(member('a'))),
-    says: says('shop-aaaaa'),
+    expected: expected('shop-aaaaa'),
   },
   'a label with another value is set right': {
     given: observed(
@@ -83,7 +83,7 @@ testRuleTable(metadataRule, {
         ),
       ),
     ),
-    says: says('shop-aaaaa'),
+    expected: expected('shop-aaaaa'),
   },
   'an annotation with another value is set right': {
     given: observed(
@@ -96,11 +96,11 @@ testRuleTable(metadataRule, {
         ),
       ),
     ),
-    says: says('shop-aaaaa'),
+    expected: expected('shop-aaaaa'),
   },
   'labels that the spec no longer has are removed': {
     given: observed(members(member('a', voter(), withFields(claim)))),
-    says: says('shop-aaaaa'),
+    expected: expected('shop-aaaaa'),
   },
   'the PVC of a member that is to be removed stays as it is': {
     given: observed(teamA, members(member('a', voter(), latched({ removed: 'Replaced' })))),
@@ -113,23 +113,23 @@ testRuleTable(metadataRule, {
   },
   'Pods without the labels get them': {
     given: observed(labelled, members(member('a', voter(), withFields(pod)), member('b', voter()))),
-    says: { kind: 'act', reason: 'LabelingPods', steps: ['ApplyMetadata shop-bbbbb'] },
+    expected: { kind: 'act', reason: 'LabelingPods', steps: ['ApplyMetadata shop-bbbbb'] },
   },
   'labels that the spec no longer has are removed from Pods': {
     given: observed(members(member('a', voter(), withFields(pod)))),
-    says: { kind: 'act', reason: 'LabelingPods', steps: ['ApplyMetadata shop-aaaaa'] },
+    expected: { kind: 'act', reason: 'LabelingPods', steps: ['ApplyMetadata shop-aaaaa'] },
   },
   'ConfigMaps and the PodDisruptionBudget get the labels of all objects, after the Pods': {
     given: observed(inherited, members(member('a', voter(), pod(inheritedNotes)), member('b', awaitingTicket()))),
-    says: { kind: 'act', reason: 'LabelingPods', steps: ['ApplyMetadata shop-bbbbb'] },
+    expected: { kind: 'act', reason: 'LabelingPods', steps: ['ApplyMetadata shop-bbbbb'] },
   },
   'ConfigMaps and the PodDisruptionBudget get the labels of all objects': {
     given: observed(inherited, members(member('a', voter(), pod(inheritedNotes)))),
-    says: others('shop-aaaaa-ticket', 'shop'),
+    expected: others('shop-aaaaa-ticket', 'shop'),
   },
   'ConfigMaps and the PodDisruptionBudget lose labels that the spec no longer has': {
     given: observed(members(member('a', voter(), ticketWith(inheritedNotes))), budgetWith(inheritedNotes)),
-    says: others('shop-aaaaa-ticket', 'shop'),
+    expected: others('shop-aaaaa-ticket', 'shop'),
   },
   'all objects have the labels of all objects': {
     given: observed(

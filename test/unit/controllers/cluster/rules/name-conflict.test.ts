@@ -34,12 +34,12 @@ testRuleTable(nameConflictRule, {
   },
   'another tool has an object with one of the names': {
     given: observed(taken('owned by Deployment/theirs')),
-    says: { kind: 'stalled', reason: 'NameTaken', holds },
+    expected: { kind: 'stalled', reason: 'NameTaken', holds },
     commands: ['kubectl -n prod delete Service/shop-client'],
   },
   'all objects belong to an old cluster with the same name: Kubernetes still deletes them': {
     given: observed(taken('owned by EtcdCluster/shop', 'owned by EtcdCluster/shop')),
-    says: { kind: 'wait', reason: 'WaitingForOldCluster', holds },
+    expected: { kind: 'wait', reason: 'WaitingForOldCluster', holds },
     names: ['shop-peers'],
     commands: ['kubectl -n prod delete Service/shop-client Service/shop-peers'],
   },

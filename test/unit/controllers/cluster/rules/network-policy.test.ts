@@ -53,29 +53,29 @@ const unreadable = found({ unreadable: 'forbidden' });
 describe('network-policy', () =>
   testRuleTable(networkPolicyRule, {
     'nothing without the field': { given: observed() },
-    'a missing policy is created': { given: observed(enabled, found({})), says: applies },
-    'a refused policy is tried again': { given: observed(enabled, found({ refusedAt: now })), says: applies },
+    'a missing policy is created': { given: observed(enabled, found({})), expected: applies },
+    'a refused policy is tried again': { given: observed(enabled, found({ refusedAt: now })), expected: applies },
     'a refused policy waits for the end of a cutover': { given: observed(enabled, found({ refusedAt: now }), fencing) },
     'a policy that is as wanted stays': { given: observed(enabled, stored) },
-    'a new client is added': { given: observed(enabled, stored, withClient), says: applies },
+    'a new client is added': { given: observed(enabled, stored, withClient), expected: applies },
     'a new tenant is left to the other rule': { given: observed(enabled, stored, withTenant) },
     'a disabled policy is deleted': {
       given: observed(enabled, stored, disabled),
-      says: { kind: 'act', reason: 'RemovingNetworkPolicy', steps: ['DeleteNetworkPolicy shop-members'] },
+      expected: { kind: 'act', reason: 'RemovingNetworkPolicy', steps: ['DeleteNetworkPolicy shop-members'] },
     },
     'a foreign policy is not deleted': { given: observed(disabled, found({ foreign: {} })) },
     'a foreign policy holds a new cluster back': {
       given: observed(beforeBootstrap, enabled, found({ foreign: {} })),
-      says: { kind: 'stalled', reason: 'NetworkPolicyMissing', holds },
+      expected: { kind: 'stalled', reason: 'NetworkPolicyMissing', holds },
       commands: ['kubectl -n prod delete networkpolicy shop-members'],
     },
     'a new cluster waits until the policy of the deleted one is gone': {
       given: observed(beforeBootstrap, enabled, found({ foreign: { owner: 'EtcdCluster/shop' } })),
-      says: { kind: 'wait', reason: 'WaitingForOldCluster', holds },
+      expected: { kind: 'wait', reason: 'WaitingForOldCluster', holds },
     },
     'a missing permission holds a new cluster back': {
       given: observed(beforeBootstrap, enabled, unreadable),
-      says: { kind: 'stalled', reason: 'NetworkPolicyMissing', holds },
+      expected: { kind: 'stalled', reason: 'NetworkPolicyMissing', holds },
       commands: ['kubectl apply --server-side -k manifests/rbac'],
     },
     'a missing permission does not hold back a cluster that has lost all members': {
@@ -85,7 +85,7 @@ describe('network-policy', () =>
 
 describe('tenant-namespaces', () =>
   testRuleTable(tenantNamespacesRule, {
-    'a new tenant is admitted': { given: observed(enabled, stored, withTenant), says: applies },
+    'a new tenant is admitted': { given: observed(enabled, stored, withTenant), expected: applies },
     'an admitted tenant stays': { given: observed(enabled, withTenant, stored) },
     'a tenant with an invalid namespace is left out': { given: observed(enabled, stored, tenantIn('team-a b')) },
     'a tenant with too long a namespace is left out': {

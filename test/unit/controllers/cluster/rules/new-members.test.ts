@@ -41,7 +41,7 @@ const askedFor = (storage: SpecChanges['storage'] = {}): MemberModifier =>
   claim({ storageHash: storageHash(exampleSpec({ storage })) });
 
 const replaced = {
-  says: {
+  expected: {
     kind: 'act' as const,
     reason: 'RemovingSpareMembers',
     steps: ['DeletePod shop-ddddd', 'DeleteService shop-ddddd', 'DeleteClaim shop-ddddd'],
@@ -54,7 +54,7 @@ testRuleTable(scaleRule, {
       five,
       members(...three, member('d', noPod(), latch({ version: '3.6.16', removed: 'NeverJoined' }))),
     ),
-    says: {
+    expected: {
       kind: 'act',
       reason: 'CreatingMembers',
       steps: ['v', 'w'].flatMap((short) =>
@@ -67,12 +67,12 @@ testRuleTable(scaleRule, {
       five,
       members(...three, member('d', noImage, madeBefore(400_000)), member('e', noImage, madeBefore(299_999))),
     ),
-    says: { kind: 'wait', reason: 'WaitingForMembers', holds: [] },
+    expected: { kind: 'wait', reason: 'WaitingForMembers', holds: [] },
     names: ['shop-ddddd', 'shop-eeeee'],
   },
   'for five minutes: a person must act': {
     given: observed(five, members(...three, member('d', voter()), member('e', noImage, madeBefore(300_000)))),
-    says: { kind: 'stalled', reason: 'NewMemberStuck', holds: [] },
+    expected: { kind: 'stalled', reason: 'NewMemberStuck', holds: [] },
     printed: true,
   },
   'the only member can restart instead': {
@@ -83,7 +83,7 @@ testRuleTable(scaleRule, {
         member('b', pending('Unschedulable'), withoutNode, claim({ phase: 'Pending' }), madeBefore(300_000)),
       ),
     ),
-    says: { kind: 'stalled', reason: 'NewMemberStuck', holds: [] },
+    expected: { kind: 'stalled', reason: 'NewMemberStuck', holds: [] },
     printed: true,
   },
   'no restart is advised if the new Pod has a node and cannot start': {
@@ -91,7 +91,7 @@ testRuleTable(scaleRule, {
       withSpec({ size: 1 }),
       members(member('a', voter(), pod({ podHash: 'old' })), member('b', noImage, madeBefore(300_000))),
     ),
-    says: { kind: 'stalled', reason: 'NewMemberStuck', holds: [] },
+    expected: { kind: 'stalled', reason: 'NewMemberStuck', holds: [] },
     printed: true,
   },
   'a wrong class was corrected': {
@@ -104,7 +104,7 @@ testRuleTable(scaleRule, {
   },
   'another unit is no change': {
     given: observed(five, members(...three, member('d', noImage, askedFor({ size: '8192Mi' })), member('e', noImage))),
-    says: { kind: 'wait', reason: 'WaitingForMembers', holds: [] },
+    expected: { kind: 'wait', reason: 'WaitingForMembers', holds: [] },
   },
   'a PVC that is noted as used is never deleted for that': {
     given: observed(
@@ -123,7 +123,7 @@ testRuleTable(podsRule, {
       withSpec({ size: 5, resources: { requests: { cpu: '1' } } }),
       members(...three, member('d', pending('Unschedulable'))),
     ),
-    says: { kind: 'act', reason: 'RecreatingPods', steps: ['DeletePod shop-ddddd'] },
+    expected: { kind: 'act', reason: 'RecreatingPods', steps: ['DeletePod shop-ddddd'] },
   },
   'a new member that is ready joins with the spec of the others': {
     given: observed(

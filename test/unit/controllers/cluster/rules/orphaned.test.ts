@@ -38,7 +38,7 @@ describe('cascade=orphan', () => {
   testRuleTable(retainedRule, {
     'members that still run are taken over, and the user need not ask for it': {
       given: observed(beforeBootstrap, withRetained(...everything)),
-      says: adopted,
+      expected: adopted,
     },
     'also where bootstrap.retainedClaims is Ignore: only PVCs without a Pod are ignored': {
       given: observed(
@@ -46,7 +46,7 @@ describe('cascade=orphan', () => {
         withRetainedClaimsPolicy('Ignore'),
         withRetained(...everything, retainedObject('Claim', 'z', { latch: startedLatch('c9') })),
       ),
-      says: { ...adopted, reason: 'Adopting' },
+      expected: { ...adopted, reason: 'Adopting' },
       printed: true,
     },
     'a member whose PVC and Pod are being deleted is taken over': {
@@ -59,11 +59,11 @@ describe('cascade=orphan', () => {
           retainedObject('Pod', 'q', { deleting: true }),
         ),
       ),
-      says: adopted,
+      expected: adopted,
     },
     'a PVC that is being deleted, and that no Pod protects, is not taken over': {
       given: observed(beforeBootstrap, withRetained(...everything, retainedObject('Claim', 'r', { deleting: true }))),
-      says: { ...adopted, reason: 'Adopting' },
+      expected: { ...adopted, reason: 'Adopting' },
       names: ['shop-ppppp', 'shop-qqqqq', 'shop-rrrrr'],
     },
     'a member is taken over if its removal was only planned': {
@@ -75,7 +75,7 @@ describe('cascade=orphan', () => {
           ...retainedPodsOf('p', 'q'),
         ),
       ),
-      says: adopted,
+      expected: adopted,
     },
     'an interrupted adoption continues': {
       given: observed(
@@ -83,7 +83,7 @@ describe('cascade=orphan', () => {
         members(member('p', latch(startedLatch('c1'))), member('q', noPod(), latch(startedLatch('c1')))),
         withRetained(...retainedPodsOf('q')),
       ),
-      says: { kind: 'act', reason: 'Adopting', steps: ['AdoptPod shop-qqqqq'] },
+      expected: { kind: 'act', reason: 'Adopting', steps: ['AdoptPod shop-qqqqq'] },
     },
     'with storage in memory, the Pods have the cluster ID': {
       given: observed(
@@ -91,14 +91,14 @@ describe('cascade=orphan', () => {
         inMemory,
         withRetained(retainedObject('Pod', 'p', { latch: startedLatch('c1') })),
       ),
-      says: { kind: 'act', reason: 'Adopting', steps: ['AdoptPod shop-ppppp'] },
+      expected: { kind: 'act', reason: 'Adopting', steps: ['AdoptPod shop-ppppp'] },
     },
     'Pods stay untouched if their PVCs have no cluster ID': {
       given: observed(
         beforeBootstrap,
         withRetained(retainedObject('Claim', 'p', { latch: {} }), ...retainedPodsOf('p')),
       ),
-      says: { kind: 'stalled', reason: 'RetainedPVCs', holds: all },
+      expected: { kind: 'stalled', reason: 'RetainedPVCs', holds: all },
       names: ['shop-ppppp'],
       commands: ['kubectl -n prod delete pod/shop-ppppp'],
     },
@@ -107,7 +107,7 @@ describe('cascade=orphan', () => {
         beforeBootstrap,
         withRetained(...retainedClaimsOf('p'), retainedObject('Pod', 'p', { deleting: true })),
       ),
-      says: { kind: 'wait', reason: 'WaitingForOldCluster', holds: all },
+      expected: { kind: 'wait', reason: 'WaitingForOldCluster', holds: all },
       names: ['shop-ppppp'],
     },
   });

@@ -17,13 +17,13 @@ testRuleTable(pauseRule, {
   },
   'paused by the spec': {
     given: observed(withSpec({ paused: true })),
-    says: { kind: 'wait', reason: 'Paused', holds: all },
+    expected: { kind: 'wait', reason: 'Paused', holds: all },
     mentions: ['spec.paused'],
     commands: [],
   },
   'paused without quorum': {
     given: observed(withSpec({ paused: true }), withoutQuorum),
-    says: { kind: 'wait', reason: 'Paused', holds: all },
+    expected: { kind: 'wait', reason: 'Paused', holds: all },
     commands: [],
     printed: true,
   },
@@ -32,7 +32,7 @@ testRuleTable(pauseRule, {
   },
   'paused by an annotation, in whatever word': {
     given: observed(withMetadata({ annotations: { 'etcdoperator.dev/paused': 'yes' } })),
-    says: { kind: 'wait', reason: 'Paused', holds: all },
+    expected: { kind: 'wait', reason: 'Paused', holds: all },
     commands: ['kubectl -n prod annotate etcdclusters.etcdoperator.dev/shop etcdoperator.dev/paused-'],
   },
 });

@@ -20,7 +20,7 @@ testRuleTable(peerURLsRule, {
   'all listen where they are listed': { given: observed() },
   'a member has restarted with https': {
     given: observed(members(member('a', voter()), member('b', voter()), member('c', voter(), secure))),
-    says: { kind: 'act', reason: 'UpdatingMemberURL', steps: ['UpdateMember shop-ccccc'] },
+    expected: { kind: 'act', reason: 'UpdatingMemberURL', steps: ['UpdateMember shop-ccccc'] },
   },
   'a learner keeps its URL, because old versions of etcd would make it a voter': {
     given: observed(members(member('a', voter()), member('b', voter()), member('c', learner(), secure))),

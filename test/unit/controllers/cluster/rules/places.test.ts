@@ -36,7 +36,7 @@ const one = [
   withStatus({ bootstrap: { ...bootstrapStatus, size: 1, members: ['shop-aaaaa'] } }),
 ];
 const making = (steps: readonly string[]) => ({
-  says: { kind: 'act' as const, reason: 'MakingRoom', steps },
+  expected: { kind: 'act' as const, reason: 'MakingRoom', steps },
 });
 
 testRuleTable(podsRule, {
@@ -57,11 +57,11 @@ testRuleTable(podsRule, {
   },
   'known members come first, and the new member waits for them': {
     given: observed(...one, members(member('a', voter(), noPod()), member('b', noPod())), withoutQuorum),
-    says: { kind: 'act', reason: 'CreatingPods', steps: ['CreatePod shop-aaaaa'] },
+    expected: { kind: 'act', reason: 'CreatingPods', steps: ['CreatePod shop-aaaaa'] },
   },
   'the new member gets its Pod back when every known member has a node': {
     given: observed(...one, members(member('a', voter()), member('b', noPod()))),
-    says: { kind: 'act', reason: 'CreatingPods', steps: ['CreatePod shop-bbbbb'] },
+    expected: { kind: 'act', reason: 'CreatingPods', steps: ['CreatePod shop-bbbbb'] },
   },
   'a member with a ticket has possibly started, so it keeps its Pod': {
     given: observed(
@@ -94,7 +94,7 @@ testRuleTable(scaleRule, {
       withSpec({ size: 5 }),
       members(member('a', voter()), member('b', voter()), member('c', voter(), noNode)),
     ),
-    says: { kind: 'wait', reason: 'WaitingForVoters', holds: [] },
+    expected: { kind: 'wait', reason: 'WaitingForVoters', holds: [] },
     names: ['shop-ccccc'],
   },
 });

@@ -29,14 +29,14 @@ testRuleTable(podsRule, {
   },
   'a missing Pod is created, with the PVC of the member': {
     given: observed(members(member('a', voter()), member('b', voter(), noPod()), member('c', voter()))),
-    says: { kind: 'act', reason: 'CreatingPods', steps: ['CreatePod shop-bbbbb'] },
+    expected: { kind: 'act', reason: 'CreatingPods', steps: ['CreatePod shop-bbbbb'] },
   },
   'all Pods are created at once, without a quorum': {
     given: observed(
       members(member('a', voter(), noPod()), member('b', voter(), noPod()), member('c', voter(), noPod())),
       withoutQuorum,
     ),
-    says: {
+    expected: {
       kind: 'act',
       reason: 'CreatingPods',
       steps: ['a', 'b', 'c'].flatMap((short) => [`WriteTicket ${nameOf(short)}`, `CreatePod ${nameOf(short)}`]),
@@ -57,11 +57,11 @@ testRuleTable(podsRule, {
         member('b', voter(), pod({ finished: true }), down('Evicted')),
       ),
     ),
-    says: { kind: 'act', reason: 'DeletingEndedPod', steps: ['DeletePod shop-aaaaa'] },
+    expected: { kind: 'act', reason: 'DeletingEndedPod', steps: ['DeletePod shop-aaaaa'] },
   },
   'no new Pod is created while the old Pod is terminating': {
     given: observed(members(terminating('a'), member('b', voter())), nodeIs('a')),
-    says: { kind: 'wait', reason: 'WaitingForDeletedPods', holds: [] },
+    expected: { kind: 'wait', reason: 'WaitingForDeletedPods', holds: [] },
     names: ['shop-aaaaa'],
     commands: [],
   },
@@ -71,19 +71,19 @@ testRuleTable(podsRule, {
       nodeIs('a', { ready: false }),
       nodeIs('b'),
     ),
-    says: { kind: 'wait', reason: 'WaitingForDeletedPods', holds: [] },
+    expected: { kind: 'wait', reason: 'WaitingForDeletedPods', holds: [] },
     commands: ['kubectl taint node node-a node.kubernetes.io/out-of-service=nodeshutdown:NoExecute'],
     printed: true,
   },
   'Kubernetes removes the Pods of a deleted node': {
     given: observed(members(terminating('a'), member('b', voter())), nodeIs('a', { gone: true, ready: false })),
-    says: { kind: 'wait', reason: 'WaitingForDeletedPods', holds: [] },
+    expected: { kind: 'wait', reason: 'WaitingForDeletedPods', holds: [] },
     names: ['shop-aaaaa'],
     commands: [],
   },
   'the operator is not allowed to read Nodes: the user must check the node': {
     given: observed(members(terminating('a'), member('b', voter()))),
-    says: { kind: 'wait', reason: 'WaitingForDeletedPods', holds: [] },
+    expected: { kind: 'wait', reason: 'WaitingForDeletedPods', holds: [] },
     commands: ['kubectl taint node node-a node.kubernetes.io/out-of-service=nodeshutdown:NoExecute'],
     printed: true,
   },
@@ -122,7 +122,7 @@ testRuleTable(podsRule, {
   },
   'a member whose removal was only planned gets its Pod: it is possibly still a voter': {
     given: observed(members(member('a', voter(), latched({ removed: 'Replaced' }), noPod())), withoutQuorum),
-    says: { kind: 'act', reason: 'CreatingPods', steps: ['CreatePod shop-aaaaa'] },
+    expected: { kind: 'act', reason: 'CreatingPods', steps: ['CreatePod shop-aaaaa'] },
   },
   'no Pod on a PVC that is being deleted': {
     given: observed(members(member('a', voter(), noPod(), claim({ deleting: true })))),
@@ -135,7 +135,7 @@ testRuleTable(podsRule, {
   },
   'a new member that lost its Pod gets another Pod': {
     given: observed(members(member('a', voter()), member('b', noPod()))),
-    says: { kind: 'act', reason: 'CreatingPods', steps: ['CreatePod shop-bbbbb'] },
+    expected: { kind: 'act', reason: 'CreatingPods', steps: ['CreatePod shop-bbbbb'] },
   },
   'failing Pods get the new spec': {
     given: observed(
@@ -145,7 +145,7 @@ testRuleTable(podsRule, {
         member('d', awaitingTicket(), pod({ podHash: 'earlier' })),
       ),
     ),
-    says: { kind: 'act', reason: 'RecreatingPods', steps: ['DeletePod shop-bbbbb', 'DeletePod shop-ddddd'] },
+    expected: { kind: 'act', reason: 'RecreatingPods', steps: ['DeletePod shop-bbbbb', 'DeletePod shop-ddddd'] },
   },
   'a failing Pod keeps its spec while another member runs the same spec': {
     given: observed(
@@ -163,7 +163,7 @@ testRuleTable(podsRule, {
       ),
       withoutQuorum,
     ),
-    says: { kind: 'act', reason: 'RecreatingPods', steps: ['DeletePod shop-aaaaa', 'DeletePod shop-bbbbb'] },
+    expected: { kind: 'act', reason: 'RecreatingPods', steps: ['DeletePod shop-aaaaa', 'DeletePod shop-bbbbb'] },
   },
   'Pods that run, have the current spec, or protect a deleted PVC are not replaced': {
     given: observed(

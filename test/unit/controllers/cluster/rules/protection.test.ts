@@ -18,12 +18,12 @@ testRuleTable(protectionRule, {
   },
   'the policy is not installed': {
     given: observed(asked, is('absent')),
-    says: { kind: 'wait', reason: 'ProtectionMissing', holds: [] },
+    expected: { kind: 'wait', reason: 'ProtectionMissing', holds: [] },
     commands: ['kubectl apply -k manifests/policy'],
   },
   'the operator is not allowed to read the policy': {
     given: observed(asked, is('unknown')),
-    says: { kind: 'wait', reason: 'ProtectionUnknown', holds: [] },
+    expected: { kind: 'wait', reason: 'ProtectionUnknown', holds: [] },
     commands: [
       'kubectl get validatingadmissionpolicy,validatingadmissionpolicybinding -l etcdoperator.dev/policy=deletion-protection',
     ],

@@ -27,12 +27,12 @@ testRuleTable(quorumRule, {
       ),
       withoutQuorum,
     ),
-    says: { kind: 'wait', reason: 'WaitingForQuorum', holds: rulesNeedingQuorum },
+    expected: { kind: 'wait', reason: 'WaitingForQuorum', holds: rulesNeedingQuorum },
     printed: true,
   },
   'the operator has no certificate': {
     given: observed(members(...['a', 'b', 'c'].map((short) => member(short, voter(), uses, locked))), withoutQuorum),
-    says: { kind: 'stalled', reason: 'Unreachable', holds: rulesNeedingQuorum },
+    expected: { kind: 'stalled', reason: 'Unreachable', holds: rulesNeedingQuorum },
     mentions: ['shop-operator-tls'],
   },
 });

@@ -321,6 +321,6 @@ describe('the last snapshot', () => {
 testRuleTable(recoverQuorumRule, {
   'the spec decides where all others are lost for good': {
     given: cluster(twoLost, decides('30m')),
-    says: { kind: 'act', reason: 'RecoveringQuorum', steps: ['ReplaceData shop-vvvvv'] },
+    expected: { kind: 'act', reason: 'RecoveringQuorum', steps: ['ReplaceData shop-vvvvv'] },
   },
 });

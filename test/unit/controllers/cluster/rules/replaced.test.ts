@@ -19,23 +19,27 @@ const stored =
     return { ...o, history: { at: o.now, backup: {}, verdict, replacedBy } };
   };
 const recorded = withSpec({ backup: { history: { interval: '2s', keep: '72h' } } });
-const says = { kind: 'stalled', reason: 'Replaced', holds: rulesBlockedBy('everything') } as const;
+const expected = { kind: 'stalled', reason: 'Replaced', holds: rulesBlockedBy('everything') } as const;
 
 testRuleTable(replacedRule, {
   'an ordinary cluster': { given: observed() },
-  'a fence': { given: observed(fenced), says, mentions: ['beef'] },
+  'a fence': { given: observed(fenced), expected, mentions: ['beef'] },
   'an alarm whose roles are unknown': { given: observed((o) => ({ ...o, fence: 'unknown' })) },
   'a fence, and size 0': { given: observed(fenced, withSpec({ size: 0 })) },
-  'the note of a takeover': { given: observed(noted(`${clusterID}/beef/next`)), says, mentions: ['EtcdCluster next'] },
+  'the note of a takeover': {
+    given: observed(noted(`${clusterID}/beef/next`)),
+    expected,
+    mentions: ['EtcdCluster next'],
+  },
   'the history has the takeover, and the members still accept writes': {
     given: observed(stored(`${clusterID}/beef/next`)),
-    says,
+    expected,
     commands: ['kubectl -n prod delete pod -l etcdoperator.dev/cluster=shop --grace-period=1'],
   },
   'the history has a takeover from earlier data': { given: observed(stored('abc/beef/next')) },
   'the history lacks the takeover yet': {
     given: observed(fenced, recorded, noted(`${clusterID}/beef/next`)),
-    says,
+    expected,
     mentions: ['BackedUp'],
   },
   'with TLS, the successor can use Secrets that the deletion takes along': {
@@ -50,7 +54,7 @@ testRuleTable(replacedRule, {
         },
       }),
     ),
-    says,
+    expected,
     mentions: ['Secrets'],
   },
   'a note about earlier data': { given: observed(noted('abc/beef/next')) },

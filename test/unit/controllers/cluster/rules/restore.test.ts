@@ -71,56 +71,60 @@ testRuleTable(rule, {
   'a cluster without a snapshot starts in another way': { given: observed(bootstrapping(member('a'))) },
   'first the PVC, with a note that keeps the member from starting': {
     given: born(),
-    says: { kind: 'act', reason: 'CreatingMembers', steps: ['CreateClaim shop-aaaaa', 'ApplyService shop-aaaaa'] },
+    expected: { kind: 'act', reason: 'CreatingMembers', steps: ['CreateClaim shop-aaaaa', 'ApplyService shop-aaaaa'] },
   },
   'then the Pod that restores': {
     given: born(waiting),
-    says: { kind: 'act', reason: 'RestoringSnapshot', steps: ['CreateRestorePod shop-aaaaa'] },
+    expected: { kind: 'act', reason: 'RestoringSnapshot', steps: ['CreateRestorePod shop-aaaaa'] },
   },
   'no member starts meanwhile': {
     given: born(withPod(waiting)),
-    says: { kind: 'wait', reason: 'RestoringSnapshot', holds },
+    expected: { kind: 'wait', reason: 'RestoringSnapshot', holds },
     names: ['shop-aaaaa'],
   },
   'an edit of the spec begins again': {
     given: born(withPod(waiting, { podHash: 'other' })),
-    says: { kind: 'act', reason: 'RestoringSnapshot', steps: ['DeleteRestorePod shop-aaaaa'] },
+    expected: { kind: 'act', reason: 'RestoringSnapshot', steps: ['DeleteRestorePod shop-aaaaa'] },
   },
   'a Pod that waits with other settings is replaced': {
     given: born(withPod(waiting, { wait: { ...starting, settings: 'other' } })),
-    says: { kind: 'act', reason: 'RestoringSnapshot', steps: ['DeleteRestorePod shop-aaaaa'] },
+    expected: { kind: 'act', reason: 'RestoringSnapshot', steps: ['DeleteRestorePod shop-aaaaa'] },
   },
   'a Pod that waits with the same settings stays': {
     given: born(withPod(waiting, { wait: starting })),
-    says: { kind: 'wait', reason: 'RestoringSnapshot', holds },
+    expected: { kind: 'wait', reason: 'RestoringSnapshot', holds },
   },
   'other settings do not discard a download between two containers': {
     given: born(withPod(waiting, { wait: { ...starting, hasBegun: true, behind: 'mesh', settings: 'other' } })),
-    says: { kind: 'wait', reason: 'RestoringSnapshot', holds },
+    expected: { kind: 'wait', reason: 'RestoringSnapshot', holds },
   },
   'but they do if the next container cannot start': {
     given: born(withPod(waiting, { wait: { ...starting, hasBegun: true, words: 'ErrImagePull', settings: 'other' } })),
-    says: { kind: 'act', reason: 'RestoringSnapshot', steps: ['DeleteRestorePod shop-aaaaa'] },
+    expected: { kind: 'act', reason: 'RestoringSnapshot', steps: ['DeleteRestorePod shop-aaaaa'] },
   },
   'a Pod that waits for five minutes without a word needs a person': {
     given: born(withPod(waiting, { wait: { ...starting, since: now - 300_000, behind: 'mesh' } })),
-    says: { kind: 'stalled', reason: 'RestoreFailed', holds },
+    expected: { kind: 'stalled', reason: 'RestoreFailed', holds },
   },
   'a PVC without a volume follows the storage of the spec': {
     given: born(withPod(claim({ phase: 'Pending', storageHash: 'other' })(waiting))),
-    says: { kind: 'act', reason: 'CreatingMembers', steps: ['DeleteRestorePod shop-aaaaa', 'DeleteClaim shop-aaaaa'] },
+    expected: {
+      kind: 'act',
+      reason: 'CreatingMembers',
+      steps: ['DeleteRestorePod shop-aaaaa', 'DeleteClaim shop-aaaaa'],
+    },
   },
   'a PVC with a volume stays': {
     given: born(withPod(claim({ phase: 'Bound', storageHash: 'other' })(waiting))),
-    says: { kind: 'wait', reason: 'RestoringSnapshot', holds },
+    expected: { kind: 'wait', reason: 'RestoringSnapshot', holds },
   },
   'the snapshot is noted when the data is there': {
     given: born(withPod(waiting, { state: 'done', manifest: 'nightly.json' })),
-    says: { kind: 'act', reason: 'RestoringSnapshot', steps: ['Latch shop-aaaaa'] },
+    expected: { kind: 'act', reason: 'RestoringSnapshot', steps: ['Latch shop-aaaaa'] },
   },
   'the member starts alone, and with a ticket that never starts it empty': {
     given: born(member('a', awaitingTicket(), restored)),
-    says: {
+    expected: {
       kind: 'act',
       reason: 'StartingMembers',
       steps: ['RecordBootstrap shop-aaaaa', 'Latch shop-aaaaa', 'WriteTicket shop-aaaaa', 'TouchPod shop-aaaaa'],

@@ -32,14 +32,14 @@ describe('without bootstrap.retainedClaims', () => {
   testRuleTable(retainedRule, {
     'PVCs that no member ever used are deleted': {
       given: observed(beforeBootstrap, withRetained(unused('q'), ...retainedClaimsOf('r'))),
-      says: { kind: 'act', reason: 'DeletingUnusedPVCs', steps: ['DeleteClaim shop-qqqqq'] },
+      expected: { kind: 'act', reason: 'DeletingUnusedPVCs', steps: ['DeleteClaim shop-qqqqq'] },
     },
     'a PVC that another tool created, or that still has a Pod, is not deleted': {
       given: observed(
         beforeBootstrap,
         withRetained(retainedObject('Claim', 'q', { latch: {} }), unused('r'), ownedPod('r')),
       ),
-      says: { kind: 'wait', reason: 'WaitingForOldCluster', holds: all },
+      expected: { kind: 'wait', reason: 'WaitingForOldCluster', holds: all },
       names: ['shop-rrrrr'],
       commands: ['kubectl -n prod delete pod/shop-rrrrr'],
     },
@@ -48,7 +48,7 @@ describe('without bootstrap.retainedClaims', () => {
     },
     'PVCs of an old cluster stop the creation: the user must choose': {
       given: observed(beforeBootstrap, withRetained(...retainedClaimsOf('q'))),
-      says: { kind: 'stalled', reason: 'RetainedPVCs', holds: all },
+      expected: { kind: 'stalled', reason: 'RetainedPVCs', holds: all },
       names: ['shop-qqqqq'],
       commands: [],
     },
@@ -64,7 +64,7 @@ describe('without bootstrap.retainedClaims', () => {
     },
     'Pods of the old cluster: Kubernetes deletes them first': {
       given: observed(beforeBootstrap, withRetained(ownedPod('q'), ownedPod('r', { deleting: true }))),
-      says: { kind: 'wait', reason: 'WaitingForOldCluster', holds: all },
+      expected: { kind: 'wait', reason: 'WaitingForOldCluster', holds: all },
       names: ['shop-qqqqq', 'shop-rrrrr'],
       commands: ['kubectl -n prod delete pod/shop-qqqqq pod/shop-rrrrr'],
     },
@@ -73,13 +73,13 @@ describe('without bootstrap.retainedClaims', () => {
         beforeBootstrap,
         withRetained(retainedObject('Claim', 'q', { deleting: true }), ...retainedClaimsOf('r')),
       ),
-      says: { kind: 'wait', reason: 'WaitingForOldCluster', holds: all },
+      expected: { kind: 'wait', reason: 'WaitingForOldCluster', holds: all },
       names: ['shop-qqqqq'],
       commands: ['kubectl -n prod delete pvc/shop-qqqqq'],
     },
     'the status was lost during the creation: the user must create the cluster again': {
       given: observed(beforeBootstrap, members({ ...member('a', noPod()), latch: { version: '3.6.16' } })),
-      says: { kind: 'stalled', reason: 'StatusLost', holds: all },
+      expected: { kind: 'stalled', reason: 'StatusLost', holds: all },
       commands: ['kubectl -n prod delete etcdclusters.etcdoperator.dev/shop pvc/shop-aaaaa'],
     },
     'the status was lost after the creation: the PVCs have the cluster ID': {
@@ -118,7 +118,7 @@ describe('bootstrap.retainedClaims: Adopt', () => {
         withRetainedClaimsPolicy('Adopt'),
         withRetained(...retainedClaimsOf('p', 'q', 'r')),
       ),
-      says: {
+      expected: {
         kind: 'act',
         reason: 'Adopting',
         steps: ['AdoptClaim shop-ppppp', 'AdoptClaim shop-qqqqq', 'AdoptClaim shop-rrrrr'],
@@ -130,7 +130,7 @@ describe('bootstrap.retainedClaims: Adopt', () => {
         withRetainedClaimsPolicy('Adopt'),
         withRetained(retainedObject('Claim', 'p', { latch: { ...startedLatch('c1'), removed: 'Superseded' } })),
       ),
-      says: { kind: 'stalled', reason: 'RetainedPVCs', holds: all },
+      expected: { kind: 'stalled', reason: 'RetainedPVCs', holds: all },
       names: ['shop-ppppp'],
       commands: ['kubectl -n prod annotate pvc shop-ppppp etcdoperator.dev/removed-'],
     },
@@ -144,7 +144,7 @@ describe('bootstrap.retainedClaims: Adopt', () => {
           retainedObject('Claim', 'r', { latch: { ...startedLatch('c1'), removed: 'Scaled' } }),
         ),
       ),
-      says: { kind: 'act', reason: 'Adopting', steps: ['AdoptClaim shop-ppppp'] },
+      expected: { kind: 'act', reason: 'Adopting', steps: ['AdoptClaim shop-ppppp'] },
       printed: true,
     },
     'copies of PVCs are not taken over: their members would never start, and count against quorum': {
@@ -156,7 +156,7 @@ describe('bootstrap.retainedClaims: Adopt', () => {
           retainedObject('Claim', 'q', { latch: { ...startedLatch('c1'), claimUID: 'claim-p' } }),
         ),
       ),
-      says: { kind: 'act', reason: 'Adopting', steps: ['AdoptClaim shop-ppppp'] },
+      expected: { kind: 'act', reason: 'Adopting', steps: ['AdoptClaim shop-ppppp'] },
       printed: true,
     },
     'Pods of the old cluster are still being deleted: the new cluster waits': {
@@ -165,7 +165,7 @@ describe('bootstrap.retainedClaims: Adopt', () => {
         withRetainedClaimsPolicy('Adopt'),
         withRetained(...retainedClaimsOf('p', 'q'), ownedPod('q', { deleting: true })),
       ),
-      says: { kind: 'wait', reason: 'WaitingForOldCluster', holds: all },
+      expected: { kind: 'wait', reason: 'WaitingForOldCluster', holds: all },
       names: ['shop-qqqqq'],
       commands: ['kubectl -n prod delete pod/shop-qqqqq'],
     },
@@ -178,7 +178,7 @@ describe('bootstrap.retainedClaims: Adopt', () => {
           retainedObject('Claim', 'r', { latch: startedLatch('c9'), clusterUID: 'still earlier' }),
         ),
       ),
-      says: { kind: 'stalled', reason: 'SeveralOldClusters', holds: all },
+      expected: { kind: 'stalled', reason: 'SeveralOldClusters', holds: all },
       names: ['shop-ppppp', 'shop-qqqqq', 'shop-rrrrr'],
       commands: ['kubectl -n prod label pvc NAME etcdoperator.dev/cluster-'],
     },
@@ -191,7 +191,7 @@ describe('bootstrap.retainedClaims: Adopt', () => {
           retainedObject('Claim', 'r', { latch: { ...startedLatch('c9'), removed: 'Replaced' } }),
         ),
       ),
-      says: { kind: 'act', reason: 'Adopting', steps: ['AdoptClaim shop-ppppp'] },
+      expected: { kind: 'act', reason: 'Adopting', steps: ['AdoptClaim shop-ppppp'] },
       names: ['shop-ppppp', 'shop-rrrrr'],
     },
     'no empty cluster starts where the user expects data': {
@@ -200,7 +200,7 @@ describe('bootstrap.retainedClaims: Adopt', () => {
         withRetainedClaimsPolicy('Adopt'),
         withRetained(retainedObject('Claim', 'q', { latch: { version: '3.6.16', claimUID: 'claim-q' } })),
       ),
-      says: { kind: 'stalled', reason: 'RetainedPVCs', holds: all },
+      expected: { kind: 'stalled', reason: 'RetainedPVCs', holds: all },
       commands: [],
       printed: true,
     },
@@ -211,11 +211,11 @@ describe('bootstrap.retainedClaims: Adopt', () => {
         members(member('p', noPod(), latch(startedLatch('c1')))),
         withRetained(...retainedClaimsOf('q', 'r')),
       ),
-      says: { kind: 'act', reason: 'Adopting', steps: ['AdoptClaim shop-qqqqq', 'AdoptClaim shop-rrrrr'] },
+      expected: { kind: 'act', reason: 'Adopting', steps: ['AdoptClaim shop-qqqqq', 'AdoptClaim shop-rrrrr'] },
     },
     'an interrupted adoption continues by the cluster ID in the status': {
       given: observed(beforeBootstrap, withStatus({ clusterID: 'c1' }), withRetained(...retainedClaimsOf('q'))),
-      says: { kind: 'act', reason: 'Adopting', steps: ['AdoptClaim shop-qqqqq'] },
+      expected: { kind: 'act', reason: 'Adopting', steps: ['AdoptClaim shop-qqqqq'] },
     },
   });
 });

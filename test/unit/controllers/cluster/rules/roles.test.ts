@@ -36,7 +36,7 @@ testRuleTable(rolesRule, {
   },
   'a learner that became a voter gets its role and becomes ready': {
     given: observed(members(serving('a', 'b'), newly('b', 'a'))),
-    says: { kind: 'act', reason: 'UpdatingPods', steps: ['SetRole shop-bbbbb', 'SetInQuorum shop-bbbbb'] },
+    expected: { kind: 'act', reason: 'UpdatingPods', steps: ['SetRole shop-bbbbb', 'SetInQuorum shop-bbbbb'] },
   },
   'a voter that is being removed keeps the label of a learner': {
     given: observed(
@@ -45,26 +45,26 @@ testRuleTable(rolesRule, {
   },
   'a voter with a new Pod becomes ready when it is connected to the others': {
     given: observed(members(serving('a', 'b', 'c'), back('b', connectedTo('a', 'c')), serving('c', 'a', 'b'))),
-    says: gateOnly,
+    expected: gateOnly,
   },
   'a voter that is not connected to all others is not ready': {
     given: observed(members(serving('a', 'b', 'c'), back('b', connectedTo('a')), serving('c', 'a', 'b'))),
-    says: notConnected,
+    expected: notConnected,
     printed: true,
   },
   'a voter that reports its connections is ready, though others do not report it yet': {
     given: observed(members(serving('a', 'c'), back('b', connectedTo('a', 'c')), serving('c', 'a'))),
-    says: gateOnly,
+    expected: gateOnly,
   },
   'a voter that has read through the leader is connected to it': {
     given: observed(members(serving('a', 'c'), back('b', connectedTo('c')), serving('c', 'a'))),
-    says: gateOnly,
+    expected: gateOnly,
   },
   'a read through the leader proves no connection to a follower': {
     given: observed(
       members(serving('a', 'b', 'c'), back('b', connectedTo('a')), member('c', voter(), connectedTo('a', 'b'))),
     ),
-    says: notConnected,
+    expected: notConnected,
     names: ['shop-bbbbb', 'shop-ccccc'],
   },
   'a peer that is reported as inactive, but whose probes succeed, is connected': {
@@ -72,14 +72,14 @@ testRuleTable(rolesRule, {
       members(serving('a', 'b', 'c'), back('b', probing({ c1: 4 }, 'a')), serving('c', 'a', 'b')),
       timerRunningFor('probes b1 c1 4', 10_000),
     ),
-    says: gateOnly,
+    expected: gateOnly,
   },
   'probes count as successful only after the time in which a failed one is repeated': {
     given: observed(
       members(serving('a', 'b', 'c'), back('b', probing({ c1: 4 }, 'a')), serving('c', 'a', 'b')),
       timerRunningFor('probes b1 c1 4', 9_999),
     ),
-    says: notConnected,
+    expected: notConnected,
     names: ['shop-bbbbb', 'shop-ccccc'],
   },
   'probes do not count as successful while new results keep coming': {
@@ -87,28 +87,28 @@ testRuleTable(rolesRule, {
       members(serving('a', 'b', 'c'), back('b', probing({ c1: 6 }, 'a')), serving('c', 'a', 'b')),
       timerRunningFor('probes b1 c1 4', 10_000),
     ),
-    says: notConnected,
+    expected: notConnected,
     names: ['shop-bbbbb', 'shop-ccccc'],
   },
   'a voter becomes ready while another one is down': {
     given: observed(members(serving('a', 'b'), back('b', connectedTo('a')), member('c', voter(), unreachable()))),
-    says: gateOnly,
+    expected: gateOnly,
   },
   'a voter that does not report its connections is not ready': {
     given: observed(members(serving('a', 'b'), back('b'))),
-    says: notConnected,
+    expected: notConnected,
     printed: true,
   },
   'a voter becomes ready though another one does not report its connections': {
     given: observed(members(member('a', voter()), back('b', connectedTo('a')))),
-    says: gateOnly,
+    expected: gateOnly,
   },
   'a Pod that is being deleted is not waited for': {
     given: observed(members(serving('a', 'b'), back('b', pod({ deleting: true })))),
   },
   'the only voter needs no connections': {
     given: observed(members(back('b'))),
-    says: gateOnly,
+    expected: gateOnly,
   },
   'a ready voter stays ready when its connections break or are unknown': {
     given: observed(members(serving('a', 'b'), serving('b'), member('c', voter()))),
@@ -118,7 +118,7 @@ testRuleTable(rolesRule, {
   },
   'a voter whose container has ended is not ready': {
     given: observed(members(member('a', voter()), member('b', voter(), down()))),
-    says: { kind: 'act', reason: 'UpdatingPods', steps: ['SetInQuorum shop-bbbbb'] },
+    expected: { kind: 'act', reason: 'UpdatingPods', steps: ['SetInQuorum shop-bbbbb'] },
   },
   'during an election ready voters stay ready': {
     given: observed(
@@ -133,7 +133,7 @@ testRuleTable(rolesRule, {
         member('c', voter()),
       ),
     ),
-    says: { kind: 'act', reason: 'UpdatingPods', steps: ['SetInQuorum shop-bbbbb'] },
+    expected: { kind: 'act', reason: 'UpdatingPods', steps: ['SetInQuorum shop-bbbbb'] },
   },
   'a voter that only the operator cannot reach stays ready': {
     given: observed(members(member('a', voter()), member('b', voter(), unreachable()))),

@@ -45,26 +45,26 @@ const switched: Modifier = (o) => ({
 testRuleTable(rolloutRule, {
   'members restart after authentication was turned on, because open watches have no user': {
     given: observed(aged(-60, -60, -60), switched),
-    says: restarts('shop-bbbbb'),
+    expected: restarts('shop-bbbbb'),
     printed: true,
   },
   'a follower restarts first': {
     given: observed(aged(-60, -60, -60), restartRequested()),
-    says: restarts('shop-bbbbb'),
+    expected: restarts('shop-bbbbb'),
     printed: true,
   },
   'a member that restarted after the request does not restart again': {
     given: observed(aged(-60, -4, -60), restartRequested()),
-    says: restarts('shop-ccccc'),
+    expected: restarts('shop-ccccc'),
   },
   'a Pod from the same second as the request counts as older': {
     given: observed(aged(-60, -5, -4), restartRequested()),
-    says: restarts('shop-bbbbb'),
+    expected: restarts('shop-bbbbb'),
     mentions: ['2 of 3'],
   },
   'the leader hands over before its restart': {
     given: observed(aged(-60, -4, -4), restartRequested()),
-    says: { kind: 'act', reason: 'MovingLeader', steps: ['MoveLeader shop-bbbbb'] },
+    expected: { kind: 'act', reason: 'MovingLeader', steps: ['MoveLeader shop-bbbbb'] },
   },
   'all members have restarted': { given: observed(aged(-4, -4, -4), restartRequested()) },
   'without a request, no member restarts because of its age': { given: observed(aged(-60, -60, -60)) },
@@ -77,18 +77,18 @@ testRuleTable(rolloutRule, {
       ),
       restartRequested({ operations: ['nightly', 'urgent'] }),
     ),
-    says: waits('RollingOut'),
+    expected: waits('RollingOut'),
     names: ['shop-bbbbb'],
   },
   'the restart waits for a maintenance window': {
     given: observed(closedUntil2, aged(-60, -4, -60), restartRequested({ operations: ['nightly', 'urgent'] })),
-    says: waits('WaitingForWindow'),
+    expected: waits('WaitingForWindow'),
     waitsMs: 7_200_000,
     printed: true,
   },
   'an operation that ignores windows does not wait': {
     given: observed(closedUntil2, aged(-60, -60, -60), restartRequested({ ignoresWindows: true })),
-    says: restarts('shop-bbbbb'),
+    expected: restarts('shop-bbbbb'),
   },
   'an operation that ignores windows also applies a pending change of the spec': {
     given: observed(
@@ -96,12 +96,12 @@ testRuleTable(rolloutRule, {
       members(outdated('a', podCreatedIn(-60)), outdated('b', podCreatedIn(-60)), upToDate('c', podCreatedIn(-4))),
       ignoring,
     ),
-    says: restarts('shop-bbbbb'),
+    expected: restarts('shop-bbbbb'),
     mentions: ['2 of 3'],
   },
   'an operation that ignores windows also applies a pending version': {
     given: observed(closedUntil2, versions('3.6.15', '3.6.15', '3.6.15'), wantsVersion('3.6.16'), ignoring),
-    says: {
+    expected: {
       ...restarts('shop-bbbbb'),
       reason: 'RestartingMember',
       steps: ['DryRunPod shop-bbbbb', 'Latch shop-bbbbb', 'EvictPod shop-bbbbb'],
@@ -110,7 +110,7 @@ testRuleTable(rolloutRule, {
   },
   'after the operation, the rest of the upgrade waits for a window': {
     given: observed(closedUntil2, versions('3.6.16', '3.6.16', '3.6.15'), wantsVersion('3.6.16')),
-    says: waits('WaitingForWindow'),
+    expected: waits('WaitingForWindow'),
     names: ['shop-ccccc'],
     waitsMs: 7_200_000,
   },
@@ -120,7 +120,7 @@ testRuleTable(rolloutRule, {
       aged(-60, -4, -4),
       restartRequested({ ignoresWindows: true }),
     ),
-    says: waits('RolloutPaused'),
+    expected: waits('RolloutPaused'),
     names: ['shop-aaaaa'],
   },
   'a pending change of the spec is named first': {
@@ -128,7 +128,7 @@ testRuleTable(rolloutRule, {
       members(outdated('a', podCreatedIn(-60)), outdated('b', podCreatedIn(-60)), upToDate('c', podCreatedIn(-4))),
       restartRequested(),
     ),
-    says: restarts('shop-bbbbb'),
+    expected: restarts('shop-bbbbb'),
   },
   'the only voter is replaced instead': {
     given: observed(withSpec({ size: 1 }), members(member('a', voter(), podCreatedIn(-60))), restartRequested()),

@@ -34,18 +34,18 @@ const withC = (...c: readonly MemberModifier[]): Modifier =>
 const first = { kind: 'act', reason: 'RestartingMember', steps: ['DeletePod shop-ccccc'] } as const;
 
 testRuleTable(rolloutRule, {
-  'a member that is down restarts first': { given: observed(withC(), downFor('c', 30_000)), says: first },
+  'a member that is down restarts first': { given: observed(withC(), downFor('c', 30_000)), expected: first },
   'a member without a node restarts first': {
     given: observed(withC(pending('Unschedulable: 3 Insufficient memory')), downFor('c', 30_000)),
-    says: first,
+    expected: first,
   },
   'a member that is down does not wait for a window': {
     given: observed(withC(), downFor('c', 30_000), closedUntil2),
-    says: first,
+    expected: first,
   },
   'no early restart for a member that is down only briefly': {
     given: observed(withC(), downFor('c', 29_999)),
-    says: waits('WaitingForVoters'),
+    expected: waits('WaitingForVoters'),
     names: ['shop-ccccc'],
     mentions: ['etcd ended with code 137', 'OOMKilled'],
   },
@@ -54,12 +54,12 @@ testRuleTable(rolloutRule, {
       withC(pod({ container: { state: 'running', message: '' }, containersReady: false }), unreachable()),
       downFor('c', 30_000),
     ),
-    says: waits('WaitingForVoters'),
+    expected: waits('WaitingForVoters'),
     mentions: ['no answer within 3 s'],
   },
   'no early restart on a dead node, where the Pod could not end': {
     given: observed(withC(), downFor('c', 30_000), nodeIs('c', { ready: false })),
-    says: waits('WaitingForVoters'),
+    expected: waits('WaitingForVoters'),
     printed: true,
   },
   'no early restart while another member is connected to it': {
@@ -71,11 +71,11 @@ testRuleTable(rolloutRule, {
       ),
       downFor('c', 30_000),
     ),
-    says: waits('WaitingForVoters'),
+    expected: waits('WaitingForVoters'),
   },
   'no early restart while the rollout is paused': {
     given: observed(withC(), downFor('c', 30_000), withSpec({ rollout: { paused: true } })),
-    says: waits('RolloutPaused'),
+    expected: waits('RolloutPaused'),
     names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
   },
 });

@@ -41,40 +41,40 @@ const frozen = waits('WaitingForBudget');
 testRuleTable(rolloutRule, {
   'the first member with the new image must be Ready': {
     given: observed(members(old('a'), now('b', notReady), old('c')), patch),
-    says: waits('RollingOut'),
+    expected: waits('RollingOut'),
     names: ['shop-bbbbb'],
     mentions: ['1 of 3'],
   },
   'after that, the answer of etcd is enough': {
     given: observed(members(old('a'), now('b', notReady), now('c')), patch),
-    says: restarts,
+    expected: restarts,
     mentions: ['3.6.16'],
   },
   'the member keeps its Pod, so its node can be cordoned': {
     given: observed(members(old('a'), now('b'), now('c')), patch, nodeIs('a', { cordoned: true })),
-    says: restarts,
+    expected: restarts,
   },
   'Ready from before the restart does not count': {
     given: observed(members(old('a'), now('b', notReady), now('c', pod({ staleProbes: true }))), patch),
-    says: waits('RollingOut'),
+    expected: waits('RollingOut'),
     names: ['shop-bbbbb'],
     mentions: ['2 of 3'],
   },
   'no restart while two members are not Ready': {
     given: observed(members(old('a'), now('b', notReady), now('c', notReady)), patch),
-    says: waits('RollingOut'),
+    expected: waits('RollingOut'),
     names: ['shop-bbbbb', 'shop-ccccc'],
     mentions: ['2 of 3'],
   },
   'a member with the old spec must be Ready': {
     given: observed(members(old('a', notReady), now('b'), now('c')), patch),
-    says: waits('RollingOut'),
+    expected: waits('RollingOut'),
     names: ['shop-aaaaa'],
     mentions: ['2 of 3'],
   },
   'a member must answer': {
     given: observed(members(old('a'), now('b', notReady, unreachable()), now('c')), patch),
-    says: waits('RollingOut'),
+    expected: waits('RollingOut'),
     names: ['shop-bbbbb'],
     mentions: ['2 of 3', 'no answer within 3 s'],
   },
@@ -91,27 +91,27 @@ testRuleTable(rolloutRule, {
       ),
       patch,
     ),
-    says: waits('RollingOut'),
+    expected: waits('RollingOut'),
     names: ['shop-bbbbb'],
   },
   'a member must serve clients': {
     given: observed(members(old('a'), now('b', notReady, pod({ inQuorum: false })), now('c')), patch),
-    says: waits('RollingOut'),
+    expected: waits('RollingOut'),
     names: ['shop-bbbbb'],
   },
   'the old process of a member must end': {
     given: observed(members(old('a'), now('b', notReady, pod({ changing: true })), now('c')), patch),
-    says: waits('RollingOut'),
+    expected: waits('RollingOut'),
     printed: true,
   },
   'a Pod that is being deleted must end': {
     given: observed(members(old('a'), now('b', notReady, pod({ deleting: true })), now('c')), patch),
-    says: waits('RollingOut'),
+    expected: waits('RollingOut'),
     names: ['shop-bbbbb'],
   },
   'the budget can be used up by the member that is not Ready': {
     given: observed(members(old('a'), now('b', notReady), now('c')), patch, budget({})),
-    says: restarts,
+    expected: restarts,
   },
   'no restart while another Pod is being evicted': {
     given: observed(
@@ -119,11 +119,11 @@ testRuleTable(rolloutRule, {
       patch,
       budget({ disruptedPods: { 'shop-ccccc': '2026-01-01T00:00:00Z' } }),
     ),
-    says: frozen,
+    expected: frozen,
     names: ['shop-aaaaa'],
   },
   'no restart while the budget counts fewer Pods than are Ready': {
     given: observed(members(old('a'), now('b', notReady), now('c')), patch, budget({ currentHealthy: 1 })),
-    says: frozen,
+    expected: frozen,
   },
 });

@@ -35,17 +35,17 @@ const cordoned = { cordoned: true };
 testRuleTable(rolloutRule, {
   'a member on a cordoned node is last': {
     given: observed(members(outdated('a'), outdated('b'), outdated('c')), nodeIs('b', cordoned)),
-    says: restarts('shop-ccccc'),
+    expected: restarts('shop-ccccc'),
   },
   'a member on a cordoned node does not restart: its new Pod finds no node': {
     given: observed(members(upToDate('c'), outdated('a'), upToDate('b')), nodeIs('a', cordoned)),
-    says: waits('WaitingForNode'),
+    expected: waits('WaitingForNode'),
     names: ['shop-aaaaa'],
     commands: ['kubectl uncordon node-a'],
   },
   'the first member with the new spec answers at the port of the probes, so the next one restarts': {
     given: observed(members(outdated('b'), upToDate('a', notReady), outdated('c')), budget()),
-    says: { ...restarts('shop-bbbbb'), steps: ['DryRunPod shop-bbbbb', 'CountDisruption shop-bbbbb'] },
+    expected: { ...restarts('shop-bbbbb'), steps: ['DryRunPod shop-bbbbb', 'CountDisruption shop-bbbbb'] },
     mentions: ['2 of 3'],
   },
   'without an answer there, its probes must succeed': {
@@ -53,7 +53,7 @@ testRuleTable(rolloutRule, {
       members(outdated('b'), upToDate('a', notReady, running({ raftAppliedIndex: 1000 })), outdated('c')),
       budget(),
     ),
-    says: waitsForFirst,
+    expected: waitsForFirst,
     names: ['shop-aaaaa'],
     mentions: ['1 of 3'],
   },
@@ -62,7 +62,7 @@ testRuleTable(rolloutRule, {
       members(outdated('b'), upToDate('a', notReady, pod({ needsProbes: true })), outdated('c')),
       budget(),
     ),
-    says: waitsForFirst,
+    expected: waitsForFirst,
   },
   'one of two members restarts only while the other one is Ready': {
     given: observed(
@@ -70,63 +70,63 @@ testRuleTable(rolloutRule, {
       withSpec({ size: 2 }),
       budget({ currentHealthy: 1 }),
     ),
-    says: waits('RollingOut'),
+    expected: waits('RollingOut'),
     mentions: ['1 of 2'],
   },
   'the operator does not wait until the kubelet reports Ready': {
     given: observed(members(upToDate('a', probed), outdated('b'), outdated('c')), budget()),
-    says: { ...restarts('shop-bbbbb'), steps: ['DryRunPod shop-bbbbb', 'CountDisruption shop-bbbbb'] },
+    expected: { ...restarts('shop-bbbbb'), steps: ['DryRunPod shop-bbbbb', 'CountDisruption shop-bbbbb'] },
   },
   'no restart while clients reach no other member': {
     given: observed(
       members(upToDate('a', notReady), outdated('b'), upToDate('c', probed)),
       budget({ currentHealthy: 1 }),
     ),
-    says: frozen,
+    expected: frozen,
     names: ['shop-bbbbb'],
   },
   'after that, the operator first counts the disruption': {
     given: observed(last, budget()),
-    says: third('CountDisruption shop-bbbbb'),
+    expected: third('CountDisruption shop-bbbbb'),
     mentions: ['3 of 3'],
   },
   'a counted Pod is deleted': {
     given: observed(last, budget(disrupted('shop-bbbbb'))),
-    says: third('DeletePod shop-bbbbb'),
+    expected: third('DeletePod shop-bbbbb'),
   },
   'a counted Pod is deleted also if the others are Ready meanwhile': {
     given: observed(
       members(outdated('b'), upToDate('a'), upToDate('c')),
       budget({ ...disrupted('shop-bbbbb'), currentHealthy: 2 }),
     ),
-    says: third('DeletePod shop-bbbbb'),
+    expected: third('DeletePod shop-bbbbb'),
   },
   'a counted Pod goes first, also if the order of the members has changed since': {
     given: observed(members(upToDate('a', probed), outdated('b'), outdated('c')), budget(disrupted('shop-ccccc'))),
-    says: { ...restarts('shop-ccccc'), steps: ['DryRunPod shop-ccccc', 'DeletePod shop-ccccc'] },
+    expected: { ...restarts('shop-ccccc'), steps: ['DryRunPod shop-ccccc', 'DeletePod shop-ccccc'] },
   },
   'a counted Pod stays while another member is not well': {
     given: observed(
       members(outdated('b'), upToDate('a', notReady, pod({ deleting: true })), upToDate('c')),
       budget(disrupted('shop-bbbbb')),
     ),
-    says: waits('RollingOut'),
+    expected: waits('RollingOut'),
     mentions: ['2 of 3'],
   },
   'no restart while another Pod is being evicted': {
     given: observed(last, budget(disrupted('shop-ccccc'))),
-    says: frozen,
+    expected: frozen,
   },
   'no restart while another Pod is counted, too': {
     given: observed(last, budget(disrupted('shop-bbbbb', 'shop-ccccc'))),
-    says: frozen,
+    expected: frozen,
   },
   'no restart while the budget counts fewer Pods than are Ready': {
     given: observed(last, budget({ currentHealthy: 1 })),
-    says: frozen,
+    expected: frozen,
   },
   'an eviction if the budget allows one': {
     given: observed(last, budget({ disruptionsAllowed: 1 })),
-    says: third('EvictPod shop-bbbbb'),
+    expected: third('EvictPod shop-bbbbb'),
   },
 });

@@ -41,46 +41,46 @@ const resizes = (name: string) =>
   }) as const;
 
 testRuleTable(rolloutRule, {
-  'a follower is first': { given: observed(lower, withB()), says: resizes('shop-bbbbb') },
-  'a higher limit needs no window': { given: observed(higher, closedUntil2, withB()), says: resizes('shop-bbbbb') },
+  'a follower is first': { given: observed(lower, withB()), expected: resizes('shop-bbbbb') },
+  'a higher limit needs no window': { given: observed(higher, closedUntil2, withB()), expected: resizes('shop-bbbbb') },
   'a lower limit waits for a window': {
     given: observed(lower, closedUntil2, withB()),
-    says: waits('WaitingForWindow'),
+    expected: waits('WaitingForWindow'),
     mentions: ['resources.limits.memory'],
   },
   'a higher limit reaches the others while a member is down': {
     given: observed(higher, withB(down())),
-    says: resizes('shop-ccccc'),
+    expected: resizes('shop-ccccc'),
   },
   'but not if that member has the new spec': {
     given: observed(higher, withB(has('2Gi'), down())),
-    says: waits('RollingOut'),
+    expected: waits('RollingOut'),
   },
   'a lower limit waits while a member is down': {
     given: observed(lower, withB(down())),
-    says: waits('WaitingForVoters'),
+    expected: waits('WaitingForVoters'),
   },
   'a lower limit waits until the others are connected': {
     given: observed(
       lower,
       members(old('a'), upToDate('b', lowered(90), connectedTo('a')), upToDate('c', lowered(90), connectedTo('a'))),
     ),
-    says: waits('WaitingForConnections'),
+    expected: waits('WaitingForConnections'),
   },
   'the next member waits 30 s': {
     given: observed(lower, withB(lowered(10))),
-    says: waits('WaitingForResize'),
+    expected: waits('WaitingForResize'),
     waitsMs: 20_000,
   },
   'also after a restart of the first one': {
     given: observed(lower, withB(lowered(60, { startedAt: moment - 5_000 }))),
-    says: waits('WaitingForResize'),
+    expected: waits('WaitingForResize'),
     waitsMs: 25_000,
   },
-  'and then follows': { given: observed(lower, withB(lowered(30))), says: resizes('shop-ccccc') },
+  'and then follows': { given: observed(lower, withB(lowered(30))), expected: resizes('shop-ccccc') },
   'the leader hands over first': {
     given: observed(lower, members(old('a'), upToDate('b', lowered(90)), upToDate('c', lowered(30)))),
-    says: { kind: 'act', reason: 'MovingLeader', steps: ['MoveLeader shop-bbbbb'] },
+    expected: { kind: 'act', reason: 'MovingLeader', steps: ['MoveLeader shop-bbbbb'] },
   },
   'after the kernel has killed a resized member, the others restart': {
     given: observed(
@@ -90,25 +90,25 @@ testRuleTable(rolloutRule, {
         pod({ containerID: 'next', container: { state: 'running', message: '', end: { code: 137 } } }),
       ),
     ),
-    says: restarts('shop-ccccc'),
+    expected: restarts('shop-ccccc'),
     names: ['shop-bbbbb', 'shop-ccccc'],
   },
   'a member restarts if its heap could not double under the lower limit': {
     given: observed(lower, withB(neededBefore(257))),
-    says: restarts('shop-bbbbb'),
+    expected: restarts('shop-bbbbb'),
     mentions: ['257Mi'],
   },
   'with a smaller heap, it is resized': {
     given: observed(lower, withB(neededBefore(256))),
-    says: resizes('shop-bbbbb'),
+    expected: resizes('shop-bbbbb'),
   },
   'a member that needs a restart goes before the next lower limit': {
     given: observed(lower, members(old('a'), old('b'), old('c', has('1Gi', { restartsOnResize: true })))),
-    says: restarts('shop-ccccc'),
+    expected: restarts('shop-ccccc'),
     mentions: ['resizePolicy'],
   },
   'a member that restarts for another change is not resized first': {
     given: observed(higher, withSpec({ etcd: { ...exampleSpec().etcd, snapshotCount: 20_000 } }), withB()),
-    says: restarts('shop-bbbbb'),
+    expected: restarts('shop-bbbbb'),
   },
 });

@@ -43,26 +43,26 @@ const inMemory = (short: string, ...modifiers: readonly MemberModifier[]) =>
 testRuleTable(rolloutRule, {
   'no restart outside maintenance windows': {
     given: observed(closedUntil2, allOutdated),
-    says: waits('WaitingForWindow'),
+    expected: waits('WaitingForWindow'),
     names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
     mentions: ['2026-01-01T02:00:00Z'],
     waitsMs: 7_200_000,
   },
   'the rollout stops between two members when the window closes': {
     given: observed(closedUntil2, members(outdated('a'), upToDate('b'), outdated('c'))),
-    says: waits('WaitingForWindow'),
+    expected: waits('WaitingForWindow'),
     names: ['shop-aaaaa', 'shop-ccccc'],
     mentions: ['2026-01-01T02:00:00Z'],
     waitsMs: 7_200_000,
   },
   'waits for the last restarted member, not for the window': {
     given: observed(closedUntil2, members(outdated('a'), upToDate('b', unreachable()), outdated('c'))),
-    says: waits('RollingOut'),
+    expected: waits('RollingOut'),
     names: ['shop-bbbbb'],
   },
   'members restart while a window is open': {
     given: observed(withWindow('0 0 * * *'), allOutdated),
-    says: restarts('shop-bbbbb'),
+    expected: restarts('shop-bbbbb'),
   },
   'a member that does not work restarts at once': {
     given: observed(
@@ -74,11 +74,11 @@ testRuleTable(rolloutRule, {
       ),
       timerRunningFor('unwell c1', 30_000),
     ),
-    says: { kind: 'act', reason: 'RestartingMember', steps: ['DeletePod shop-ccccc'] },
+    expected: { kind: 'act', reason: 'RestartingMember', steps: ['DeletePod shop-ccccc'] },
   },
   'a window that never opens': {
     given: observed(withWindow('0 0 30 2 *'), allOutdated),
-    says: waits('WaitingForWindow'),
+    expected: waits('WaitingForWindow'),
     printed: true,
   },
   'an unfinished downgrade stops new members until the window opens': {
@@ -86,13 +86,13 @@ testRuleTable(rolloutRule, {
       closedUntil2,
       members(outdated('a', running({ downgradeTo: '3.5', activePeers: ['b1', 'c1'] })), outdated('b'), outdated('c')),
     ),
-    says: waits('WaitingForWindow'),
+    expected: waits('WaitingForWindow'),
     waitsMs: 7_200_000,
     printed: true,
   },
   'the only voter waits for a window': {
     given: observed(withSpec({ size: 1 }), closedUntil2, members(member('a', voter(), outdatedPod))),
-    says: waits('WaitingForWindow'),
+    expected: waits('WaitingForWindow'),
     names: ['shop-aaaaa'],
     mentions: ['2026-01-01T02:00:00Z'],
     waitsMs: 7_200_000,
@@ -115,7 +115,7 @@ testRuleTable(rolloutRule, {
         member('d', noClaim(), awaitingTicket()),
       ),
     ),
-    says: waits('WaitingToRestart'),
+    expected: waits('WaitingToRestart'),
     names: ['shop-aaaaa', 'shop-bbbbb'],
   },
 });

@@ -41,7 +41,7 @@ testRuleTable(scaleRule, {
   },
   'all new members are created at once': {
     given: observed(withSpec({ size: 5 })),
-    says: { kind: 'act', reason: 'CreatingMembers', steps: creationOf('v', 'w') },
+    expected: { kind: 'act', reason: 'CreatingMembers', steps: creationOf('v', 'w') },
   },
   'an interrupted creation continues with the planned names': {
     given: observed(
@@ -50,7 +50,7 @@ testRuleTable(scaleRule, {
         step: { kind: 'CreateClaim', target: `${nameOf('d')},${nameOf('e')}`, sinceTime: '2026-01-01T00:00:00Z' },
       }),
     ),
-    says: { kind: 'act', reason: 'CreatingMembers', steps: creationOf('d', 'e') },
+    expected: { kind: 'act', reason: 'CreatingMembers', steps: creationOf('d', 'e') },
   },
   'a planned member that exists is not created again': {
     given: observed(
@@ -60,14 +60,14 @@ testRuleTable(scaleRule, {
         step: { kind: 'CreateClaim', target: `${nameOf('d')},${nameOf('e')}`, sinceTime: '2026-01-01T00:00:00Z' },
       }),
     ),
-    says: { kind: 'act', reason: 'CreatingMembers', steps: creationOf('e') },
+    expected: { kind: 'act', reason: 'CreatingMembers', steps: creationOf('e') },
   },
   'a new member that is not ready does not join etcd': {
     given: observed(
       withSpec({ size: 5 }),
       members(...three, member('d', pending('ErrImagePull: manifest unknown')), member('e')),
     ),
-    says: { kind: 'wait', reason: 'WaitingForMembers', holds: [] },
+    expected: { kind: 'wait', reason: 'WaitingForMembers', holds: [] },
     names: ['shop-ddddd', 'shop-eeeee'],
   },
   'a ready member joins while another one is not ready': {
@@ -75,7 +75,7 @@ testRuleTable(scaleRule, {
       withSpec({ size: 5 }),
       members(...three, member('d', pending('ErrImagePull')), member('e', awaitingTicket())),
     ),
-    says: { kind: 'act', reason: 'AddingLearner', steps: ['AddLearner shop-eeeee'] },
+    expected: { kind: 'act', reason: 'AddingLearner', steps: ['AddLearner shop-eeeee'] },
   },
   'no member joins while there is a learner': {
     given: observed(withSpec({ size: 5 }), members(...three, member('d', learner()), member('e', awaitingTicket()))),
@@ -91,12 +91,12 @@ testRuleTable(scaleRule, {
         member('e', awaitingTicket()),
       ),
     ),
-    says: { kind: 'wait', reason: 'WaitingForVoters', holds: [] },
+    expected: { kind: 'wait', reason: 'WaitingForVoters', holds: [] },
     names: ['shop-ccccc', 'shop-ddddd'],
   },
   'a new member beyond the wanted size is deleted': {
     given: observed(members(...three, member('d', awaitingTicket()))),
-    says: {
+    expected: {
       kind: 'act',
       reason: 'RemovingSpareMembers',
       steps: ['DeletePod shop-ddddd', 'DeleteService shop-ddddd', 'DeleteClaim shop-ddddd'],
@@ -108,7 +108,7 @@ testRuleTable(scaleRule, {
       withSpec({ size: 5 }),
       members(...three, member('d', voter()), member('e', awaitingTicket()), member('f', pending('no node'))),
     ),
-    says: {
+    expected: {
       kind: 'act',
       reason: 'RemovingSpareMembers',
       steps: ['DeletePod shop-fffff', 'DeleteService shop-fffff', 'DeleteClaim shop-fffff'],
@@ -118,7 +118,7 @@ testRuleTable(scaleRule, {
     given: observed(
       members(member('a', voter()), member('b', voter()), member('c', learner()), member('d', awaitingTicket())),
     ),
-    says: {
+    expected: {
       kind: 'act',
       reason: 'RemovingSpareMembers',
       steps: ['DeletePod shop-ddddd', 'DeleteService shop-ddddd', 'DeleteClaim shop-ddddd'],
@@ -131,7 +131,7 @@ testRuleTable(scaleRule, {
       nodeIs('d', { ready: false }),
       timerRunningFor(`stranded ${nameOf('d')}`, 30_000),
     ),
-    says: {
+    expected: {
       kind: 'act',
       reason: 'RemovingSpareMembers',
       steps: ['DeletePod shop-ddddd', 'DeleteService shop-ddddd', 'DeleteClaim shop-ddddd'],
@@ -145,24 +145,24 @@ testRuleTable(scaleRule, {
       nodeIs('d', { ready: false }),
       timerRunningFor(`stranded ${nameOf('d')}`, 29_999),
     ),
-    says: { kind: 'wait', reason: 'WaitingForMembers', holds: [] },
+    expected: { kind: 'wait', reason: 'WaitingForMembers', holds: [] },
   },
   'a lost voter gets a replacement': {
     given: observed(members(...two, lostVoter('c'))),
-    says: { kind: 'act', reason: 'CreatingMembers', steps: creationOf('v') },
+    expected: { kind: 'act', reason: 'CreatingMembers', steps: creationOf('v') },
     names: ['shop-ccccc', 'shop-vvvvv'],
   },
   'a voter whose PVC is being deleted gets a replacement while it serves': {
     given: observed(members(...two, member('c', voter(), claim({ deleting: true })))),
-    says: { kind: 'act', reason: 'CreatingMembers', steps: creationOf('v') },
+    expected: { kind: 'act', reason: 'CreatingMembers', steps: creationOf('v') },
   },
   'the replacement joins as a learner beside it': {
     given: observed(members(...two, member('c', voter(), claim({ deleting: true })), member('d', awaitingTicket()))),
-    says: { kind: 'act', reason: 'AddingLearner', steps: ['AddLearner shop-ddddd'] },
+    expected: { kind: 'act', reason: 'AddingLearner', steps: ['AddLearner shop-ddddd'] },
   },
   'names of an earlier cluster are not used again': {
     given: observed(withSpec({ size: 5 }), (o) => ({ ...o, retained: [claimOfEarlierCluster(nameOf('v'))] })),
-    says: { kind: 'act', reason: 'CreatingMembers', steps: creationOf('w', 'x') },
+    expected: { kind: 'act', reason: 'CreatingMembers', steps: creationOf('w', 'x') },
   },
   'with one of five voters down, a recent etcd accepts a learner': {
     given: observed(
@@ -175,7 +175,7 @@ testRuleTable(scaleRule, {
         member('g', awaitingTicket()),
       ),
     ),
-    says: { kind: 'act', reason: 'AddingLearner', steps: ['AddLearner shop-fffff'] },
+    expected: { kind: 'act', reason: 'AddingLearner', steps: ['AddLearner shop-fffff'] },
   },
   'with one of five voters down, an old etcd accepts no learner': {
     given: observed(
@@ -188,7 +188,7 @@ testRuleTable(scaleRule, {
         member('g', awaitingTicket()),
       ),
     ),
-    says: { kind: 'wait', reason: 'WaitingForVoters', holds: [] },
+    expected: { kind: 'wait', reason: 'WaitingForVoters', holds: [] },
     names: ['shop-eeeee', 'shop-fffff'],
   },
   'an invalid spec does not change the size': {
@@ -196,14 +196,18 @@ testRuleTable(scaleRule, {
   },
   'with an invalid spec lost members are still replaced': {
     given: observed(withSpec({ size: 4 }), withStatus({ wantedSize: 3 }), members(...two, lostVoter('c'))),
-    says: { kind: 'act', reason: 'CreatingMembers', steps: creationOf('v') },
+    expected: { kind: 'act', reason: 'CreatingMembers', steps: creationOf('v') },
   },
   'a new member whose PVC is being deleted is deleted': {
     given: observed(
       withSpec({ size: 5 }),
       members(...three, member('d', awaitingTicket(), claim({ deleting: true })), member('e', awaitingTicket())),
     ),
-    says: { kind: 'act', reason: 'RemovingSpareMembers', steps: ['DeletePod shop-ddddd', 'DeleteService shop-ddddd'] },
+    expected: {
+      kind: 'act',
+      reason: 'RemovingSpareMembers',
+      steps: ['DeletePod shop-ddddd', 'DeleteService shop-ddddd'],
+    },
   },
   'when its Pod is being deleted too, another member is created': {
     given: observed(
@@ -214,14 +218,14 @@ testRuleTable(scaleRule, {
         member('e', awaitingTicket()),
       ),
     ),
-    says: { kind: 'act', reason: 'CreatingMembers', steps: creationOf('v') },
+    expected: { kind: 'act', reason: 'CreatingMembers', steps: creationOf('v') },
   },
   'a member that was removed by hand does not join again': {
     given: observed(
       withSpec({ size: 5 }),
       members(...three, member('d', latched(), awaitingTicket()), member('e', awaitingTicket())),
     ),
-    says: { kind: 'act', reason: 'CreatingMembers', steps: creationOf('v') },
+    expected: { kind: 'act', reason: 'CreatingMembers', steps: creationOf('v') },
   },
   'without a membership list nothing is scaled': {
     given: observed(withSpec({ size: 5 }), withoutQuorum),

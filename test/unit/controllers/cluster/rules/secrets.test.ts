@@ -17,7 +17,7 @@ testRuleTable(secretsRule, {
   'all is well': { given: observed(withSpec({ tls }), certificates('a CA')) },
   'a Secret of others is wrong': {
     given: observed(withSpec({ tls }), certificates('a CA', problem)),
-    says: { kind: 'stalled', reason: 'WrongSecret', holds: [] },
+    expected: { kind: 'stalled', reason: 'WrongSecret', holds: [] },
   },
   'the rule `certificates` says it while there is no certificate': {
     given: observed(withSpec({ tls }), certificates('', problem)),

@@ -38,29 +38,29 @@ testRuleTable(clusterServicesRule, {
   },
   'both Services are created, first the peers Service, which members need': {
     given: observed(beforeBootstrap),
-    says: both,
+    expected: both,
   },
   'a changed Service is set right': {
     given: observed((o) => ({
       ...o,
       services: o.services.map((s) => ({ ...s, metadata: { ...s.metadata, uid: 'u', labels: {} } })),
     })),
-    says: both,
+    expected: both,
   },
   'the client Service is as in the spec': {
     given: observed(withSpec({ service: loadBalancer }), liveServices(loadBalancer)),
   },
   'the client Service follows the spec': {
     given: observed(withSpec({ service: loadBalancer }), liveServices(plain)),
-    says: client,
+    expected: client,
   },
   'both Services get the labels of all objects': {
     given: observed(withSpec({ inheritedMetadata: { labels: { team: 'a' } } }), liveServices(plain)),
-    says: both,
+    expected: both,
   },
   'a label that the spec no longer has is removed': {
     given: observed(liveServices({ ...plain, labels: { team: 'a' } })),
-    says: client,
+    expected: client,
   },
   'annotations of other tools stay': {
     given: observed(

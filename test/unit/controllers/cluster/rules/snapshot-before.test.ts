@@ -31,24 +31,28 @@ const upgrade = [allAt('3.6.15'), wantsVersion('3.6.16')] as const;
 testRuleTable(rolloutRule, {
   'with a destination, a snapshot is the first step': {
     given: observed(...upgrade, toVolume),
-    says: creates('shop-before-62234'),
+    expected: creates('shop-before-62234'),
     mentions: ['3.6.15', '3.6.16'],
   },
-  'without a destination, there is no snapshot': { given: observed(...upgrade), says: restarts, mentions: ['3.6.16'] },
+  'without a destination, there is no snapshot': {
+    given: observed(...upgrade),
+    expected: restarts,
+    mentions: ['3.6.16'],
+  },
   'without a destination, but the spec asks for a snapshot': {
     given: observed(...upgrade, asks('Always')),
-    says: creates('shop-before-62234'),
+    expected: creates('shop-before-62234'),
   },
-  'the spec asks for no snapshot': { given: observed(...upgrade, toVolume, asks('Never')), says: restarts },
+  'the spec asks for no snapshot': { given: observed(...upgrade, toVolume, asks('Never')), expected: restarts },
   'other changes of the spec need no snapshot': { given: observed(allAt('3.6.16'), wantsVersion('3.6.16'), toVolume) },
   'the operator stopped before it created the snapshot': {
     given: observed(...upgrade, toVolume, noted),
-    says: creates(name),
+    expected: creates(name),
     mentions: ['3.6.15', '3.6.16'],
   },
   'the snapshot is not complete': {
     given: observed(...upgrade, toVolume, taken()),
-    says: { kind: 'wait', reason: 'WaitingForBackup', holds: [] },
+    expected: { kind: 'wait', reason: 'WaitingForBackup', holds: [] },
     printed: true,
   },
   'the store is down': {
@@ -57,33 +61,33 @@ testRuleTable(rolloutRule, {
       toVolume,
       taken({ trouble: { words: 'The store does not answer: connect ECONNREFUSED', needsPerson: false } }),
     ),
-    says: { kind: 'wait', reason: 'WaitingForBackup', holds: [] },
+    expected: { kind: 'wait', reason: 'WaitingForBackup', holds: [] },
     printed: true,
   },
   'the store refuses the snapshot': {
     given: observed(...upgrade, toVolume, taken({ trouble: { words: 'Access denied.', needsPerson: true } })),
-    says: { kind: 'stalled', reason: 'BackupFailed', holds: [] },
+    expected: { kind: 'stalled', reason: 'BackupFailed', holds: [] },
     mentions: ['3.6.15', '3.6.16'],
   },
   'the store is down, and the spec asks for no snapshot any more': {
     given: observed(...upgrade, toVolume, taken(), asks('Never')),
-    says: restarts,
+    expected: restarts,
   },
   'the store is down, and the change is taken back': {
     given: observed(allAt('3.6.15'), wantsVersion('3.6.15'), toVolume, taken()),
   },
   'the snapshot is complete': {
     given: observed(...upgrade, toVolume, taken({ state: 'complete', completedAt: now - dayMs })),
-    says: restarts,
+    expected: restarts,
   },
   'the snapshot is older than a day': {
     given: observed(...upgrade, toVolume, taken({ state: 'complete', completedAt: now - dayMs - 1 })),
-    says: creates('shop-before-52a2c'),
+    expected: creates('shop-before-52a2c'),
     mentions: ['3.6.15', '3.6.16'],
   },
   'the snapshot has failed for good, or was deleted': {
     given: observed(...upgrade, toVolume, taken({ state: 'over' })),
-    says: creates('shop-before-52a2c'),
+    expected: creates('shop-before-52a2c'),
   },
   'a member has changed: the others never wait for a store': {
     given: observed(
@@ -91,12 +95,12 @@ testRuleTable(rolloutRule, {
       wantsVersion('3.6.16'),
       toVolume,
     ),
-    says: { ...restarts, steps: ['Latch shop-ccccc', 'ChangeImage shop-ccccc'] },
+    expected: { ...restarts, steps: ['Latch shop-ccccc', 'ChangeImage shop-ccccc'] },
     mentions: ['3.6.16'],
   },
   'before a downgrade is enabled': {
     given: observed(allAt('3.7.3'), wantsVersion('3.6.16'), toVolume),
-    says: creates('shop-before-62234'),
+    expected: creates('shop-before-62234'),
     mentions: ['3.7.3'],
   },
   'a downgrade is enabled, and no member has changed': {
@@ -105,7 +109,7 @@ testRuleTable(rolloutRule, {
       wantsVersion('3.6.16'),
       toVolume,
     ),
-    says: restarts,
+    expected: restarts,
   },
   'a member does not work, and perhaps the new version repairs it': {
     given: observed(
@@ -118,6 +122,6 @@ testRuleTable(rolloutRule, {
       timerRunningFor('unwell c1', 30_000),
       toVolume,
     ),
-    says: creates('shop-before-62234'),
+    expected: creates('shop-before-62234'),
   },
 });

@@ -49,7 +49,7 @@ testRuleTable(spaceRule, {
   },
   'the first follower deletes old values, defragments, and the PVC gets a note': {
     given: observed(three(full(), full(), full()), withWithdrawn('b')),
-    says: {
+    expected: {
       kind: 'act',
       reason: 'FreeingSpace',
       steps: ['Compact shop-bbbbb', 'Defragment shop-bbbbb', 'Latch shop-bbbbb'],
@@ -57,7 +57,7 @@ testRuleTable(spaceRule, {
   },
   'the next follower follows': {
     given: observed(three(full(), roomy(), full()), withWithdrawn('c')),
-    says: {
+    expected: {
       kind: 'act',
       reason: 'FreeingSpace',
       steps: ['Compact shop-ccccc', 'Defragment shop-ccccc', 'Latch shop-ccccc'],
@@ -65,19 +65,19 @@ testRuleTable(spaceRule, {
   },
   'the leader first gives leadership away': {
     given: observed(three(full(), roomy(), roomy())),
-    says: { kind: 'act', reason: 'MovingLeader', steps: ['MoveLeader shop-bbbbb'] },
+    expected: { kind: 'act', reason: 'MovingLeader', steps: ['MoveLeader shop-bbbbb'] },
   },
   'a leader that keeps leadership is never defragmented': {
     given: {
       ...observed(three(full(), roomy(), roomy())),
       earlier: { now: 0, numbersAt: 0, learners: {}, since: {}, moved: { from: 'a1', times: 3 } },
     },
-    says: { kind: 'wait', reason: 'FreeingSpace', holds: [] },
+    expected: { kind: 'wait', reason: 'FreeingSpace', holds: [] },
     printed: true,
   },
   'an only member is defragmented while it leads': {
     given: observed(members(member('a', voter(), full()))),
-    says: {
+    expected: {
       kind: 'act',
       reason: 'FreeingSpace',
       steps: ['Compact shop-aaaaa', 'Defragment shop-aaaaa', 'Latch shop-aaaaa'],
@@ -85,7 +85,7 @@ testRuleTable(spaceRule, {
   },
   'the alarm of each member ends when all have room': {
     given: observed(three(filled(0.3, 0.3, { alarms: noSpaceAlarms('a1', 'b1', 'f00') }), roomy(), roomy())),
-    says: {
+    expected: {
       kind: 'act',
       reason: 'FreeingSpace',
       steps: ['Disarm alarm NOSPACE a1', 'Disarm alarm NOSPACE b1', 'Disarm alarm NOSPACE f00'],
@@ -93,33 +93,33 @@ testRuleTable(spaceRule, {
   },
   'the alarm stays while a member is silent that perhaps runs: its database is possibly full': {
     given: observed(three(roomy(), roomy(), unreachable())),
-    says: { kind: 'wait', reason: 'FreeingSpace', holds: [] },
+    expected: { kind: 'wait', reason: 'FreeingSpace', holds: [] },
     printed: true,
   },
   'a member that is down does not count': {
     given: observed(three(roomy(), roomy(), down())),
-    says: { kind: 'act', reason: 'FreeingSpace', steps: ['Disarm alarm NOSPACE b1'] },
+    expected: { kind: 'act', reason: 'FreeingSpace', steps: ['Disarm alarm NOSPACE b1'] },
   },
   'no member is defragmented while another one is silent that perhaps runs': {
     given: observed(three(full(), full(), unreachable())),
-    says: { kind: 'wait', reason: 'FreeingSpace', holds: [] },
+    expected: { kind: 'wait', reason: 'FreeingSpace', holds: [] },
     names: ['shop-bbbbb', 'shop-ccccc'],
   },
   'no member is defragmented while a learner joins': {
     given: observed(
       members(member('a', voter(), full()), member('b', voter(), full()), member('d', learner(), running({ alarms }))),
     ),
-    says: { kind: 'wait', reason: 'FreeingSpace', holds: [] },
+    expected: { kind: 'wait', reason: 'FreeingSpace', holds: [] },
     printed: true,
   },
   'no member is defragmented during an election': {
     given: observed(three(full({ leader: 'unknown' }), full({ leader: 'unknown' }), full({ leader: 'unknown' }))),
-    says: { kind: 'wait', reason: 'FreeingSpace', holds: [] },
+    expected: { kind: 'wait', reason: 'FreeingSpace', holds: [] },
     printed: true,
   },
   'without free space in the file, old values are deleted first': {
     given: observed(three(crowded(), crowded(), crowded())),
-    says: {
+    expected: {
       kind: 'act',
       reason: 'FreeingSpace',
       steps: ['Compact shop-aaaaa', 'Compact shop-bbbbb', 'Compact shop-ccccc'],
@@ -127,7 +127,7 @@ testRuleTable(spaceRule, {
   },
   'a member that counts freed pages late is defragmented': {
     given: observed(three(full(), crowded(compacted), full()), withWithdrawn('b')),
-    says: {
+    expected: {
       kind: 'act',
       reason: 'FreeingSpace',
       steps: ['Compact shop-bbbbb', 'Defragment shop-bbbbb', 'Latch shop-bbbbb'],
@@ -135,17 +135,17 @@ testRuleTable(spaceRule, {
   },
   'live keys fill the quota: the status names the size that is needed': {
     given: observed(three(crowded(compacted), crowded(compacted), crowded(compacted))),
-    says: { kind: 'stalled', reason: 'NoSpace', holds: [] },
+    expected: { kind: 'stalled', reason: 'NoSpace', holds: [] },
     mentions: ['3.8Gi', '4Gi', 'spec.storage.size', '14Gi'],
   },
   'with a quota in the spec, the status names a quota too': {
     given: observed(withFixedQuota, three(crowded(compacted), crowded(compacted), crowded(compacted))),
-    says: { kind: 'stalled', reason: 'NoSpace', holds: [] },
+    expected: { kind: 'stalled', reason: 'NoSpace', holds: [] },
     printed: true,
   },
   'a cluster that keeps its history for longer than ten minutes is asked': {
     given: observed(keeping('12h'), three(crowded(), crowded(), crowded())),
-    says: { kind: 'stalled', reason: 'NoSpace', holds: [] },
+    expected: { kind: 'stalled', reason: 'NoSpace', holds: [] },
     printed: true,
   },
   'an EtcdOperation gives the history up': {
@@ -154,7 +154,7 @@ testRuleTable(spaceRule, {
       three(crowded(), crowded(), crowded()),
       withOperation({ type: 'Defragment', compact: true }),
     ),
-    says: {
+    expected: {
       kind: 'act',
       reason: 'FreeingSpace',
       steps: ['Compact shop-aaaaa', 'Compact shop-bbbbb', 'Compact shop-ccccc'],
@@ -165,12 +165,12 @@ testRuleTable(spaceRule, {
       withSpec({ storage: { size: '24Gi' } }),
       three(crowded(compacted), crowded(compacted), filled(0.95, 0.95, { alarms, quota: 10 * gibi })),
     ),
-    says: { kind: 'wait', reason: 'FreeingSpace', holds: [] },
+    expected: { kind: 'wait', reason: 'FreeingSpace', holds: [] },
     printed: true,
   },
   'the policy is Never': {
     given: observed(withSpec({ maintenance: { defragment: { policy: 'Never' } } }), three(full(), full(), full())),
-    says: { kind: 'stalled', reason: 'NoSpace', holds: [] },
+    expected: { kind: 'stalled', reason: 'NoSpace', holds: [] },
     printed: true,
   },
 });

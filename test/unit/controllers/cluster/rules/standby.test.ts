@@ -11,8 +11,8 @@ const holding = { kind: 'wait', reason: 'Following', holds: rulesBlockedBy(['own
 
 testRuleTable(standbyRule, {
   'a cluster without standby': { given: observed() },
-  'a copy': { given: follows, says: holding, printed: true },
-  'until the members have taken over': { given: withStandby(follows, { phase: 'TakingOver' }), says: holding },
+  'a copy': { given: follows, expected: holding, printed: true },
+  'until the members have taken over': { given: withStandby(follows, { phase: 'TakingOver' }), expected: holding },
   'and no longer': { given: withStandby(follows, { phase: 'TakenOver' }) },
 });
 

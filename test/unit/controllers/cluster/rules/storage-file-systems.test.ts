@@ -32,7 +32,7 @@ const withNewPod = () => ({ ...waits, holds: [] });
 testRuleTable(storageRule, {
   'waits for the kubelet': {
     given: observed(withFixedQuota, wantsSize('16Gi'), expandable, waiting()),
-    says: waits,
+    expected: waits,
     names: ['shop-aaaaa'],
     mentions: ['16Gi'],
   },
@@ -44,7 +44,7 @@ testRuleTable(storageRule, {
       waiting(),
       timerRunningFor('file system shop-aaaaa', 180_000),
     ),
-    says: grows('shop-bbbbb'),
+    expected: grows('shop-bbbbb'),
     mentions: ['16Gi', '8Gi'],
   },
   'the same driver needs a new Pod for the next volume too': {
@@ -55,7 +55,7 @@ testRuleTable(storageRule, {
       waiting(pending),
       timerRunningFor('file system shop-aaaaa', 180_000),
     ),
-    says: grows('shop-ccccc'),
+    expected: grows('shop-ccccc'),
     mentions: ['16Gi', '8Gi'],
   },
   'waits for the kubelet on a volume of another StorageClass': {
@@ -66,18 +66,18 @@ testRuleTable(storageRule, {
       waiting(sized('8Gi', 'other'), pending),
       timerRunningFor('file system shop-aaaaa', 180_000),
     ),
-    says: waits,
+    expected: waits,
     names: ['shop-bbbbb'],
   },
   'a Pod that is replaced for its quota is replaced at once, and the next volume waits for that': {
     given: observed(wantsSize('16Gi'), expandable, members(onVolume('a', pending), onVolume('b'), onVolume('c'))),
-    says: withNewPod(),
+    expected: withNewPod(),
     names: ['shop-aaaaa'],
     mentions: ['16Gi'],
   },
   'the same for a restart that an EtcdOperation asks for': {
     given: observed(withFixedQuota, wantsSize('16Gi'), expandable, restartAsked(), waiting()),
-    says: withNewPod(),
+    expected: withNewPod(),
   },
   'the next volume does not wait for ever': {
     given: observed(
@@ -86,7 +86,7 @@ testRuleTable(storageRule, {
       members(onVolume('a', pending), onVolume('b'), onVolume('c')),
       timerRunningFor('file system shop-aaaaa', 180_000),
     ),
-    says: grows('shop-bbbbb'),
+    expected: grows('shop-bbbbb'),
   },
   'waits again for the kubelet after a new Pod': {
     given: observed(
@@ -95,7 +95,7 @@ testRuleTable(storageRule, {
       members(onVolume('a', pending, pod({ createdAt: 6_000 })), onVolume('b'), onVolume('c')),
       timerRunningFor('file system shop-aaaaa', 180_000),
     ),
-    says: waits,
+    expected: waits,
     names: ['shop-aaaaa'],
   },
 });

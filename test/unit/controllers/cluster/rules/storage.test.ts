@@ -37,7 +37,7 @@ testRuleTable(storageRule, {
   'volumes can be larger, for example if the driver rounds up': { given: observed(wantsSize('4Gi'), expandable, all) },
   'the volume of a follower grows first': {
     given: observed(wantsSize('16Gi'), expandable, all),
-    says: grows('shop-bbbbb'),
+    expected: grows('shop-bbbbb'),
     mentions: ['16Gi', '8Gi', '1 of 3'],
   },
   'the volume of the leader grows last': {
@@ -46,7 +46,7 @@ testRuleTable(storageRule, {
       expandable,
       members(onVolume('a'), onVolume('b', sized('16Gi')), onVolume('c', sized('16Gi'))),
     ),
-    says: grows('shop-aaaaa'),
+    expected: grows('shop-aaaaa'),
     mentions: ['16Gi', '8Gi', '3 of 3'],
   },
   'the next volume waits until the first has grown': {
@@ -55,13 +55,13 @@ testRuleTable(storageRule, {
       expandable,
       members(onVolume('a', expandingTo('16Gi')), onVolume('b'), onVolume('c')),
     ),
-    says: waits,
+    expected: waits,
     names: ['shop-aaaaa'],
     mentions: ['16Gi'],
   },
   'the next volume grows when the first has grown': {
     given: observed(wantsSize('16Gi'), expandable, members(onVolume('a', sized('16Gi')), onVolume('b'), onVolume('c'))),
-    says: grows('shop-bbbbb'),
+    expected: grows('shop-bbbbb'),
     mentions: ['2 of 3'],
   },
   'a volume that is larger than its request needs no request': {
@@ -70,7 +70,7 @@ testRuleTable(storageRule, {
       expandable,
       members(onVolume('a', claim({ capacity: 20 * 2 ** 30 })), onVolume('b', sized('16Gi')), onVolume('c')),
     ),
-    says: grows('shop-ccccc'),
+    expected: grows('shop-ccccc'),
     mentions: ['16Gi', '8Gi', '3 of 3'],
   },
   'the message has the error of the storage driver': {
@@ -79,7 +79,7 @@ testRuleTable(storageRule, {
       expandable,
       members(onVolume('a', expandingTo('16Gi', { error: 'the backend is busy' })), onVolume('b'), onVolume('c')),
     ),
-    says: waits,
+    expected: waits,
     printed: true,
   },
   'while a member is down, only its volume grows: perhaps it is full': {
@@ -88,7 +88,7 @@ testRuleTable(storageRule, {
       expandable,
       members(onVolume('a'), onVolume('b'), onVolume('c', down('no space left on device', 'DiskFull'))),
     ),
-    says: grows('shop-ccccc'),
+    expected: grows('shop-ccccc'),
     mentions: ['1 of 3'],
   },
   'no other volume grows while a member is down': {
@@ -97,7 +97,7 @@ testRuleTable(storageRule, {
       expandable,
       members(onVolume('a'), onVolume('b'), onVolume('c', sized('16Gi'), unreachable())),
     ),
-    says: { kind: 'wait', reason: 'WaitingForVoters', holds: ['rollout', 'faults'] },
+    expected: { kind: 'wait', reason: 'WaitingForVoters', holds: ['rollout', 'faults'] },
     names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
   },
   'volumes grow without quorum: perhaps they are full': {
@@ -107,7 +107,7 @@ testRuleTable(storageRule, {
       members(...['a', 'b', 'c'].map((short) => onVolume(short, down('no space left on device', 'DiskFull')))),
       withoutQuorum,
     ),
-    says: grows('shop-aaaaa'),
+    expected: grows('shop-aaaaa'),
     mentions: ['1 of 3'],
   },
   'the volume of a new member grows too': {
@@ -120,7 +120,7 @@ testRuleTable(storageRule, {
         member('d', sized('8Gi'), awaitingTicket()),
       ),
     ),
-    says: { kind: 'act', reason: 'GrowingVolume', steps: ['GrowClaim shop-ddddd'] },
+    expected: { kind: 'act', reason: 'GrowingVolume', steps: ['GrowClaim shop-ddddd'] },
     mentions: ['16Gi', '8Gi'],
   },
   'a PVC that is not bound yet needs no request': {
@@ -155,12 +155,12 @@ testRuleTable(storageRule, {
   },
   'with too many voters, only the volumes of voters that stay grow': {
     given: observed(withSpec({ size: 1 }), wantsSize('16Gi'), expandable, all),
-    says: { kind: 'act', reason: 'GrowingVolume', steps: ['GrowClaim shop-aaaaa'] },
+    expected: { kind: 'act', reason: 'GrowingVolume', steps: ['GrowClaim shop-aaaaa'] },
     mentions: ['1 of 1'],
   },
   'the operator tries to grow a volume if it cannot read the StorageClass': {
     given: observed(wantsSize('16Gi'), all),
-    says: grows('shop-bbbbb'),
+    expected: grows('shop-bbbbb'),
     mentions: ['1 of 3', 'spec.storage.updatePolicy'],
   },
   'the StorageClass does not allow growth': {
@@ -169,7 +169,7 @@ testRuleTable(storageRule, {
       classesAre({ standard: false }),
       members(onVolume('a'), onVolume('b', sized('16Gi')), onVolume('c', sized('16Gi'))),
     ),
-    says: fixed,
+    expected: fixed,
     printed: true,
   },
   'a volume without StorageClass cannot grow': {
@@ -177,7 +177,7 @@ testRuleTable(storageRule, {
       wantsSize('16Gi'),
       members(onVolume('a', sized('8Gi', '')), onVolume('b', sized('16Gi')), onVolume('c', sized('16Gi'))),
     ),
-    says: fixed,
+    expected: fixed,
     printed: true,
   },
   'after a refusal of the driver, no other volume grows': {
@@ -190,7 +190,7 @@ testRuleTable(storageRule, {
         onVolume('c'),
       ),
     ),
-    says: fixed,
+    expected: fixed,
     mentions: ['8Gi', '16Gi', '10Gi'],
   },
   'growth that takes ten minutes has failed': {
@@ -200,7 +200,7 @@ testRuleTable(storageRule, {
       members(onVolume('a', expandingTo('16Gi')), onVolume('b'), onVolume('c')),
       timerRunningFor('growing shop-aaaaa', 600_000),
     ),
-    says: fixed,
+    expected: fixed,
     printed: true,
   },
   'growth of a file system with a new Pod can fail too': {
@@ -210,7 +210,7 @@ testRuleTable(storageRule, {
       members(onVolume('a', pending, pod({ createdAt: 6_000 })), onVolume('b'), onVolume('c')),
       timerRunningFor('growing shop-aaaaa', 600_000),
     ),
-    says: fixed,
+    expected: fixed,
   },
   'growth that takes less than ten minutes is a wait': {
     given: observed(
@@ -219,14 +219,14 @@ testRuleTable(storageRule, {
       members(onVolume('a', expandingTo('16Gi')), onVolume('b'), onVolume('c')),
       timerRunningFor('growing shop-aaaaa', 599_999),
     ),
-    says: waits,
+    expected: waits,
   },
   'another StorageClass, without permission to replace members': {
     given: observed(
       wantsSize('8Gi', { storageClassName: 'fast' }),
       members(onVolume('a'), onVolume('b', sized('8Gi', 'fast')), onVolume('c', sized('8Gi', 'fast'))),
     ),
-    says: fixed,
+    expected: fixed,
     printed: true,
   },
   'without a StorageClass in the spec, the volumes keep theirs': { given: observed(wantsSize('8Gi'), all) },
@@ -239,16 +239,16 @@ testRuleTable(storageRule, {
       withSpec({ rollout: { paused: true } }),
       members(onVolume('a'), onVolume('b', sized('8Gi', 'fast')), onVolume('c', sized('8Gi', 'fast'))),
     ),
-    says: { kind: 'wait', reason: 'RolloutPaused', holds: [] },
+    expected: { kind: 'wait', reason: 'RolloutPaused', holds: [] },
     names: ['shop-aaaaa'],
   },
   'a pause of the rollout does not stop growth': {
     given: observed(wantsSize('16Gi'), withSpec({ rollout: { paused: true } }), expandable, all),
-    says: grows('shop-bbbbb'),
+    expected: grows('shop-bbbbb'),
   },
   'with updatePolicy Replace, volumes grow if they can': {
     given: observed(wantsSize('16Gi', { updatePolicy: 'Replace' }), expandable, all),
-    says: grows('shop-bbbbb'),
+    expected: grows('shop-bbbbb'),
   },
   'a Pod with the old quota needs no step of this rule': {
     given: observed(

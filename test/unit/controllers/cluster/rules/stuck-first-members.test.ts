@@ -45,24 +45,24 @@ testRuleTable(bootstrapRule, {
         member('c', noImage, pod({ createdAt: now - 300_000 })),
       ),
     ),
-    says: { kind: 'stalled', reason: 'NewMemberStuck', holds: rulesBlockedBy(['running members']) },
+    expected: { kind: 'stalled', reason: 'NewMemberStuck', holds: rulesBlockedBy(['running members']) },
     names: ['shop-bbbbb', 'shop-ccccc'],
     commands: ['kubectl -n prod edit etcdclusters.etcdoperator.dev/shop'],
   },
   'etcd refuses a flag at the first start: a person must act': {
     given: observed(withTickets(isTyping), startedBefore(60_000)),
-    says: { kind: 'stalled', reason: 'NewMemberStuck', holds: rulesBlockedBy(['started members']) },
+    expected: { kind: 'stalled', reason: 'NewMemberStuck', holds: rulesBlockedBy(['started members']) },
     names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
   },
   'in the first minute, etcd can end while it looks for the other members': {
     given: observed(withTickets(isTyping), startedBefore(59_999)),
-    says: { kind: 'wait', reason: 'WaitingForStart', holds: rulesBlockedBy(['started members']) },
+    expected: { kind: 'wait', reason: 'WaitingForStart', holds: rulesBlockedBy(['started members']) },
     names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
     mentions: ['etcd ended with code 2'],
   },
   'a member was killed at its first start, before it had any data: the user must create the cluster again': {
     given: observed(withTickets(running(), unreachable('no answer', { hasEmptyLog: true })), startedBefore(60_000)),
-    says: { kind: 'stalled', reason: 'BootstrapInterrupted', holds: rulesBlockedBy('everything') },
+    expected: { kind: 'stalled', reason: 'BootstrapInterrupted', holds: rulesBlockedBy('everything') },
     names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
     commands: [
       'kubectl -n prod delete etcdclusters.etcdoperator.dev/shop pvc/shop-aaaaa pvc/shop-bbbbb pvc/shop-ccccc',
@@ -77,12 +77,12 @@ testRuleTable(bootstrapRule, {
       ),
       startedBefore(60_000),
     ),
-    says: { kind: 'stalled', reason: 'Unreachable', holds: rulesBlockedBy(['started members']) },
+    expected: { kind: 'stalled', reason: 'Unreachable', holds: rulesBlockedBy(['started members']) },
     names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
     commands: ['kubectl -n prod get networkpolicies'],
   },
   'the spec was corrected, and the members have new Pods': {
     given: observed(withTickets(pending('its container is being created')), startedBefore(600_000)),
-    says: { kind: 'wait', reason: 'WaitingForStart', holds: rulesBlockedBy(['started members']) },
+    expected: { kind: 'wait', reason: 'WaitingForStart', holds: rulesBlockedBy(['started members']) },
   },
 });

@@ -43,19 +43,25 @@ describe('the beginning', () => {
     'a copy that nobody has asked': { given: readyStandby() },
     'the finalizer comes first': {
       given: readyStandby(switchRequested()),
-      says: acts('SettingFinalizer', 'MoveService old', 'DeleteOldPod old-0', 'DeleteOldPod old-1', 'SetFinalizer set'),
+      expected: acts(
+        'SettingFinalizer',
+        'MoveService old',
+        'DeleteOldPod old-0',
+        'DeleteOldPod old-1',
+        'SetFinalizer set',
+      ),
     },
     'then the note, then the fence': {
       given: readyStandby(switchRequested(), guarded),
-      says: acts('Fencing', 'SetPhase Fencing', 'RecordSwitch go', 'OrderFeeder Fence'),
+      expected: acts('Fencing', 'SetPhase Fencing', 'RecordSwitch go', 'OrderFeeder Fence'),
     },
     'a copy that is not ready': {
       given: readyStandby(switchRequested(), guarded, withSourcePods({ owner: statefulSet })),
-      says: removes,
+      expected: removes,
     },
     'an operation for another cluster ID': { given: readyStandby(switchRequested('beef')) },
     'an operation that has waited for a minute': { given: readyStandby(switchRequested(), after(60)) },
-    'an operation that was taken back': { given: readyStandby(switchRequested(), guarded, failed), says: removes },
+    'an operation that was taken back': { given: readyStandby(switchRequested(), guarded, failed), expected: removes },
   });
 });
 
@@ -79,23 +85,23 @@ describe('while the source is fenced', () => {
     'the feeder gives up': inPhase('Fencing', { phase: 'Failed', failure }),
   };
   testRuleTable(switchRule, {
-    'the feeder compares': { given: readyStandby(inPhase('Fencing', {})), says: waits('Fencing'), waitsMs: 10_000 },
+    'the feeder compares': { given: readyStandby(inPhase('Fencing', {})), expected: waits('Fencing'), waitsMs: 10_000 },
     'a new feeder gets the order again': {
       given: readyStandby(inPhase('Fencing')),
-      says: acts('Fencing', 'OrderFeeder Fence'),
+      expected: acts('Fencing', 'OrderFeeder Fence'),
     },
     'the result of an earlier operation with this name does not count': {
       given: readyStandby(inPhase('Fencing', { operation: 'go@earlier', phase: 'Equal', revision: '70' })),
-      says: acts('Fencing', 'OrderFeeder Fence'),
+      expected: acts('Fencing', 'OrderFeeder Fence'),
     },
     'no feeder answers for 10 s': {
       given: readyStandby(inPhase('Fencing'), noFeeder, after(10)),
-      says: acts('TakingBack', 'SetPhase TakingBack', 'RecordSwitch go'),
+      expected: acts('TakingBack', 'SetPhase TakingBack', 'RecordSwitch go'),
     },
     ...Object.fromEntries(
       Object.entries(reasons).map(([why, so]) => [
         `taken back: ${why}`,
-        { given: readyStandby(equal, so), says: back },
+        { given: readyStandby(equal, so), expected: back },
       ]),
     ),
   });
@@ -109,36 +115,36 @@ describe('the takeover', () => {
   testRuleTable(switchRule, {
     'phase, notes, promotion, selectors, gates, old Pods': {
       given: readyStandby(equal),
-      says: acts('TakingOver', ...first, ...both),
+      expected: acts('TakingOver', ...first, ...both),
     },
     'one of our clusters learns who takes over before its Pods go': {
       given: readyStandby(equal, sourceIsEtcdCluster()),
-      says: acts('TakingOver', ...first, 'NoteReplaced old', ...both),
+      expected: acts('TakingOver', ...first, 'NoteReplaced old', ...both),
     },
     'there is only forward, also late, paused, and without the operation': {
       given: readyStandby(takingOver(), after(600), withSpec({ paused: true }), (o) => ({ ...o, tasks: [] })),
-      says: acts('TakingOver', ...promotion, ...both),
+      expected: acts('TakingOver', ...promotion, ...both),
     },
-    'no gate opens without a feeder': { given: readyStandby(takingOver(), noFeeder), says: waits('TakingOver') },
+    'no gate opens without a feeder': { given: readyStandby(takingOver(), noFeeder), expected: waits('TakingOver') },
     'no gate opens before a member leads': {
       given: readyStandby(takingOver({ phase: 'TakingOver' })),
-      says: waits('TakingOver'),
+      expected: waits('TakingOver'),
     },
     'a feeder that has given up says why': {
       given: readyStandby(
         takingOver({ phase: 'TakingOver' }),
         feederSays(() => ({ halt: { cause: 'CopyDiffers', message: 'A member lacks entries.' } })),
       ),
-      says: waits('TakingOver'),
+      expected: waits('TakingOver'),
       mentions: ['A member lacks entries.'],
     },
     'gates that a crash has left closed': {
       given: readyStandby(takingOver({ phase: 'TakenOver' })),
-      says: acts('TakingOver', ...forAll('SetInQuorum')),
+      expected: acts('TakingOver', ...forAll('SetInQuorum')),
     },
     'the members lead': {
       given: readyStandby(takingOver({ phase: 'TakenOver' }), eachMember(pod({ inQuorum: true }))),
-      says: acts('MovingClients', 'SetPhase TakenOver', 'RecordSwitch go'),
+      expected: acts('MovingClients', 'SetPhase TakenOver', 'RecordSwitch go'),
     },
   });
 });
@@ -147,20 +153,20 @@ describe('the way back', () => {
   testRuleTable(switchRule, {
     'there is only back, also with equal data': {
       given: readyStandby(inPhase('TakingBack', { phase: 'Equal', revision: '70' })),
-      says: acts('TakingBack', 'OrderFeeder TakeBack'),
+      expected: acts('TakingBack', 'OrderFeeder TakeBack'),
     },
     'the feeder ends the fence': {
       given: readyStandby(inPhase('TakingBack', { phase: 'TakingBack' })),
-      says: waits('TakingBack'),
+      expected: waits('TakingBack'),
     },
     'without a feeder, a person gets the commands': {
       given: readyStandby(inPhase('TakingBack'), noFeeder, deleted, after(20)),
-      says: { kind: 'stalled', reason: 'TakingBack', holds },
+      expected: { kind: 'stalled', reason: 'TakingBack', holds },
       commands: endFenceCommands,
     },
     'the source accepts writes again': {
       given: readyStandby(inPhase('TakingBack', { phase: 'TakenBack' })),
-      says: acts('FinishingSwitch', 'SetPhase Following', 'RecordSwitch go'),
+      expected: acts('FinishingSwitch', 'SetPhase Following', 'RecordSwitch go'),
     },
   });
 });
@@ -171,10 +177,10 @@ describe('a fence that arrives after the take-back', () => {
   const ends = acts('TakingBack', 'OrderFeeder EndFence');
   const fenced = sourceIs({ corruptAlarms: ['c1', 'beef', alarm] });
   testRuleTable(switchRule, {
-    'its alarms': { given: readyStandby(takenBack, fenced), says: ends, commands: endFenceCommands },
+    'its alarms': { given: readyStandby(takenBack, fenced), expected: ends, commands: endFenceCommands },
     'only its role': {
       given: readyStandby(takenBack, sourceIs({ corruptAlarms: [], fencedFor: ['c1'] })),
-      says: ends,
+      expected: ends,
       commands: endFenceCommands,
     },
     'alarms of others stay': {
@@ -199,60 +205,64 @@ describe('a fence that arrives after the take-back', () => {
 });
 
 describe('until the source is silent', () => {
-  const says = { kind: 'stalled', reason: 'SourceStillAnswers', holds } as const;
+  const expected = { kind: 'stalled', reason: 'SourceStillAnswers', holds } as const;
   const failure = { cause: 'SourceFailed', message: 'The source refuses the password.' } as const;
   const outside = [takenOver({ pods: [] }), serviceMoved, withSourceObjects(() => ({ pods: [] }))];
   testRuleTable(switchRule, {
     'the old Pods end': {
       given: readyStandby(takenOver(), withSourcePods({ deleting: true })),
-      says: waits('WaitingForOldMembers'),
+      expected: waits('WaitingForOldMembers'),
     },
     'an old Pod without a PVC': {
       given: readyStandby(takenOver(), withSourcePods({ hasPVC: false }, 'old-1')),
-      says,
+      expected,
       commands: ['kubectl -n prod delete pod old-1 --grace-period=1'],
     },
     'old Pods that the operator could not delete': {
       given: readyStandby(takenOver(), after(20)),
-      says,
+      expected,
       commands: ['kubectl -n prod delete pod old-0 old-1 --grace-period=1'],
     },
     'a StatefulSet has taken its Pods back': {
       given: readyStandby(takenOver(), withSourcePods({ owner: statefulSet })),
-      says,
+      expected,
       commands: [
         'kubectl -n prod delete statefulset/old --cascade=orphan',
         'kubectl -n prod delete pod old-0 old-1 --grace-period=1',
       ],
     },
-    'a source outside of Kubernetes': { given: readyStandby(...outside), says, mentions: ['10.9.0.0 and 10.9.0.1'] },
+    'a source outside of Kubernetes': {
+      given: readyStandby(...outside),
+      expected,
+      mentions: ['10.9.0.0 and 10.9.0.1'],
+    },
     'a fence that the feeder cannot keep': {
       given: readyStandby(
         ...outside,
         feederSays((state) => (state.switch ? { switch: { ...state.switch, failure } } : {})),
       ),
-      says,
+      expected,
       mentions: [failure.message],
     },
     'one of our clusters in another namespace first gets the annotation': {
       given: readyStandby(sourceIsEtcdCluster({ namespace: 'other' }), ...outside),
-      says,
+      expected,
       commands: [
         'kubectl -n other annotate --overwrite etcdclusters.etcdoperator.dev/old etcdoperator.dev/replaced-by=a0/c1/shop',
       ],
     },
     'and then loses its Pods': {
       given: readyStandby(sourceIsEtcdCluster({ namespace: 'other', isNoted: true }), ...outside),
-      says,
+      expected,
       commands: ['kubectl -n other delete pod -l etcdoperator.dev/cluster=old --grace-period=1'],
     },
     'a deletion waits for it, and nothing else changes': {
       given: readyStandby(...outside, deleted),
-      says: { ...says, holds: rulesBlockedBy('everything') },
+      expected: { ...expected, holds: rulesBlockedBy('everything') },
     },
     'a deletion does not keep a Service from moving': {
       given: readyStandby(...outside, withSourceService({ selector: {} }), deleted),
-      says,
+      expected,
     },
     'a deletion does not keep the switch from its end': {
       given: readyStandby(
@@ -260,11 +270,11 @@ describe('until the source is silent', () => {
         feederSays(() => ({ answering: [] })),
         deleted,
       ),
-      says: waits('WaitingForOldMembers'),
+      expected: waits('WaitingForOldMembers'),
     },
     'the finalizer goes last': {
       given: readyStandby(takenOver({ completionTime: switchStatus.startTime })),
-      says: acts('RemovingFinalizer', 'SetFinalizer removed'),
+      expected: acts('RemovingFinalizer', 'SetFinalizer removed'),
     },
   });
 });

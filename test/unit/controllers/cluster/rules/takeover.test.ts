@@ -32,34 +32,40 @@ testRuleTable(takeoverRule, {
   'an ordinary cluster': { given: observed() },
   'no Service moves to a copy': { given: readyStandby() },
   'no Service moves before a member leads': { given: readyStandby(inPhase('TakingOver')) },
-  'the Services come first': { given: readyStandby(takenOver()), says: moves },
+  'the Services come first': { given: readyStandby(takenOver()), expected: moves },
   'a Service stops leading to Pods that are not ready': {
     given: readyStandby(takenOver(), serviceMoved, withSourceService({ isEarly: true }), gone, silent),
-    says: moves,
+    expected: moves,
   },
-  'then the old Pods': { given: readyStandby(takenOver(), serviceMoved), says: stopsBoth },
-  'a Service that cannot move keeps no old Pod alive': { given: readyStandby(takenOver(), refused), says: stopsBoth },
+  'then the old Pods': { given: readyStandby(takenOver(), serviceMoved), expected: stopsBoth },
+  'a Service that cannot move keeps no old Pod alive': {
+    given: readyStandby(takenOver(), refused),
+    expected: stopsBoth,
+  },
   'a Pod without a PVC stays': {
     given: readyStandby(takenOver(), serviceMoved, withSourcePods({ hasPVC: false }, 'old-1')),
-    says: stopsOne,
+    expected: stopsOne,
   },
   'a Pod with an owner stays': {
     given: readyStandby(takenOver(), serviceMoved, withSourcePods({ owner: statefulSet }, 'old-1')),
-    says: stopsOne,
+    expected: stopsOne,
   },
   'another Pod with the same name and address stays': {
     given: readyStandby(takenOver(), serviceMoved, withSourcePods({ uid: 'other' }, 'old-1')),
-    says: stopsOne,
+    expected: stopsOne,
   },
   'the Pods of a paused EtcdCluster go': {
     given: readyStandby(takenOver(), sourceIsEtcdCluster({ isNoted: true }), serviceMoved, released),
-    says: stopsBoth,
+    expected: stopsBoth,
   },
   'those of one that is not paused stay': {
     given: readyStandby(takenOver(), sourceIsEtcdCluster({ isPaused: false }), serviceMoved, released),
-    says: acts('StoppingSource', 'NoteReplaced old'),
+    expected: acts('StoppingSource', 'NoteReplaced old'),
   },
-  'a Service leaves its EtcdCluster': { given: readyStandby(over, sourceIsEtcdCluster(), serviceMoved), says: moves },
+  'a Service leaves its EtcdCluster': {
+    given: readyStandby(over, sourceIsEtcdCluster(), serviceMoved),
+    expected: moves,
+  },
   'the source still answers': { given: readyStandby(takenOver(), serviceMoved, gone) },
   'no feeder says whether it answers': { given: readyStandby(takenOver(), serviceMoved, gone, noFeeder) },
   'the feeder misses a Pod that still runs': {
@@ -67,11 +73,11 @@ testRuleTable(takeoverRule, {
   },
   'a new feeder must first learn who the source is': {
     given: readyStandby(inPhase('TakenOver'), serviceMoved, gone, silent),
-    says: acts('FinishingSwitch', 'OrderFeeder TakeOver'),
+    expected: acts('FinishingSwitch', 'OrderFeeder TakeOver'),
   },
-  'the source is silent': { given: readyStandby(takenOver(), serviceMoved, gone, silent), says: completes },
-  'the user removes spec.standby': { given: observed(withStatus({ switch: switchStatus })), says: completes },
+  'the source is silent': { given: readyStandby(takenOver(), serviceMoved, gone, silent), expected: completes },
+  'the user removes spec.standby': { given: observed(withStatus({ switch: switchStatus })), expected: completes },
   'afterwards no Pod is deleted': { given: readyStandby(over, serviceMoved) },
-  'Helm puts the old selector back': { given: readyStandby(over, gone), says: moves },
+  'Helm puts the old selector back': { given: readyStandby(over, gone), expected: moves },
   'a headless Service never moves': { given: readyStandby(over, withSourceService({ type: 'Headless' })) },
 });

@@ -12,7 +12,7 @@ testRuleTable(turnRule, {
   },
   'a new cluster behind many others': {
     given: observed(beforeBootstrap, withoutTurn),
-    says: { kind: 'wait', reason: 'WaitingForTurn', holds: rulesBlockedBy('everything') },
+    expected: { kind: 'wait', reason: 'WaitingForTurn', holds: rulesBlockedBy('everything') },
   },
   'a new cluster of size 0 has nothing to wait for': {
     given: observed(beforeBootstrap, withoutTurn, withSpec({ size: 0 })),

@@ -35,7 +35,7 @@ testRuleTable(unstartedLearnerRule, {
   },
   'the operator notes ID and PVC, then writes a ticket with the membership list of etcd': {
     given: observed(members(member('a', voter()), member('b', added(), awaitingTicket()))),
-    says: {
+    expected: {
       kind: 'act',
       reason: 'StartingLearner',
       steps: ['Latch shop-bbbbb', 'WriteTicket shop-bbbbb', 'TouchPod shop-bbbbb'],
@@ -54,7 +54,7 @@ testRuleTable(unstartedLearnerRule, {
         ),
       ),
     ),
-    says: { kind: 'act', reason: 'StartingLearner', steps: ['WriteTicket shop-bbbbb', 'TouchPod shop-bbbbb'] },
+    expected: { kind: 'act', reason: 'StartingLearner', steps: ['WriteTicket shop-bbbbb', 'TouchPod shop-bbbbb'] },
   },
   'the learner is starting': {
     given: observed(
@@ -69,26 +69,26 @@ testRuleTable(unstartedLearnerRule, {
         ),
       ),
     ),
-    says: { kind: 'wait', reason: 'WaitingForLearner', holds: [] },
+    expected: { kind: 'wait', reason: 'WaitingForLearner', holds: [] },
     names: ['shop-bbbbb'],
     commands: [],
   },
   'the learner has no Pod yet': {
     given: observed(members(member('a', voter()), member('b', added(), noPod()))),
-    says: { kind: 'wait', reason: 'WaitingForLearner', holds: [] },
+    expected: { kind: 'wait', reason: 'WaitingForLearner', holds: [] },
     commands: [],
   },
   'the learner has lost PVC and Pod: it is removed': {
     given: observed(members(member('a', voter()), member('b', added(), noClaim(), noPod()))),
-    says: { kind: 'act', reason: 'RemovingLearner', steps: ['RemoveLearner shop-bbbbb'] },
+    expected: { kind: 'act', reason: 'RemovingLearner', steps: ['RemoveLearner shop-bbbbb'] },
   },
   'the PVC is being deleted: the learner is removed': {
     given: observed(members(member('a', voter()), member('b', added(), claim({ deleting: true })))),
-    says: { kind: 'act', reason: 'RemovingLearner', steps: ['RemoveLearner shop-bbbbb'] },
+    expected: { kind: 'act', reason: 'RemovingLearner', steps: ['RemoveLearner shop-bbbbb'] },
   },
   'the PVC belongs to an earlier member: the learner is removed': {
     given: observed(members(member('a', voter()), member('b', added(), latch({ memberID: 'b0' })))),
-    says: { kind: 'act', reason: 'RemovingLearner', steps: ['RemoveLearner shop-bbbbb'] },
+    expected: { kind: 'act', reason: 'RemovingLearner', steps: ['RemoveLearner shop-bbbbb'] },
     printed: true,
   },
   'the node is down for 30 s: the learner is removed, so that another one can start elsewhere': {
@@ -97,7 +97,7 @@ testRuleTable(unstartedLearnerRule, {
       nodeIs('b', { ready: false }),
       timerRunningFor('stuck b1', minutes / 2),
     ),
-    says: { kind: 'act', reason: 'RemovingLearner', steps: ['Latch shop-bbbbb', 'RemoveLearner shop-bbbbb'] },
+    expected: { kind: 'act', reason: 'RemovingLearner', steps: ['Latch shop-bbbbb', 'RemoveLearner shop-bbbbb'] },
     mentions: ['node-b'],
   },
   'the node is down for less than 30 s: the operator waits': {
@@ -106,7 +106,7 @@ testRuleTable(unstartedLearnerRule, {
       nodeIs('b', { ready: false }),
       timerRunningFor('stuck b1', 29_999),
     ),
-    says: { kind: 'wait', reason: 'WaitingForLearner', holds: [] },
+    expected: { kind: 'wait', reason: 'WaitingForLearner', holds: [] },
     commands: [],
     printed: true,
   },
@@ -115,7 +115,7 @@ testRuleTable(unstartedLearnerRule, {
       members(member('a', voter()), member('b', added(), running(), ticket({ joins: ['a', 'b'] }), noted)),
       nodeIs('b', { ready: false }),
     ),
-    says: { kind: 'wait', reason: 'WaitingForLearner', holds: [] },
+    expected: { kind: 'wait', reason: 'WaitingForLearner', holds: [] },
     commands: [],
     printed: true,
   },
@@ -124,15 +124,15 @@ testRuleTable(unstartedLearnerRule, {
       members(member('a', voter()), { ...started, latch: { ...started.latch, removed: 'NeverJoined' } }),
       timerRunningFor('stuck b1', 5 * minutes),
     ),
-    says: { kind: 'act', reason: 'RemovingLearner', steps: ['RemoveLearner shop-bbbbb'] },
+    expected: { kind: 'act', reason: 'RemovingLearner', steps: ['RemoveLearner shop-bbbbb'] },
   },
   'the size is reached without the learner: the learner is removed': {
     given: observed(withSpec({ size: 1 }), members(member('a', voter()), started)),
-    says: { kind: 'act', reason: 'RemovingLearner', steps: ['Latch shop-bbbbb', 'RemoveLearner shop-bbbbb'] },
+    expected: { kind: 'act', reason: 'RemovingLearner', steps: ['Latch shop-bbbbb', 'RemoveLearner shop-bbbbb'] },
   },
   'after 30 s, the message says what to check, and when the learner is replaced': {
     given: observed(members(member('a', voter()), started), timerRunningFor('stuck b1', minutes / 2)),
-    says: { kind: 'wait', reason: 'WaitingForLearner', holds: [] },
+    expected: { kind: 'wait', reason: 'WaitingForLearner', holds: [] },
     mentions: ['no answer within 3 s'],
     commands: ['kubectl -n prod logs shop-bbbbb'],
     waitsMs: 270_000,
@@ -143,7 +143,7 @@ testRuleTable(unstartedLearnerRule, {
       members(member('a', voter()), started),
       timerRunningFor('stuck b1', 60 * minutes),
     ),
-    says: { kind: 'wait', reason: 'WaitingForLearner', holds: [] },
+    expected: { kind: 'wait', reason: 'WaitingForLearner', holds: [] },
     mentions: ['no answer within 3 s', 'recovery.replaceAfter'],
     commands: ['kubectl -n prod exec shop-aaaaa -- etcdctl member remove b1'],
   },

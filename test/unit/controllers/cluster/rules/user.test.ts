@@ -18,13 +18,13 @@ const holds = [
   'defragmentation',
 ];
 
-const says = { kind: 'stalled', reason: 'AuthenticationOn', holds } as const;
+const expected = { kind: 'stalled', reason: 'AuthenticationOn', holds } as const;
 
 testRuleTable(userRule, {
   'no member asks': { given: observed() },
   'without TLS': {
     given: observed(asking),
-    says,
+    expected,
     mentions: ['spec.tls.client.mode'],
     commands: [
       'kubectl -n prod patch etcdclusters.etcdoperator.dev/shop --type=merge -p \'{"spec":{"tls":{"client":{"mode":"Allow"}}}}\'',
@@ -32,7 +32,7 @@ testRuleTable(userRule, {
   },
   'with TLS, but without client certificates': {
     given: observed(asking, withSpec({ tls: tlsSpec('Allow', 'Disabled', { requireCertificate: false }) })),
-    says,
+    expected,
     mentions: ['spec.tls.client.requireCertificate'],
     commands: [
       'kubectl -n prod patch etcdclusters.etcdoperator.dev/shop --type=merge -p \'{"spec":{"tls":{"client":{"requireCertificate":true}}}}\'',
@@ -40,7 +40,7 @@ testRuleTable(userRule, {
   },
   'members that get TLS': {
     given: observed(asking, withSpec({ tls: tlsSpec('Allow', 'Disabled') })),
-    says: { kind: 'wait', reason: 'WaitingForAuthentication', holds },
+    expected: { kind: 'wait', reason: 'WaitingForAuthentication', holds },
     names: ['shop-bbbbb', 'shop-ccccc'],
   },
 });

@@ -34,35 +34,35 @@ testRuleTable(rolloutRule, {
   'all members run the wanted version': { given: observed(allAt('3.6.16'), wantsVersion('3.6.16')) },
   'a new patch version reaches members one by one': {
     given: observed(allAt('3.6.15'), wantsVersion('3.6.16')),
-    says: acts('RestartingMember', 'Latch shop-bbbbb', 'ChangeImage shop-bbbbb'),
+    expected: acts('RestartingMember', 'Latch shop-bbbbb', 'ChangeImage shop-bbbbb'),
     mentions: ['3.6.16'],
   },
   'a new minor version needs a new ticket': {
     given: observed(allAt('3.5.35', {}, provenOn35), wantsVersion('3.6.16')),
-    says: acts('RestartingMember', 'WriteTicket shop-bbbbb', 'Latch shop-bbbbb', 'ChangeImage shop-bbbbb'),
+    expected: acts('RestartingMember', 'WriteTicket shop-bbbbb', 'Latch shop-bbbbb', 'ChangeImage shop-bbbbb'),
     mentions: ['1 of 3', '3.6.16'],
   },
   'an early patch of 3.4 does not go to 3.5 while an outdated recorder exists': {
     given: observed(allAt('3.4.16'), wantsVersion('3.5.35'), historyNote({ hasOutdatedRecorder: true })),
-    says: waits('WaitingForVersion'),
+    expected: waits('WaitingForVersion'),
     commands: ['kubectl -n prod get pods -l etcdoperator.dev/records=shop'],
   },
   'an early patch of 3.4 does not go to 3.5 while the note about the recorder is that of an earlier release': {
     given: observed(allAt('3.4.16'), wantsVersion('3.5.35'), historyNote({})),
-    says: waits('WaitingForVersion'),
+    expected: waits('WaitingForVersion'),
     commands: ['kubectl -n prod get pods -l etcdoperator.dev/records=shop'],
   },
   'an early patch of 3.4 goes to 3.5 beside a current recorder': {
     given: observed(allAt('3.4.16'), wantsVersion('3.5.35'), historyNote({ hasOutdatedRecorder: false })),
-    says: acts('RestartingMember', 'DryRunPod shop-bbbbb', 'Latch shop-bbbbb', 'EvictPod shop-bbbbb'),
+    expected: acts('RestartingMember', 'DryRunPod shop-bbbbb', 'Latch shop-bbbbb', 'EvictPod shop-bbbbb'),
   },
   'a late patch of 3.4 goes to 3.5 beside any recorder': {
     given: observed(allAt('3.4.31'), wantsVersion('3.5.35'), historyNote({ hasOutdatedRecorder: true })),
-    says: acts('RestartingMember', 'WriteTicket shop-bbbbb', 'Latch shop-bbbbb', 'ChangeImage shop-bbbbb'),
+    expected: acts('RestartingMember', 'WriteTicket shop-bbbbb', 'Latch shop-bbbbb', 'ChangeImage shop-bbbbb'),
   },
   'the next minor waits until the cluster version has risen': {
     given: observed(allAt('3.5.35', { clusterVersion: '3.4' }), wantsVersion('3.7.3')),
-    says: waits('WaitingForVersion'),
+    expected: waits('WaitingForVersion'),
     printed: true,
   },
   'waits until every member reports the cluster version': {
@@ -70,21 +70,21 @@ testRuleTable(rolloutRule, {
       members(voterAt('3.5.35', 'a'), voterAt('3.5.35', 'b'), voterAt('3.5.35', 'c', { clusterVersion: undefined })),
       wantsVersion('3.6.16'),
     ),
-    says: waits('WaitingForVersion'),
+    expected: waits('WaitingForVersion'),
     printed: true,
   },
   'before 3.6, every member must write a raft snapshot': {
     given: observed(allAt('3.5.35', { raftSnapshots: 0 }), wantsVersion('3.6.16')),
-    says: acts('WritingEntries', 'WriteEntries behind 1000'),
+    expected: acts('WritingEntries', 'WriteEntries behind 1000'),
     mentions: ['3.6'],
   },
   'a raft snapshot under 3.5 does not count for 3.7': {
     given: observed(allAt('3.6.16', {}, latched({ version: '3.6.16', raftSnapshot: '3.5' })), wantsVersion('3.7.3')),
-    says: acts('WritingEntries', 'WriteEntries behind 1000'),
+    expected: acts('WritingEntries', 'WriteEntries behind 1000'),
   },
   'before 3.7, every member must write a raft snapshot': {
     given: observed(allAt('3.6.16', { raftSnapshots: 0 }), wantsVersion('3.7.3')),
-    says: acts('WritingEntries', 'WriteEntries behind 1000'),
+    expected: acts('WritingEntries', 'WriteEntries behind 1000'),
     mentions: ['3.7'],
   },
   'notes each new raft snapshot': {
@@ -106,12 +106,12 @@ testRuleTable(rolloutRule, {
         },
       }),
     ),
-    says: acts('RecordingSnapshots', 'Latch shop-aaaaa'),
+    expected: acts('RecordingSnapshots', 'Latch shop-aaaaa'),
     mentions: ['3.7'],
   },
   'members change to 3.7 after their raft snapshots': {
     given: observed(allAt('3.6.16', {}, proven), wantsVersion('3.7.3')),
-    says: acts('RestartingMember', 'Latch shop-bbbbb', 'ChangeImage shop-bbbbb'),
+    expected: acts('RestartingMember', 'Latch shop-bbbbb', 'ChangeImage shop-bbbbb'),
     mentions: ['3.7.3'],
   },
   'waits until the kubelet has ended the old process': {
@@ -128,7 +128,7 @@ testRuleTable(rolloutRule, {
       ),
       wantsVersion('3.6.16'),
     ),
-    says: waits('RollingOut'),
+    expected: waits('RollingOut'),
     names: ['shop-bbbbb'],
     mentions: ['1 of 3'],
   },
@@ -141,20 +141,20 @@ testRuleTable(rolloutRule, {
       ),
       wantsVersion('3.6.16'),
     ),
-    says: waits('RollingOut'),
+    expected: waits('RollingOut'),
   },
   'a downgrade must be enabled in etcd first': {
     given: observed(allAt('3.7.3'), wantsVersion('3.6.16')),
-    says: acts('EnablingDowngrade', 'EnableDowngrade shop-aaaaa'),
+    expected: acts('EnablingDowngrade', 'EnableDowngrade shop-aaaaa'),
   },
   'waits until the cluster version is lower': {
     given: observed(allAt('3.7.3', { downgradeTo: '3.6' }), wantsVersion('3.6.16')),
-    says: waits('WaitingForVersion'),
+    expected: waits('WaitingForVersion'),
     printed: true,
   },
   'waits until the data has the older format': {
     given: observed(allAt('3.7.3', { downgradeTo: '3.6', clusterVersion: '3.6' }), wantsVersion('3.6.16')),
-    says: waits('WaitingForVersion'),
+    expected: waits('WaitingForVersion'),
     printed: true,
   },
   'the first member gets the older version': {
@@ -162,11 +162,11 @@ testRuleTable(rolloutRule, {
       allAt('3.7.3', { downgradeTo: '3.6', clusterVersion: '3.6', storageVersion: '3.6.0' }),
       wantsVersion('3.6.16'),
     ),
-    says: acts('RestartingMember', 'Latch shop-bbbbb', 'ChangeImage shop-bbbbb'),
+    expected: acts('RestartingMember', 'Latch shop-bbbbb', 'ChangeImage shop-bbbbb'),
   },
   'before 3.5, the notes about raft snapshots are reset': {
     given: observed(allAt('3.6.16', {}, proven), wantsVersion('3.5.35')),
-    says: acts('ResettingSnapshots', 'Latch shop-aaaaa', 'Latch shop-bbbbb', 'Latch shop-ccccc'),
+    expected: acts('ResettingSnapshots', 'Latch shop-aaaaa', 'Latch shop-bbbbb', 'Latch shop-ccccc'),
     mentions: ['3.5'],
   },
   'an upgrade in the middle of a downgrade cancels the downgrade first': {
@@ -178,7 +178,7 @@ testRuleTable(rolloutRule, {
       ),
       wantsVersion('3.6.16'),
     ),
-    says: acts('CancellingDowngrade', 'CancelDowngrade shop-aaaaa'),
+    expected: acts('CancellingDowngrade', 'CancelDowngrade shop-aaaaa'),
     mentions: ['3.5', '3.6.16'],
   },
   'no downgrade of a member that does not work: its data still has the newer format': {
@@ -191,7 +191,7 @@ testRuleTable(rolloutRule, {
       wantsVersion('3.5.35'),
       timerRunningFor('unwell c1', 30_000),
     ),
-    says: waits('WaitingForVoters'),
+    expected: waits('WaitingForVoters'),
     names: ['shop-ccccc'],
   },
   'a new patch version cancels a downgrade, or the cluster version would never rise': {
@@ -200,7 +200,7 @@ testRuleTable(rolloutRule, {
       wantsVersion('3.6.15'),
       withStatus({ downgrade: '3.5' }),
     ),
-    says: acts('CancellingDowngrade', 'CancelDowngrade shop-aaaaa'),
+    expected: acts('CancellingDowngrade', 'CancelDowngrade shop-aaaaa'),
     mentions: ['3.6.15'],
   },
   'an upgrade can go back while one member still has the old version': {
@@ -212,7 +212,7 @@ testRuleTable(rolloutRule, {
       ),
       wantsVersion('3.5.35'),
     ),
-    says: acts('RestartingMember', 'WriteTicket shop-bbbbb', 'Latch shop-bbbbb', 'ChangeImage shop-bbbbb'),
+    expected: acts('RestartingMember', 'WriteTicket shop-bbbbb', 'Latch shop-bbbbb', 'ChangeImage shop-bbbbb'),
     mentions: ['3 of 3', '3.5.35'],
   },
   'a version that was only noted is set back without a restart': {
@@ -224,7 +224,7 @@ testRuleTable(rolloutRule, {
       ),
       wantsVersion('3.6.15'),
     ),
-    says: acts('RestartingMember', 'Latch shop-bbbbb'),
+    expected: acts('RestartingMember', 'Latch shop-bbbbb'),
     mentions: ['3.6.15'],
   },
   'a way back waits until every member reports the cluster version': {
@@ -236,12 +236,12 @@ testRuleTable(rolloutRule, {
       ),
       wantsVersion('3.6.16'),
     ),
-    says: waits('WaitingForVersion'),
+    expected: waits('WaitingForVersion'),
     printed: true,
   },
   'no way back while the cluster version is about to rise': {
     given: observed(allAt('3.6.16', { clusterVersion: '3.5', storageVersion: '3.5.0' }), wantsVersion('3.5.35')),
-    says: waits('WaitingForVersion'),
+    expected: waits('WaitingForVersion'),
     printed: true,
   },
 });
