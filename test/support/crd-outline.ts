@@ -72,14 +72,14 @@ const listOf = (value: unknown): string[] => (Array.isArray(value) ? value.map(S
 const isObject = (value: unknown): value is Keywords =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
-const moreItems: CompatibilityCheck = (before, now) => listOf(before).every((item) => listOf(now).includes(item));
-const moreFields: CompatibilityCheck = (before, now) =>
+const keepsAllItems: CompatibilityCheck = (before, now) => listOf(before).every((item) => listOf(now).includes(item));
+const keepsAllFields: CompatibilityCheck = (before, now) =>
   isObject(before) && isObject(now)
-    ? Object.keys(before).every((name) => moreFields(before[name], now[name]))
+    ? Object.keys(before).every((name) => keepsAllFields(before[name], now[name]))
     : isDeepStrictEqual(before, now);
-const higher: CompatibilityCheck = (before = Infinity, now = Infinity) => Number(now) >= Number(before);
-const lower: CompatibilityCheck = (before = -Infinity, now = -Infinity) => Number(now) <= Number(before);
-const sameOrNone: CompatibilityCheck = (before, now) => now === undefined || now === before;
+const isNotLower: CompatibilityCheck = (before = Infinity, now = Infinity) => Number(now) >= Number(before);
+const isNotHigher: CompatibilityCheck = (before = -Infinity, now = -Infinity) => Number(now) <= Number(before);
+const isSameOrRemoved: CompatibilityCheck = (before, now) => now === undefined || now === before;
 
 /** A group that is repeated zero times has words for people, and matches nothing. */
 const withoutHint = (pattern: unknown): unknown =>
@@ -89,20 +89,20 @@ const [storedPasses = ''] = unlessStored({ rule: 'RULE', message: '' }).rule.spl
 
 /** The compatible changes, by keyword. Any other keyword must stay as it is. */
 const compatibleChanges: Readonly<Record<string, CompatibilityCheck>> = {
-  shortNames: moreItems,
-  categories: moreItems,
-  subresources: moreFields,
-  default: moreFields,
-  enum: (before, now) => now === undefined || (before !== undefined && moreItems(before, now)),
-  required: (before, now) => moreItems(now, before),
-  pattern: (before, now) => sameOrNone(withoutHint(before), withoutHint(now)),
-  format: sameOrNone,
-  maximum: higher,
-  maxLength: higher,
-  maxItems: higher,
-  maxProperties: higher,
-  minimum: lower,
-  minLength: lower,
+  shortNames: keepsAllItems,
+  categories: keepsAllItems,
+  subresources: keepsAllFields,
+  default: keepsAllFields,
+  enum: (before, now) => now === undefined || (before !== undefined && keepsAllItems(before, now)),
+  required: (before, now) => keepsAllItems(now, before),
+  pattern: (before, now) => isSameOrRemoved(withoutHint(before), withoutHint(now)),
+  format: isSameOrRemoved,
+  maximum: isNotLower,
+  maxLength: isNotLower,
+  maxItems: isNotLower,
+  maxProperties: isNotLower,
+  minimum: isNotHigher,
+  minLength: isNotHigher,
   // A changed rule counts as stricter, unless it only has more alternatives at its end.
   rules: (before, now) =>
     listOf(now).every(

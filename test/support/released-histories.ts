@@ -18,11 +18,13 @@ interface Recorded {
   readonly newest: PointInTime;
 }
 
-const recorded: Readonly<Record<HistoryName, Recorded>> = parse(releasedText('histories/contents.yaml', 'bc0428a2'));
+const recordedContents: Readonly<Record<HistoryName, Recorded>> = parse(
+  releasedText('histories/contents.yaml', 'bc0428a2'),
+);
 
 export async function releasedHistory(name: HistoryName) {
   const volume = releasedPath(`histories/${name}`, 'bc0428a2');
   const store = await openStore({ type: 'VolumeClaim' }, { volume, credentials: '', ca: '' });
   const identities = name === 'encrypted' ? releasedPath('histories/identities', 'bc0428a2') : '';
-  return { ...recorded[name], store, identities };
+  return { ...recordedContents[name], store, identities };
 }

@@ -15,7 +15,7 @@ import {
   type ManualPodOptions,
   withRestore,
 } from './manifests.ts';
-import type { Act } from './probing.ts';
+import type { ProbeAction } from './probing.ts';
 
 interface ScriptContext {
   readonly api: Api;
@@ -25,7 +25,7 @@ interface ScriptContext {
 }
 
 /** Performs the act without the operator. Resolves when the script has nothing left to do. `chosen`: the members that it affects. */
-export async function runByHand(script: ScriptContext, act: Act, chosen: readonly string[]): Promise<void> {
+export async function runByHand(script: ScriptContext, act: ProbeAction, chosen: readonly string[]): Promise<void> {
   const { api, namespace, before } = script;
   const names = await leaderLast(before);
   switch (act.kind) {
@@ -43,7 +43,7 @@ export async function runByHand(script: ScriptContext, act: Act, chosen: readonl
       await Promise.all(chosen.map((name) => loseVolume(api, { namespace, name })));
       await Promise.all([
         removeMembers(script, chosen),
-        addMembers(script, newNames(chosen.length), except(names, chosen)),
+        addMembers(script, newNames(chosen.length), namesExcept(names, chosen)),
       ]);
       return;
     case 'newArgument':
@@ -54,7 +54,7 @@ export async function runByHand(script: ScriptContext, act: Act, chosen: readonl
   }
 }
 
-const except = (names: readonly string[], some: readonly string[]): readonly string[] =>
+const namesExcept = (names: readonly string[], some: readonly string[]): readonly string[] =>
   names.filter((name) => !some.includes(name));
 
 /** Random member names. No name is used twice, because DNS can remember the address of an old Service. */

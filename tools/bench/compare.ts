@@ -21,7 +21,7 @@ const rolloutStep: Step = { title: 'another argument of etcd', act: { kind: 'new
 /** What happens in one run. */
 type Run = (run: ComparedTrial, note: RecordMeasured) => Promise<void>;
 
-const runs = {
+const runnersByBenchmark = {
   create: async (run, note) => note(await measureCreation(run)),
   repair: runOfSteps([], faultSteps),
   drain: drainNodes,
@@ -44,7 +44,7 @@ function runOfSteps(quiet: readonly Step[], underWrites: readonly Step[]): Run {
 const unusualGapMs = 3_000;
 
 interface CompareOptions {
-  readonly name: keyof typeof runs;
+  readonly name: keyof typeof runnersByBenchmark;
   readonly times: number;
   readonly report: (line: string) => void;
 }
@@ -65,7 +65,7 @@ export async function compare(
         longestGap = Math.max(longestGap, measured.gapMs ?? 0);
       };
       await inNamespace(env, namespace, report, async (scenarioRun) => {
-        await runs[name]({ ...scenarioRun, by }, note);
+        await runnersByBenchmark[name]({ ...scenarioRun, by }, note);
         if (by === 'hand' || longestGap < unusualGapMs) return;
         const why = new Error(`no write was acknowledged for ${longestGap.toFixed(0)} ms`);
         report(`${namespace}: ${why.message}: see ${await saveDiagnostics(scenarioRun, namespace, why)}`);

@@ -7,7 +7,7 @@ import { runByHand } from './by-hand.ts';
 import { listMembers, retryUntilSuccess, readKey, isLeader, callGateway } from './gateway.ts';
 import { loseVolume } from './lose-volume.ts';
 import { clusterName } from './manifests.ts';
-import type { Act, ProbeResult, ProbeTask, MemberRole } from './probing.ts';
+import type { ProbeAction, ProbeResult, ProbeTask, MemberRole } from './probing.ts';
 
 const task: ProbeTask = JSON.parse(process.argv[2] ?? '');
 const { namespace, by, act } = task;
@@ -24,13 +24,13 @@ async function probe(api: Api): Promise<ProbeResult> {
   const firstWriteMs = act.kind === 'restore' ? firstWrite(api).then(() => Date.now() - from) : undefined;
   await retryUntilSuccess(`${namespace}: ${voters} serving voters`, async () => {
     const found = await membersOf(api);
-    if (found.length !== voters || found.some(({ metadata }) => replaced.includes(metadata.uid))) throw notYet;
+    if (found.length !== voters || found.some(({ metadata }) => replaced.includes(metadata.uid))) throw notYetError;
     await Promise.all(found.map((pod) => assertServes(pod, found)));
   });
   const ms = Date.now() - from;
   await retryUntilSuccess(`${namespace}: ${voters} Ready Pods`, async () => {
     const found = await membersOf(api);
-    if (found.length !== voters || !found.every(isReady)) throw notYet;
+    if (found.length !== voters || !found.every(isReady)) throw notYetError;
   });
   return { from, ms, firstWriteMs: await firstWriteMs };
 }
@@ -43,7 +43,7 @@ async function firstWrite(api: Api): Promise<void> {
   await retryUntilSuccess('a write', () => callGateway(spec?.clusterIP ?? '', 'kv/put', { key: btoa('first') }));
 }
 
-const notYet = new Error('not yet');
+const notYetError = new Error('not yet');
 
 /** The member Pods that are not terminating. */
 async function membersOf(api: Api): Promise<MemberPod[]> {
@@ -61,7 +61,7 @@ async function chooseMember(found: readonly MemberPod[], who: MemberRole): Promi
   return [chosen.metadata.name];
 }
 
-async function runByOperator(api: Api, act: Act, chosen: readonly string[]): Promise<void> {
+async function runByOperator(api: Api, act: ProbeAction, chosen: readonly string[]): Promise<void> {
   const apply = async (spec: object): Promise<void> => {
     const cluster: object = { metadata: { name: clusterName, namespace }, spec: { storage: { size: '1Gi' }, ...spec } };
     await api.apply(etcdClusters, cluster);
@@ -88,10 +88,10 @@ async function runByOperator(api: Api, act: Act, chosen: readonly string[]): Pro
 /** The member lists exactly these Pods, all as voters, and answers a read. Both need a quorum. */
 async function assertServes({ status }: MemberPod, found: readonly MemberPod[]): Promise<void> {
   const address = status?.podIP;
-  if (address === undefined) throw notYet;
+  if (address === undefined) throw notYetError;
   const listed = await listMembers(address);
   const voters = listed.map(({ name = '', isLearner }) => (isLearner === true ? 'a learner' : name));
   const names = found.map(({ metadata }) => metadata.name);
-  if (voters.sort().join() !== names.sort().join()) throw notYet;
+  if (voters.sort().join() !== names.sort().join()) throw notYetError;
   await readKey(address);
 }

@@ -16,7 +16,7 @@ export interface SnapshotFile {
   readonly image: string;
 }
 
-export type Act =
+export type ProbeAction =
   /** A new cluster starts with a snapshot. */
   | { readonly kind: 'restore'; readonly size: number; readonly snapshotName: string; readonly file: SnapshotFile }
   /** From nothing, or from another size. */
@@ -29,7 +29,7 @@ export type Act =
 export interface ProbeTask {
   readonly namespace: string;
   readonly by: Actor;
-  readonly act: Act;
+  readonly act: ProbeAction;
 }
 
 export interface ProbeResult {

@@ -1,12 +1,12 @@
 // One step of a comparison: the probe does one thing to the cluster, and takes the time.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Timing } from './page.ts';
-import { runProbe, type Act } from './probing.ts';
+import { runProbe, type ProbeAction } from './probing.ts';
 import { atRest, gapSince, type ComparedTrial } from './trial.ts';
 
 export interface Step {
   readonly title: string;
-  readonly act: Act;
+  readonly act: ProbeAction;
 }
 
 export interface Measured extends Timing {
@@ -24,7 +24,7 @@ export async function measureStep(run: ComparedTrial, { title, act }: Step): Pro
   return { title, ...(await timeAct(run, act)) };
 }
 
-async function timeAct(run: ComparedTrial, act: Act): Promise<Timing> {
+async function timeAct(run: ComparedTrial, act: ProbeAction): Promise<Timing> {
   const { namespace, by, local, writer } = run;
   const { from, ms } = await runProbe(local, { namespace, by, act });
   if (writer === undefined) return { ms };

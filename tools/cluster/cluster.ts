@@ -96,14 +96,16 @@ function clusterAt(folder: string, init: number | undefined): Cluster {
     run,
     loadImage: async (archive) => {
       await Promise.all(
-        nodes.map((node) => waitForSuccess(run(['ctr', ...importCommand(node.containerdSocket, archive)], quiet))),
+        nodes.map((node) =>
+          waitForSuccess(run(['ctr', ...importCommand(node.containerdSocket, archive)], capturedOutput)),
+        ),
       );
     },
-    cutNode: (node) => waitForSuccess(run(linkCommand(nodeNamed(node), 'down'), quiet)),
-    joinNode: (node) => waitForSuccess(run(linkCommand(nodeNamed(node), 'up'), quiet)),
+    cutNode: (node) => waitForSuccess(run(linkCommand(nodeNamed(node), 'down'), capturedOutput)),
+    joinNode: (node) => waitForSuccess(run(linkCommand(nodeNamed(node), 'up'), capturedOutput)),
     signal: (component, signal) => {
       const { pid } = componentNamed(folder, component);
-      return waitForSuccess(run(['sh', '-c', `kill -${signal.replace('SIG', '')} ${pid}`], quiet));
+      return waitForSuccess(run(['sh', '-c', `kill -${signal.replace('SIG', '')} ${pid}`], capturedOutput));
     },
     signalPod: async (pod, signal) => (await aimAtPod(pod))(signal),
     preparePodSignal: aimAtPod,
@@ -115,7 +117,7 @@ function clusterAt(folder: string, init: number | undefined): Cluster {
 }
 
 // Output is kept for the error; nothing of it is for the user.
-const quiet: RunOptions = { stdio: ['ignore', 'pipe', 'pipe'] };
+const capturedOutput: RunOptions = { stdio: ['ignore', 'pipe', 'pipe'] };
 
 async function waitForSuccess({ child, exited }: InsideProcess): Promise<void> {
   let output = '';

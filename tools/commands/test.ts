@@ -25,10 +25,10 @@ const options = parseArgsOrExit(process.argv.slice(2));
 // As in `npm run check`.
 if (options.all !== true && options.only === undefined) process.env['WORLDS'] ??= 'few';
 const { steps: chosenSteps, skipped } = await orRefuse(() => prepare(options));
-const ran = await runSteps(chosenSteps, printLine);
+const stepCounts = await runSteps(chosenSteps, printLine);
 formatSkipped(skipped).forEach(printLine);
 // CI must not pass with fewer tests.
-const total = { ...ran, failed: ran.failed + (process.env['CI'] === 'true' ? skipped.length : 0) };
+const total = { ...stepCounts, failed: stepCounts.failed + (process.env['CI'] === 'true' ? skipped.length : 0) };
 if (total.passed + total.failed === 0)
   console.error(`no test that can run here has "${options.only}" in its file or name`);
 printLine(formatSummary(total));

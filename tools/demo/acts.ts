@@ -13,8 +13,8 @@ import { repeatInBackground } from './story.ts';
 const cluster = 'etcd';
 const sample = 'manifests/samples/cluster.yaml';
 
-export async function playActs(run: ScenarioRun, screen: Screen): Promise<void> {
-  await createThree(run, screen);
+export async function runDemoSteps(run: ScenarioRun, screen: Screen): Promise<void> {
+  await createThreeMemberCluster(run, screen);
   const writer = await startWriting(run, screen);
   try {
     await using _ = repeatInBackground(async () =>
@@ -28,7 +28,7 @@ export async function playActs(run: ScenarioRun, screen: Screen): Promise<void> 
   await verifyWrites(run, writer, screen);
 }
 
-async function createThree(run: ScenarioRun, screen: Screen): Promise<void> {
+async function createThreeMemberCluster(run: ScenarioRun, screen: Screen): Promise<void> {
   screen.chapter('A cluster of three members, each with a volume of its own');
   await runKubectl(run, screen, ['apply', '-f', sample], ['apply', '--filename', join(checkout, sample)]);
   const { status } = await waitUntilSettled(run, cluster);

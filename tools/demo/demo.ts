@@ -9,7 +9,7 @@ import type { ScenarioRun } from '../../test/support/e2e/scenario.ts';
 import { defaultName } from '../cluster/names.ts';
 import { existingImages, existingOptions, type Images } from '../existing-images.ts';
 import { openExistingEnv, startLocalEnv, type OwnedEnv } from '../test-env.ts';
-import { playActs } from './acts.ts';
+import { runDemoSteps } from './acts.ts';
 import { record } from './record.ts';
 import type { Screen } from './screen.ts';
 import { narrate } from './story.ts';
@@ -54,7 +54,7 @@ async function runInEnv(options: DemoOptions, screen: Screen, interrupted: Promi
   const run: ScenarioRun = { ...env, namespace, logProgress: () => undefined, atEnd: () => undefined };
   try {
     await using _ = narrate(run, screen);
-    await Promise.race([(options.record === true ? record : playActs)(run, screen), interrupted]);
+    await Promise.race([(options.record === true ? record : runDemoSteps)(run, screen), interrupted]);
   } catch (error) {
     if (error instanceof Interrupted) screen.plain('\nInterrupted.');
     else screen.plain(`\nObjects and logs of the failure are in ${await saveDiagnostics(run, 'demo', error)}`);

@@ -82,14 +82,14 @@ function defaultList(spec: TSchema): string {
 /** The tree of a schema's defaults. Undefined if it has none at any depth. */
 function defaultsOf({ default: value, properties = {}, items }: Defaults): object | undefined {
   const inner = Object.entries(properties).map(([name, schema]) => [name, defaultsOf(schema)]);
-  return unlessEmpty({
+  return omitIfEmpty({
     default: value,
-    properties: unlessEmpty(Object.fromEntries(inner)),
+    properties: omitIfEmpty(Object.fromEntries(inner)),
     items: items && defaultsOf(items),
   });
 }
 
-const unlessEmpty = (fields: object): object | undefined =>
+const omitIfEmpty = (fields: object): object | undefined =>
   Object.values(fields).some((field) => field !== undefined) ? fields : undefined;
 
 const kinds: readonly DocumentedKind[] = [

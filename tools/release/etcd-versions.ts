@@ -47,9 +47,10 @@ export function formatProposal({ rows, newMinors, preReleases }: Proposal): stri
   ].join('\n');
 }
 
-type Newer = Row & { readonly published: string };
+type RowWithNewerPatch = Row & { readonly published: string };
 
-const hasNewer = (row: Row): row is Newer => row.published !== undefined && !isVersionAtLeast(row.known, row.published);
+const hasNewer = (row: Row): row is RowWithNewerPatch =>
+  row.published !== undefined && !isVersionAtLeast(row.known, row.published);
 
 function proposedFor({ known, published }: Row): string {
   if (published === undefined) return "unknown: Go lists no release of this minor. Look at etcd's own list of releases";
@@ -57,7 +58,7 @@ function proposedFor({ known, published }: Row): string {
   return isVersionAtLeast(published, known) ? published : `unknown: the list of your module proxy ends at ${published}`;
 }
 
-const stepsFor = (newer: readonly Newer[]): readonly string[] => [
+const stepsFor = (newer: readonly RowWithNewerPatch[]): readonly string[] => [
   '1. Read what has changed in etcd, and check that the images are published. Go knows only the source.',
   '2. Change `newest` in src/etcd/versions.ts, `etcd` in tools/versions.json, "newest known" in docs/versions.md,',
   '   and the versions in manifests/samples:',
@@ -72,7 +73,7 @@ const stepsFor = (newer: readonly Newer[]): readonly string[] => [
   ].map((command) => `     ${command}`),
 ];
 
-function goCommands({ minor, published }: Newer): readonly string[] {
+function goCommands({ minor, published }: RowWithNewerPatch): readonly string[] {
   const get = (folder: string, parts: readonly string[]) =>
     `(cd ${folder} && go get ${parts.map((part) => `go.etcd.io/etcd/${part}/v3@v${published}`).join(' ')} && go mod tidy)`;
   const etcd = get(`tools/go/etcd-${minor}`, ['server', 'etcdctl', 'etcdutl']);

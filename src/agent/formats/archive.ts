@@ -51,19 +51,20 @@ async function* onlyDatabase(entries: AsyncIterable<ArchiveEntry>, quota: number
       for await (const _ of whole) continue;
       continue;
     }
-    if (found !== undefined) throw unfitError(`several databases, such as ${found} and ${quoteIfUnusual(name)}`);
+    if (found !== undefined)
+      throw unusableArchiveError(`several databases, such as ${found} and ${quoteIfUnusual(name)}`);
     if (size > quota + preallocatedBytes) throw new DatabaseTooLargeError(size, quota);
     found = quoteIfUnusual(name);
     yield* whole;
   }
-  if (found === undefined) throw unfitError('no uncompressed database of etcd');
+  if (found === undefined) throw unusableArchiveError('no uncompressed database of etcd');
 }
 
-const unfitError = (what: string): AgentError =>
+const unusableArchiveError = (what: string): AgentError =>
   new AgentError('SnapshotDamaged', `The archive has ${what}. Set \`location.file\` to one snapshot.`);
 
 const tooLargeError = (): AgentError =>
-  unfitError(`more than ${maxEntries} other files, or more than ${formatBytes(maxOtherBytes)} of them`);
+  unusableArchiveError(`more than ${maxEntries} other files, or more than ${formatBytes(maxOtherBytes)} of them`);
 
 async function* tarEntries(archive: ByteStream): AsyncGenerator<ArchiveEntry> {
   const reader = extract();
@@ -83,7 +84,7 @@ async function* zipEntries(archive: ByteStream, { folder, quota }: ArchiveSpace)
     await failIfDiskFull(writeFile(path, upToSize(archive, quota + maxOtherBytes), { mode: 0o600 }), 'the archive');
     const zip = await openZip(path);
     for await (const entry of zip.eachEntry()) {
-      if (entry.isEncrypted()) throw unfitError('a password');
+      if (entry.isEncrypted()) throw unusableArchiveError('a password');
       const content = withCRCCheck(await zip.openReadStreamPromise(entry), entry.crc32);
       yield { name: entry.fileName, size: entry.uncompressedSize, content };
     }

@@ -9,12 +9,12 @@ import { maxHandoverMs } from '../history/restore-plan.ts';
 export function assertContinuesOthers(chosen: ClusterBackups, all: readonly ClusterBackups[]): void {
   const others = all.filter((each) => each !== chosen).sort((a, b) => Number(b.revision - a.revision));
   for (const other of others) {
-    const doubt = doubtAbout(chosen, other) ?? doubtAboutParent(chosen, other, others);
+    const doubt = ambiguityMessage(chosen, other) ?? parentAmbiguityMessage(chosen, other, others);
     if (doubt !== undefined) throw new AgentError('SnapshotUnclear', `The etcd cluster ${chosen.clusterID} ${doubt}.`);
   }
 }
 
-function doubtAbout(chosen: ClusterBackups, other: ClusterBackups): string | undefined {
+function ambiguityMessage(chosen: ClusterBackups, other: ClusterBackups): string | undefined {
   const [earlier, later] = other.until <= chosen.until ? [other, chosen] : [chosen, other];
   const hasJumped = later.revision > defaultRevisionJump && later.revision > earlier.revision;
   // The clocks of a cluster and its successor can differ a little.
@@ -24,7 +24,7 @@ function doubtAbout(chosen: ClusterBackups, other: ClusterBackups): string | und
 }
 
 /** The store does not say whose data a restore or a quorum recovery took. That matters if a cluster in between started empty, and got writes. */
-function doubtAboutParent(
+function parentAmbiguityMessage(
   chosen: ClusterBackups,
   other: ClusterBackups,
   all: readonly ClusterBackups[],

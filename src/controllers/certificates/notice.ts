@@ -23,20 +23,20 @@ export function rotationNoticeOf(o: ObservedCertificates): RotationNotice | unde
     .flatMap((deadlineOf) => deadlineOf(o) ?? [])
     .toSorted((a, b) => timeOf(a) - timeOf(b));
   if (nearest === undefined || !sidesInUse(o.cluster).includes('client')) return undefined;
-  return isPostponed(o, nearest) ? heldNotice(o, nearest) : dueNotice(o, nearest);
+  return isPostponed(o, nearest) ? rotationHeldNotice(o, nearest) : reloadDueNotice(o, nearest);
 }
 
 /** Whether a hold gives applications more time than they have anyway. */
 const isPostponed = (o: ObservedCertificates, deadline: ReloadDeadline): boolean =>
   isHeld(o, deadline) && deadline.holdLimit > deadline.dueAt;
 
-const heldNotice = (o: ObservedCertificates, { file, holdLimit }: ReloadDeadline): RotationNotice => ({
+const rotationHeldNotice = (o: ObservedCertificates, { file, holdLimit }: ReloadDeadline): RotationNotice => ({
   reason: 'CARotationHeld',
   message: `Members still trust the old CA: an annotation holds the CA rotation, at most until ${rfc3339(holdLimit)}.`,
   action: `${reloadAdvice(o, file, 'Now')} Then continue: ${annotateCommand(o, '-')}.`,
 });
 
-function dueNotice(o: ObservedCertificates, { file, dueAt, holdLimit }: ReloadDeadline): RotationNotice {
+function reloadDueNotice(o: ObservedCertificates, { file, dueAt, holdLimit }: ReloadDeadline): RotationNotice {
   const time = rfc3339(dueAt);
   const hold = holdLimit > Math.max(dueAt, o.now) ? ` For more time: ${annotateCommand(o, '=true --overwrite')}.` : '';
   return {

@@ -31,7 +31,7 @@ export function nothingStoredError(cluster: EtcdCluster): CliError {
 
 /** Throws a CliError unless exactly one etcd cluster has what is asked for. */
 export function selectBackup(inventory: readonly ClusterInventory[], selector: BackupSelector): SelectedBackup {
-  const [only, ...others] = inventory.flatMap((each) => selectIn(each, selector) ?? []);
+  const [only, ...others] = inventory.flatMap((each) => selectBackupOfCluster(each, selector) ?? []);
   if (only === undefined)
     throw new CliError(
       'The store has no such backup. Nothing has changed. `kubectl etcdc backups` lists the snapshots and recovery windows.',
@@ -43,13 +43,13 @@ export function selectBackup(inventory: readonly ClusterInventory[], selector: B
   );
 }
 
-function selectIn(backups: ClusterInventory, selector: BackupSelector): SelectedBackup | undefined {
+function selectBackupOfCluster(backups: ClusterInventory, selector: BackupSelector): SelectedBackup | undefined {
   const { clusterID = backups.clusterID, manifest } = selector;
   const target = targetIn(backups, selector);
   const snapshot = backups.snapshots.find((each) =>
     manifest === undefined ? isAtOrBefore(each, target) : each.manifest === manifest,
   );
-  const fits = clusterID === backups.clusterID && snapshot !== undefined && reaches(backups, target);
+  const fits = clusterID === backups.clusterID && snapshot !== undefined && coversTarget(backups, target);
   return fits ? { clusterID, snapshot, target } : undefined;
 }
 
@@ -68,7 +68,7 @@ function isAtOrBefore({ time, revision }: InventorySnapshot, target: SelectedBac
   return target?.target !== 'Revision' || Number(revision) <= target.revision;
 }
 
-function reaches({ windows, revision }: ClusterInventory, target: SelectedBackup['target']): boolean {
+function coversTarget({ windows, revision }: ClusterInventory, target: SelectedBackup['target']): boolean {
   if (target?.target === 'Time')
     return windows.some(({ from, until }) => parseTimeMs(from) <= target.time && target.time <= parseTimeMs(until));
   return target?.target !== 'Revision' || target.revision <= Number(revision);

@@ -31,10 +31,10 @@ interface DroppedFlags {
   readonly text: string;
 }
 
-const off = /^(0|0s|f|false|off)$/i;
-const on = /^(1|t|true)$/i;
+const disabledValuePattern = /^(0|0s|f|false|off)$/i;
+const enabledValuePattern = /^(1|t|true)$/i;
 
-const dropped =
+const droppedFlagsOfKind =
   (kind: DroppedFlags['kind']) =>
   (names: string, text: string, same?: RegExp): DroppedFlags => ({
     names: anyOf(names),
@@ -42,36 +42,51 @@ const dropped =
     text,
     ...(same && { same }),
   });
-const access = dropped('Access');
-const differs = dropped('Differs');
+const droppedAccessFlags = droppedFlagsOfKind('Access');
+const droppedBehaviorFlags = droppedFlagsOfKind('Differs');
 
 const droppedFlags: readonly DroppedFlags[] = [
-  access('client-cert-allowed-(cn|hostname)', 'Each certificate of a trusted CA is let in.'),
-  access('cipher-suites', 'The default ciphers apply, unless you set spec.tls.cipherSuites.'),
-  access('tls-max-version', 'Clients can use TLS 1.3.', /^TLS1\.3$/),
-  access('cors host-whitelist', 'HTTP requests can have any origin and host name.', /^\*$/),
-  access('enable-grpc-gateway', 'The new members serve the JSON gateway.', on),
-  access('listen-client-http-urls', 'HTTP clients must use the port of gRPC clients.'),
-  access('enable-v2 enable-v2v3 proxy', 'The new members serve no v2 API, and its keys do not move.', off),
-  differs(
+  droppedAccessFlags('client-cert-allowed-(cn|hostname)', 'Each certificate of a trusted CA is let in.'),
+  droppedAccessFlags('cipher-suites', 'The default ciphers apply, unless you set spec.tls.cipherSuites.'),
+  droppedAccessFlags('tls-max-version', 'Clients can use TLS 1.3.', /^TLS1\.3$/),
+  droppedAccessFlags('cors host-whitelist', 'HTTP requests can have any origin and host name.', /^\*$/),
+  droppedAccessFlags('enable-grpc-gateway', 'The new members serve the JSON gateway.', enabledValuePattern),
+  droppedAccessFlags('listen-client-http-urls', 'HTTP clients must use the port of gRPC clients.'),
+  droppedAccessFlags(
+    'enable-v2 enable-v2v3 proxy',
+    'The new members serve no v2 API, and its keys do not move.',
+    disabledValuePattern,
+  ),
+  droppedBehaviorFlags(
     'auth-token',
     'The new members give simple tokens instead of JWT. Clients log in again after the switch: the Go client does so by itself.',
     /^simple$/,
   ),
-  differs('snapshot-count', 'See spec.etcd.snapshotCount.', /^10000$/),
-  differs('log-level debug log-package-levels', 'See spec.etcd.logLevel.', /^(info|false)$/),
-  differs(
+  droppedBehaviorFlags('snapshot-count', 'See spec.etcd.snapshotCount.', /^10000$/),
+  droppedBehaviorFlags('log-level debug log-package-levels', 'See spec.etcd.logLevel.', /^(info|false)$/),
+  droppedBehaviorFlags(
     'log-outputs? log-format enable-log-rotation',
     'Members log JSON to standard error.',
     /^(default|stderr|json|false)$/,
   ),
-  differs('metrics', 'See spec.etcd.metrics.', /^basic$/),
-  differs('enable-distributed-tracing', 'See spec.etcd.tracing.', off),
-  differs('initial-corrupt-check corrupt-check-time compact-hash-check-(enabled|time)', 'See spec.integrity.'),
-  differs('bootstrap-defrag-threshold-megabytes', 'See spec.maintenance.defragment.', off),
-  differs('wal-dir unsafe-no-fsync', 'Members sync each write to their only volume.', off),
-  differs('feature-gates', 'spec.etcd.extraArgs takes some gates under the names of their former flags.'),
-  differs(
+  droppedBehaviorFlags('metrics', 'See spec.etcd.metrics.', /^basic$/),
+  droppedBehaviorFlags('enable-distributed-tracing', 'See spec.etcd.tracing.', disabledValuePattern),
+  droppedBehaviorFlags(
+    'initial-corrupt-check corrupt-check-time compact-hash-check-(enabled|time)',
+    'See spec.integrity.',
+  ),
+  droppedBehaviorFlags(
+    'bootstrap-defrag-threshold-megabytes',
+    'See spec.maintenance.defragment.',
+    disabledValuePattern,
+  ),
+  droppedBehaviorFlags(
+    'wal-dir unsafe-no-fsync',
+    'Members sync each write to their only volume.',
+    disabledValuePattern,
+  ),
+  droppedBehaviorFlags('feature-gates', 'spec.etcd.extraArgs takes some gates under the names of their former flags.'),
+  droppedBehaviorFlags(
     `backend-(batch-interval|batch-limit|bbolt-freelist-type) bcrypt-cost compaction-(batch-limit|sleep-interval) enable-pprof
     enable-lease-checkpoint(-persist)? max-(snapshots|wals) memory-mlock raft-(read|write)-timeout snapshot-catch-?up-entries
     stop-grpc-service-on-defrag txn-mode-write-with-shared-buffer warning-(apply|unary-request)-duration`,

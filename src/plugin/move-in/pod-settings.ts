@@ -66,7 +66,7 @@ const remainingFields = (
     )
     .map(([name]) => name);
 
-const named = (what: string) => (name: string) => `the ${what} ${quoteIfUnusual(name)}`;
+const formatNamedObject = (what: string) => (name: string) => `the ${what} ${quoteIfUnusual(name)}`;
 
 /** The settings through which clients can reach the old members, or which can keep them out. A sidecar can be a proxy. */
 function networkSettings({ set }: SourceInstallation, { container }: SourceEtcdSettings): readonly string[] {
@@ -79,7 +79,7 @@ function networkSettings({ set }: SourceInstallation, { container }: SourceEtcdS
     ...running
       .map(({ name }) => name)
       .filter((name) => name !== container.name)
-      .map(named('sidecar')),
+      .map(formatNamedObject('sidecar')),
     ...Object.keys({ ...labels, ...annotations })
       .filter((name) => networkMetadata.test(name))
       .map(quoteIfUnusual),
@@ -97,10 +97,10 @@ function otherPodSettings({ set }: SourceInstallation, { container }: SourceEtcd
     ...remainingFields(metadata, { handled: ['annotations'], irrelevant: ['name'] }),
     ...Object.keys(metadata?.annotations ?? {})
       .filter((name) => !restartAnnotation.test(name) && !networkMetadata.test(name))
-      .map(named('annotation')),
+      .map(formatNamedObject('annotation')),
     ...(pod.volumes ?? [])
       .filter((volume) => remainingFields(volume, volumeFields).length > 0)
-      .map(({ name }) => named('volume')(name)),
+      .map(({ name }) => formatNamedObject('volume')(name)),
   ];
 }
 

@@ -14,7 +14,7 @@ import {
   validationMessages,
   type CrdTestEnv,
 } from '../../support/environments/crd.ts';
-import { changes, restoreKeysOutcome } from '../../support/builders/outcomes.ts';
+import { keyChangesStatus, restoreKeysOutcome } from '../../support/builders/outcomes.ts';
 
 let env: CrdTestEnv;
 
@@ -44,7 +44,12 @@ test.each<[string, RawSpec]>([
   ['a list', { type: 'ListChanges', listChanges: { key: '/a' } }],
 ])('%s is taken, with its status', async (_, spec) => {
   await create(spec);
-  const status = { observedGeneration: 1, preview: restoreKeysOutcome, restored: restoreKeysOutcome, changes };
+  const status = {
+    observedGeneration: 1,
+    preview: restoreKeysOutcome,
+    restored: restoreKeysOutcome,
+    changes: keyChangesStatus,
+  };
   await env.api.patch(`${operationsPath}/now/status?${strictValidation}`, { status });
   expect((await env.api.get(`${operationsPath}/now`)).object).toMatchObject({ status });
 });

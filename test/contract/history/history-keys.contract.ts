@@ -17,7 +17,7 @@ import type { Minor } from '../../../src/etcd/versions.ts';
 import { allKeys, base64, gateway } from '../../support/environments/gateway.ts';
 import {
   changesOf,
-  compared,
+  compareKeys,
   keysTask,
   keysTools,
   withPreviewRevision,
@@ -65,7 +65,8 @@ export function keysContract(minor: Minor): void {
     });
     afterAll(() => recording[Symbol.asyncDispose]());
 
-    const restored = async (task: RestoreKeysTask) => compared(recording, await withPreviewRevision(recording, task));
+    const restored = async (task: RestoreKeysTask) =>
+      compareKeys(recording, await withPreviewRevision(recording, task));
     /** The task that brings back this many keys, which were all deleted. */
     async function deleted(prefix: string, count: number): Promise<RestoreKeysTask> {
       const moment = await putMany(recording, prefix, count);
@@ -89,11 +90,11 @@ export function keysContract(minor: Minor): void {
       for (const [key, value] of Object.entries(since)) await recording.put(key, value);
       const before = await allKeys(recording.first);
 
-      const preview = await compared(recording, task);
+      const preview = await compareKeys(recording, task);
       expect(await allKeys(recording.first)).toEqual(before);
       const missing = named('/shop/base', '/shop/empty', '/shop/later', String.raw`"/shop/\xff\x1b"`);
       expect(preview).toMatchObject({ missing, changed: named('/shop/changed'), unchanged: 1, added: 1 });
-      expect(await compared(recording, { ...task, previewRevision: preview.comparedRevision })).toEqual(preview);
+      expect(await compareKeys(recording, { ...task, previewRevision: preview.comparedRevision })).toEqual(preview);
       const after = await allKeys(recording.first);
       expect(after).toEqual(expect.arrayContaining([...before]));
       expect(after).toHaveLength(before.length + 4);
@@ -121,7 +122,7 @@ export function keysContract(minor: Minor): void {
       const last = await deletePrefix(recording, `${prefix}003`);
       await recording.waitUntilStored();
       if (how !== 'has') await recording.env.compact(recording.first, last);
-      expect(await compared(recording, task)).toMatchObject({ missing: { count: 1 }, writtenSince: { count: 3 } });
+      expect(await compareKeys(recording, task)).toMatchObject({ missing: { count: 1 }, writtenSince: { count: 3 } });
       expect(Object.values(await valuesOf(recording, prefix))).toEqual(['old', 'theirs', 'theirs']);
     });
 
@@ -140,9 +141,9 @@ export function keysContract(minor: Minor): void {
       const killed = () => ((steps += 1) > 1 ? Promise.reject(new Error('killed')) : Promise.resolve());
       await expect(disturbed(recording, task, killed)).rejects.toThrow('killed');
       expect(Object.keys(await valuesOf(recording, '/twice/'))).toHaveLength(8);
-      expect(await compared(recording, task)).toMatchObject({ missing: { count: 70 }, added: 0 });
+      expect(await compareKeys(recording, task)).toMatchObject({ missing: { count: 70 }, added: 0 });
       await deletePrefix(recording, '/twice/00');
-      expect(await compared(recording, task)).toMatchObject({ writtenSince: { count: 10 } });
+      expect(await compareKeys(recording, task)).toMatchObject({ writtenSince: { count: 10 } });
       expect(Object.keys(await valuesOf(recording, '/twice/'))).toHaveLength(60);
     });
 
@@ -153,7 +154,7 @@ export function keysContract(minor: Minor): void {
         if ('unit' in line && line.unit === 'Keys')
           restart ??= recording.env.quit(recording.first).then(() => recording.startMembers());
       };
-      const outcome = await compared(recording, task, { progress }).catch(String);
+      const outcome = await compareKeys(recording, task, { progress }).catch(String);
       await restart;
       expect(outcome).toMatchObject({ missing: { count: 200 } });
       expect(Object.keys(await valuesOf(recording, '/restart/'))).toHaveLength(200);
@@ -181,11 +182,11 @@ export function keysContract(minor: Minor): void {
     test('a quota that is too small and an alarm hold the keys back, and the preview warns', async () => {
       const { previewRevision = 0, ...task } = await deleted('/room/', 2);
       const held = { reason: 'KeysHeldBack' };
-      expect((await compared(recording, { ...task, quota: 2 ** 12 })).warning).toContain('quota');
-      await expect(compared(recording, { ...task, previewRevision, quota: 2 ** 12 })).rejects.toMatchObject(held);
+      expect((await compareKeys(recording, { ...task, quota: 2 ** 12 })).warning).toContain('quota');
+      await expect(compareKeys(recording, { ...task, previewRevision, quota: 2 ** 12 })).rejects.toMatchObject(held);
       const alarm = { type: 'NOSPACE', memberID: 1n } as const;
       await recording.env.raiseAlarm(recording.first, alarm);
-      await expect(compared(recording, { ...task, previewRevision })).rejects.toMatchObject(held);
+      await expect(compareKeys(recording, { ...task, previewRevision })).rejects.toMatchObject(held);
       await gateway(recording.first, 'maintenance/alarm', { action: 'DEACTIVATE', memberID: '1', alarm: 'NOSPACE' });
       expect(await valuesOf(recording, '/room/')).toEqual({});
     });
@@ -193,7 +194,9 @@ export function keysContract(minor: Minor): void {
     test('a moment that the history lacks, a preview of the future, and another cluster get no write', async () => {
       const task = await deleted('/never/', 1);
       const ends = (changes: Partial<RestoreKeysTask>, reason: string) =>
-        expect(compared(recording, { ...task, ...changes }, { now: () => Infinity })).rejects.toMatchObject({ reason });
+        expect(compareKeys(recording, { ...task, ...changes }, { now: () => Infinity })).rejects.toMatchObject({
+          reason,
+        });
       const other = { ...task.cluster, id: 'beef' };
       await ends({ moment: { target: 'Time', time: '2020-01-01T00:00:00Z' } }, 'MomentNotCovered');
       await ends({ askedTime: '2020-01-01T00:00:00Z' }, 'MomentNotCovered');
@@ -229,7 +232,7 @@ export function keysContract(minor: Minor): void {
       recording.env.start(recording.first, ticket, { maxRequestSize: 4_096, extraArgs: { 'max-txn-ops': '5' } });
       await recording.until(() => recording.put('/up'));
       const tooLarge = named('/limits/huge', '/limits/large');
-      expect(await compared(recording, task)).toMatchObject({ missing: { count: 40 }, tooLarge });
+      expect(await compareKeys(recording, task)).toMatchObject({ missing: { count: 40 }, tooLarge });
       expect(Object.keys(await valuesOf(recording, '/limits/'))).toHaveLength(40);
     });
 
@@ -238,7 +241,7 @@ export function keysContract(minor: Minor): void {
       await recording.stop();
       await recording.put('/unknown/000');
       await recording.env.compact(recording.first, await deletePrefix(recording, '/unknown/'));
-      await expect(compared(recording, task)).rejects.toMatchObject({ reason: 'KeysHeldBack' });
+      await expect(compareKeys(recording, task)).rejects.toMatchObject({ reason: 'KeysHeldBack' });
       expect(await valuesOf(recording, '/unknown/')).toEqual({});
     });
   });
@@ -267,8 +270,8 @@ export function keysContract(minor: Minor): void {
     await etcd.setPassword(recording.first, operatorUser, base64('secret'));
     await etcd.changeAuthentication(recording.first, { kind: 'Enabled' }, true);
     const taskFor = (key: string) => ({ ...keysTask(recording, key, moment), previewRevision });
-    await expect(compared(recording, taskFor('/shop/'))).rejects.toMatchObject({ reason: 'DecryptionFailed' });
-    expect((await compared(recording, taskFor('/shop/000'), { identities })).missing.count).toBe(1);
+    await expect(compareKeys(recording, taskFor('/shop/'))).rejects.toMatchObject({ reason: 'DecryptionFailed' });
+    expect((await compareKeys(recording, taskFor('/shop/000'), { identities })).missing.count).toBe(1);
 
     await recording.env.quit(recording.first);
     const { secured } = secure.place;
@@ -278,7 +281,7 @@ export function keysContract(minor: Minor): void {
     await recording.until(login);
     const logins = () => Promise.resolve([{ user: operatorUser, password: 'secret' }]);
     recording.identity = () => Promise.resolve({ ...root, logins });
-    await compared(recording, taskFor('/shop/'), { identities });
+    await compareKeys(recording, taskFor('/shop/'), { identities });
     expect(await valuesOf(recording, '/shop/', (await login()).token)).toEqual({
       '/shop/000': 'old',
       '/shop/001': 'old',

@@ -8,7 +8,7 @@ import { expect, jest, test } from '@jest/globals';
 import { metricSamples } from '../../../src/values/prometheus.ts';
 import { BulkClient, forEachConcurrently } from '../../support/environments/bulk-client.ts';
 import { gateway } from '../../support/environments/gateway.ts';
-import { compared, keysTask } from '../../support/environments/keys.ts';
+import { compareKeys, keysTask } from '../../support/environments/keys.ts';
 import { Recording } from '../../support/environments/recording.ts';
 import { copyOf, expectExact, sourceOf } from './history-exact.contract.ts';
 
@@ -45,7 +45,7 @@ test.each(['range', 'lease'])('a mass delete by %s needs no fragments, and can b
   expect(recording.state?.interruptions).toEqual([]);
   expect((await copyOf(recording, { target: 'Revision', revision: hash.revision })).hash).toEqual(hash);
   const task = { ...keysTask(recording, '/bulk/', hash.revision), previewRevision: Number(hash.revision + 1n) };
-  expect(await compared(recording, task)).toMatchObject({
+  expect(await compareKeys(recording, task)).toMatchObject({
     [how === 'range' ? 'missing' : 'leaseEnded']: { count: 40_000 },
   });
 });
@@ -91,7 +91,7 @@ test('a key restore reads values that have grown in small batches', async () => 
   await client.putMany({ prefix: '/grown/', count: 20, value: () => Buffer.alloc(1e6), perTransaction: 1 });
   const before = await grpcCount(recording, 'started', 'Txn');
   const progress = jest.fn();
-  expect(await compared(recording, task, { progress })).toMatchObject({ changed: { count: 20 } });
+  expect(await compareKeys(recording, task, { progress })).toMatchObject({ changed: { count: 20 } });
   expect(progress).toHaveBeenCalledWith({ done: 0, total: 20, unit: 'Keys' });
   expect((await grpcCount(recording, 'started', 'Txn')) - before).toBeGreaterThan(2);
 });

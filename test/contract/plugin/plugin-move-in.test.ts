@@ -13,7 +13,7 @@ import { parse } from 'yaml';
 import { apiVersion } from '../../../src/crd/kinds.ts';
 import { validateSpec } from '../../../src/crd/validate.ts';
 import {
-  authority,
+  sourceCA,
   installation,
   password,
   installationShapes,
@@ -98,7 +98,7 @@ test('the printed command makes the Secret of the feeder from Secrets with other
   await runPrintedCommand('druid');
   const dataOf = async (name: string) =>
     Object((await testEnv.api.get(`/api/v1/namespaces/druid/secrets/${name}`)).object['data']);
-  expect(await dataOf('etcd-new-source')).toEqual({ 'ca.crt': btoa(authority.pem), ...(await dataOf('etcd-client')) });
+  expect(await dataOf('etcd-new-source')).toEqual({ 'ca.crt': btoa(sourceCA.pem), ...(await dataOf('etcd-client')) });
 });
 
 test.each([

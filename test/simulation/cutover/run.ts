@@ -8,7 +8,7 @@ import { isFeederPod } from '../../support/fakes/feeder-pod.ts';
 import { at, OperatorStopped, TestOperator, type WriteInterceptor } from '../../support/loop/loop.ts';
 import { OperationControllerHarness, operationOf, restartSpec } from '../../support/loop/operations.ts';
 import { readyStandbyTestEnv, sourceRef } from '../../support/loop/ready-standby.ts';
-import { allIn, deleteNamed, statusIn } from '../../support/loop/standbys.ts';
+import { listObjects, deleteNamed, statusIn } from '../../support/loop/standbys.ts';
 import { Outage, type Fault } from './faults.ts';
 import { startFeeder } from './feeder.ts';
 import { livenessViolations } from './invariants.ts';
@@ -23,7 +23,7 @@ export async function createInitialState(): Promise<InitialState> {
   const env = await readyStandbyTestEnv();
   // Each feeder gets a node without a member.
   env.kubelet.nodes = 100;
-  const host = (await allIn(env, podKind)).find(isFeederPod)?.status?.podIP ?? '';
+  const host = (await listObjects(env, podKind)).find(isFeederPod)?.status?.podIP ?? '';
   return { env, feeder: await env.feeders.state({ host, key: 'any' }) };
 }
 
@@ -72,7 +72,7 @@ export class CutoverRun {
 
   /** Keeps one process for each feeder Pod. A Pod on a lost node stays, and so does its process. */
   async #syncFeeders(): Promise<void> {
-    const pods = (await allIn(this.#world.env, podKind)).filter(
+    const pods = (await listObjects(this.#world.env, podKind)).filter(
       (pod) => isFeederPod(pod) && pod.status?.podIP !== undefined,
     );
     const isSame = (a: Pod, b: Pod) => a.metadata?.uid === b.metadata?.uid;

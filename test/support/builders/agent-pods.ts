@@ -13,7 +13,7 @@ import { agentSource } from './agents.ts';
 import { foundSnapshot, fromSnapshot } from './from-snapshot.ts';
 import { at, SnapshotTestEnv, SnapshotControllerHarness, storedAnswer } from '../loop/snapshots.ts';
 
-export const shop = { ...at, name: 'shop' };
+export const clusterRef = { ...at, name: 'shop' };
 
 /** An operator with a cluster that has these settings. `pullSecrets`: of the Pod of the operator. */
 export async function operatorWith(spec: SpecChanges = {}, pullSecrets: readonly string[] = []) {
@@ -25,7 +25,7 @@ export async function operatorWith(spec: SpecChanges = {}, pullSecrets: readonly
   const imagePullSecrets = pullSecrets.map((name) => ({ name }));
   await env.others.create(podKind, { metadata: own, spec: { containers, imagePullSecrets } });
   await env.createCluster();
-  await env.others.patch(etcdClusters, shop, { spec });
+  await env.others.patch(etcdClusters, clusterRef, { spec });
   return { env, operator: new SnapshotControllerHarness(env) };
 }
 
@@ -58,7 +58,7 @@ export const prepareFor = {
   },
   async 'deletion without the cluster'(working: OperatorFixture) {
     await prepareFor.deletion(working);
-    working.env.others.remove(etcdClusters, shop);
+    working.env.others.remove(etcdClusters, clusterRef);
   },
 };
 
@@ -83,7 +83,7 @@ export async function onlyAgentPod({ env, operator }: OperatorFixture): Promise<
 }
 
 async function podOfMember(kind: PodKind, { env }: OperatorFixture): Promise<Pod> {
-  const object = await env.others.get(etcdClusters, shop);
+  const object = await env.others.get(etcdClusters, clusterRef);
   const program = (await resolveAgentProgram(env.kube, agentSource)) ?? foundSnapshot.program;
   const cluster = clusterNameOf(object, 'cluster.local');
   const member = 'shop-aaaaa';
@@ -99,12 +99,12 @@ async function podOfMember(kind: PodKind, { env }: OperatorFixture): Promise<Pod
 export type ContainerState = Raw<V1ContainerState>;
 
 export const startTime = '2026-01-01T00:00:00Z';
-export const runs: ContainerState = { running: {} };
-export const waits = (reason = 'PodInitializing'): ContainerState => ({ waiting: { reason } });
-export const exits = (exitCode: number, finishedAt = startTime): ContainerState => ({
+export const runningState: ContainerState = { running: {} };
+export const waitingState = (reason = 'PodInitializing'): ContainerState => ({ waiting: { reason } });
+export const exitedState = (exitCode: number, finishedAt = startTime): ContainerState => ({
   terminated: { exitCode, finishedAt },
 });
-export const answers = (answer: AgentAnswer): ContainerState => ({
+export const answeredState = (answer: AgentAnswer): ContainerState => ({
   terminated: { exitCode: answer.ok ? 0 : 1, message: JSON.stringify(answer), finishedAt: startTime },
 });
 
@@ -114,7 +114,7 @@ export interface InjectedContainer {
   readonly at: 'first' | 'last';
 }
 
-export function withInjected(pod: Pod, { as, at: place }: InjectedContainer): Pod {
+export function withInjectedContainer(pod: Pod, { as, at: place }: InjectedContainer): Pod {
   const { initContainers = [], containers = [] } = pod.spec ?? {};
   const proxy = { name: 'proxy', ...(as === 'native sidecar' ? { restartPolicy: 'Always' } : {}) };
   const add = (list: typeof containers) => (place === 'first' ? [proxy, ...list] : [...list, proxy]);
@@ -127,7 +127,7 @@ export function withInjected(pod: Pod, { as, at: place }: InjectedContainer): Po
 export function withContainerStates(pod: Pod, phase: string, states: Readonly<Record<string, ContainerState>>): Pod {
   const statuses = (list: readonly { readonly name: string }[] = []) =>
     list.map(({ name }) => {
-      const state = states[name] ?? waits();
+      const state = states[name] ?? waitingState();
       return { name, image: '', imageID: '', ready: false, restartCount: 0, started: 'running' in state, state };
     });
   const { initContainers, containers } = pod.spec ?? {};

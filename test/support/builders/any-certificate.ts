@@ -35,12 +35,12 @@ export const nameConstraints = (...names: readonly Buffer[]) =>
 export const commonName = (name: string, tag = 0x0c) =>
   sequence(der(0x31, sequence(objectIdentifier('2.5.4.3'), der(tag, name))));
 
-export interface Keys {
+export interface KeyPair {
   readonly publicKey: KeyObject;
   readonly privateKey: KeyObject;
 }
 
-export interface BuiltCertificate extends Keys {
+export interface BuiltCertificate extends KeyPair {
   readonly subject: Buffer;
   readonly pem: string;
   /** As PKCS#8. */
@@ -52,7 +52,7 @@ export interface CertificateOptions {
   readonly issuer?: BuiltCertificate;
   readonly issuerName?: Buffer;
   readonly subject?: Buffer;
-  readonly keys?: Keys;
+  readonly keys?: KeyPair;
   readonly extensions?: readonly Buffer[];
   readonly serial?: readonly number[];
   readonly hash?: 'sha1' | 'sha256';
@@ -62,7 +62,7 @@ export interface CertificateOptions {
   readonly days?: readonly [number, number];
 }
 
-export const ecKeyPair = (namedCurve: string): Keys => generateKeyPairSync('ec', { namedCurve });
+export const ecKeyPair = (namedCurve: string): KeyPair => generateKeyPairSync('ec', { namedCurve });
 
 const dayMs = 86_400_000;
 const utcTimeInDays = (days: number) =>
@@ -70,11 +70,11 @@ const utcTimeInDays = (days: number) =>
 const algorithms = { sha1: '1.2.840.10045.4.1', sha256: '1.2.840.10045.4.3.2' };
 
 const sha256 = sequence(objectIdentifier('2.16.840.1.101.3.4.2.1'), der(0x05));
-const mask = sequence(objectIdentifier('1.2.840.113549.1.1.8'), sha256);
+const pssMaskAlgorithm = sequence(objectIdentifier('1.2.840.113549.1.1.8'), sha256);
 
 function signatureAlgorithm(hash: keyof typeof algorithms, { saltLength }: CertificateOptions) {
   if (saltLength === undefined) return { algorithm: sequence(objectIdentifier(algorithms[hash])), options: {} };
-  const parameters = sequence(der(0xa0, sha256), der(0xa1, mask), der(0xa2, der(0x02, [saltLength])));
+  const parameters = sequence(der(0xa0, sha256), der(0xa1, pssMaskAlgorithm), der(0xa2, der(0x02, [saltLength])));
   const options = { padding: constants.RSA_PKCS1_PSS_PADDING, saltLength };
   return { algorithm: sequence(objectIdentifier('1.2.840.113549.1.1.10'), parameters), options };
 }

@@ -15,5 +15,5 @@ export const withOperation =
     return { ...o, tasks: [...(o.tasks ?? []), task] };
   };
 
-export const replacing = (short: string): Modifier =>
+export const withReplaceOperation = (short: string): Modifier =>
   withOperation({ type: 'ReplaceMember', member: nameOf(short), clusterID });

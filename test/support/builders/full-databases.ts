@@ -4,8 +4,8 @@ import type { OpenOperationTask } from '../../../src/controllers/cluster/observe
 import { restartSpec } from '../loop/operations.ts';
 import { now, running, unreachable, type MemberModifier, type Modifier, nameOf, pod } from './observed.ts';
 
-export const gibi = 1024 ** 3;
-const quota = 4 * gibi;
+export const GiB = 1024 ** 3;
+const quota = 4 * GiB;
 
 /** A running member whose database size (`file`) and size in use (`used`) are these fractions of a 4 GiB quota. */
 export const filled = (file: number, used: number, more: Parameters<typeof running>[0] = {}): MemberModifier =>
@@ -39,7 +39,7 @@ export const withDatabaseSize =
   (gib: number): Modifier =>
   (o) => ({
     ...o,
-    members: o.members.map((m) => (m.answer.reachable ? { ...m, answer: { ...m.answer, dbSize: gib * gibi } } : m)),
+    members: o.members.map((m) => (m.answer.reachable ? { ...m, answer: { ...m.answer, dbSize: gib * GiB } } : m)),
   });
 
 /** Taken out of the client Service for a defragmentation, so long ago. */

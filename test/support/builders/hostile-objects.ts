@@ -3,7 +3,7 @@ import { apiVersion } from '../../../src/crd/kinds.ts';
 import { CliError, Kubectl } from '../../../src/plugin/kubectl.ts';
 import { defaulted } from './cluster-specs.ts';
 import { installation } from '../move-in/installations.ts';
-import { changes, restoreKeysOutcome } from './outcomes.ts';
+import { keyChangesStatus, restoreKeysOutcome } from './outcomes.ts';
 
 /** Also between backticks, where a line is not wrapped. */
 export const hostileText = '--a=;\'"\u001B[31m\u009B\u202E\nFORGED\u0085FORGED\u2028FORGED\rFORGED `a\nFORGED`';
@@ -73,7 +73,7 @@ const finishedOperation = {
   result: 'Succeeded',
   preview: keys,
   restored: keys,
-  changes: { ...changes, items: changes.items.map((item) => ({ ...item, lease: hostileText })) },
+  changes: { ...keyChangesStatus, items: keyChangesStatus.items.map((item) => ({ ...item, lease: hostileText })) },
   check: { verdict: 'Good', summary: hostileText, advice: hostileText, members: [{ name: hostileText }] },
 };
 

@@ -109,11 +109,11 @@ export function imagePodOf(o: Observed, m: ObservedMember): ImagePodFacts {
 /** No member answers a linearizable read, so there is no list. */
 export const withoutQuorum: Modifier = (o) => ({
   ...o,
-  members: o.members.map(unlisted),
+  members: o.members.map(withoutMembershipEntry),
   membership: { known: false, why: 'no member answers a linearizable read' },
 });
 
-function unlisted(m: ObservedMember): ObservedMember {
+function withoutMembershipEntry(m: ObservedMember): ObservedMember {
   const { listed: _, ...rest } = m;
   return rest;
 }
@@ -162,7 +162,7 @@ export const previousLearnerLag =
   (short: string, entries: number): Modifier =>
   (o) => ({ ...o, earlier: { now: now - 250, numbersAt: now, learners: { [`${short}1`]: entries }, since: {} } });
 
-const hashes = podHashesOf(exampleSpec(), settings, '3.6.16');
+const examplePodHashes = podHashesOf(exampleSpec(), settings, '3.6.16');
 
 /** With a claim and a Pod that is being created, and unknown to etcd; then whatever the modifiers say. */
 export function member(short: string, ...modifiers: readonly MemberModifier[]): ObservedMember {
@@ -179,8 +179,8 @@ export function member(short: string, ...modifiers: readonly MemberModifier[]): 
       node: `node-${short}`,
       ip: '10.0.0.1',
       role: 'learner',
-      podHash: hashes.pod,
-      imageHash: hashes.image,
+      podHash: examplePodHashes.pod,
+      imageHash: examplePodHashes.image,
       containerID: `container-${short}`,
       inQuorum: false,
       ready: false,
@@ -344,7 +344,7 @@ export const withComparedHashes =
     };
   };
 
-const peer = (short: string) => ({ name: nameOf(short), peerURL: peerURL(cluster, nameOf(short)) });
+const peerEntryOf = (short: string) => ({ name: nameOf(short), peerURL: peerURL(cluster, nameOf(short)) });
 
 function ticketObject(
   name: string,
@@ -353,7 +353,7 @@ function ticketObject(
 ) {
   const own = { cluster, member: name, options };
   if (is === 'voided') return desiredVoidedTicket(own);
-  if (is === 'new') return bootstrapTicket({ ...own, members: ['a', 'b', 'c'].map(peer), token: 't' });
-  const all = is.joins.map(peer);
+  if (is === 'new') return bootstrapTicket({ ...own, members: ['a', 'b', 'c'].map(peerEntryOf), token: 't' });
+  const all = is.joins.map(peerEntryOf);
   return joinTicket({ ...own, members: all, token: 't' });
 }

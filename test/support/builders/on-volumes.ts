@@ -8,19 +8,19 @@ import { exampleSpec, settings } from '../../unit/controllers/cluster/desired/ex
 import { connectedTo } from './leaving-members.ts';
 import { claim, member, pod, voter, withSpec, type MemberModifier, type Modifier } from './observed.ts';
 
-const bytes = (size: string): number => wholeQuantity(size) ?? 0;
+const parseBytes = (size: string): number => wholeQuantity(size) ?? 0;
 
-const ofClass = (storageClassName: string): MemberModifier => claim({ storageClassName });
+const withStorageClass = (storageClassName: string): MemberModifier => claim({ storageClassName });
 
 /** Its claim asks for as much as its volume has. */
 export const sized =
   (size: string, className = 'standard'): MemberModifier =>
   (m) =>
-    ofClass(className)(claim({ requested: bytes(size), capacity: bytes(size) })(m));
+    withStorageClass(className)(claim({ requested: parseBytes(size), capacity: parseBytes(size) })(m));
 
 /** The PVC requests this size, and its volume has not grown yet. */
 export const expandingTo = (size: string, growth?: ClaimFacts['growth']): MemberModifier =>
-  claim({ requested: bytes(size), ...(growth === undefined ? {} : { growth }) });
+  claim({ requested: parseBytes(size), ...(growth === undefined ? {} : { growth }) });
 
 /** Its Pod was made when its volume had this size. */
 export const podMadeForSize = (size: string): MemberModifier =>

@@ -1,15 +1,15 @@
 // What the agents of RestoreKeys and ListChanges answer.
 import type { KeyChangesStatus, KeyRestoreOutcome } from '../../../src/crd/schema/keys.ts';
 
-const none = { count: 0, names: [] };
+const emptyKeyGroup = { count: 0, names: [] };
 
 export const noKeys: KeyRestoreOutcome = {
   comparedRevision: 70,
-  missing: none,
-  changed: none,
-  leaseEnded: none,
-  writtenSince: none,
-  tooLarge: none,
+  missing: emptyKeyGroup,
+  changed: emptyKeyGroup,
+  leaseEnded: emptyKeyGroup,
+  writtenSince: emptyKeyGroup,
+  tooLarge: emptyKeyGroup,
   unchanged: 0,
   added: 0,
 };
@@ -23,7 +23,7 @@ export const restoreKeysOutcome: KeyRestoreOutcome = {
   added: 17,
 };
 
-export const changes: KeyChangesStatus = {
+export const keyChangesStatus: KeyChangesStatus = {
   from: '2026-01-01T00:00:00Z',
   until: '2026-01-01T10:20:00Z',
   items: [

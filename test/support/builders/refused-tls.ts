@@ -2,27 +2,27 @@
 import { messages } from '../../../src/crd/schema/messages.ts';
 import type { RefusedSpec, RawSpec } from './spec-types.ts';
 
-const client = (changes: RawSpec): RawSpec => ({ tls: { client: { mode: 'Require', ...changes } } });
+const specWithClientTLS = (changes: RawSpec): RawSpec => ({ tls: { client: { mode: 'Require', ...changes } } });
 
 export const acceptedTLS: readonly { readonly title: string; readonly spec: RawSpec }[] = [
   ...['etcd', 'etcd.example.com', '*.example.com', '1a.b-2.example', '10.0.0.5', '::1', '2001:DB8::5'].map((name) => ({
     title: `certificates for ${name}`,
-    spec: client({ extraNames: [name] }),
+    spec: specWithClientTLS({ extraNames: [name] }),
   })),
-  { title: 'certificates in a Secret', spec: client({ issuer: { type: 'Secret', secretName: 'theirs' } }) },
+  { title: 'certificates in a Secret', spec: specWithClientTLS({ issuer: { type: 'Secret', secretName: 'theirs' } }) },
   { title: 'certificates of two years', spec: { tls: { duration: '17520h', renewBefore: '8760h' } } },
 ];
 
 export const refusedTLS: readonly RefusedSpec[] = [
   ...['Etcd.example.com', 'a..b', '10.0.0.5:2379', '999.1.1.1', '01.2.3.4', '12345::1', 'etcd:2379'].map((name) => ({
     title: `certificates for ${name}`,
-    spec: client({ extraNames: [name] }),
+    spec: specWithClientTLS({ extraNames: [name] }),
     messages: [messages.serverName],
   })),
   ...[{ type: 'Secret' }, { type: 'CertManager', secretName: 'a' }, { type: 'Operator', secretName: 'a' }].map(
     (issuer) => ({
       title: `the issuer ${JSON.stringify(issuer)}`,
-      spec: client({ issuer }),
+      spec: specWithClientTLS({ issuer }),
       messages: [messages.issuer],
     }),
   ),

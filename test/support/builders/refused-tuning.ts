@@ -3,26 +3,31 @@ import { messages } from '../../../src/crd/schema/messages.ts';
 import { deniedArguments, deniedPrefixes } from '../../../src/etcd/denied-arguments.ts';
 import type { RefusedSpec, RawSpec } from './spec-types.ts';
 
-const args = (name: string): RawSpec => ({ etcd: { extraArgs: { [name]: 'x' } } });
-const denied = [...deniedArguments, ...deniedPrefixes.map((prefix) => `${prefix}x`)];
-const oddForms = denied.flatMap((name) => [`-${name}`, `--${name}`, name.replaceAll('-', '_'), name.toUpperCase()]);
+const specWithExtraArg = (name: string): RawSpec => ({ etcd: { extraArgs: { [name]: 'x' } } });
+const deniedNames = [...deniedArguments, ...deniedPrefixes.map((prefix) => `${prefix}x`)];
+const misspelledDeniedNames = deniedNames.flatMap((name) => [
+  `-${name}`,
+  `--${name}`,
+  name.replaceAll('-', '_'),
+  name.toUpperCase(),
+]);
 
 const refusedArguments: readonly RefusedSpec[] = [
-  ...denied
+  ...deniedNames
     .flatMap((name) => [name, `experimental-${name}`])
     .map((name) => ({
       title: `argument ${name}`,
-      spec: args(name),
+      spec: specWithExtraArg(name),
       messages: [messages.argumentDenied],
     })),
-  ...[...new Set(oddForms)]
-    .filter((name) => !denied.includes(name))
+  ...[...new Set(misspelledDeniedNames)]
+    .filter((name) => !deniedNames.includes(name))
     .map((name) => ({
       title: `argument ${name}`,
-      spec: args(name),
+      spec: specWithExtraArg(name),
       messages: [messages.argumentForm, messages.argumentDenied],
     })),
-  { title: 'argument --max-txn-ops', spec: args('--max-txn-ops'), messages: [messages.argumentForm] },
+  { title: 'argument --max-txn-ops', spec: specWithExtraArg('--max-txn-ops'), messages: [messages.argumentForm] },
   ...[
     ['auth-token-ttl', '5m', messages.argumentNumber],
     ['max-txn-ops', '1e+06', messages.argumentNumber],

@@ -5,9 +5,16 @@ import type { RefusedSpec, RawSpec } from './spec-types.ts';
 const auth = (changes: RawSpec): RawSpec => ({ auth: changes });
 const role = (permission: RawSpec): RawSpec =>
   auth({ roles: [{ name: 'a', permissions: [{ access: 'Read', ...permission }] }] });
-const client = (changes: RawSpec): RawSpec => ({ tls: { client: { mode: 'Require', ...changes } } });
+const specWithClientTLS = (changes: RawSpec): RawSpec => ({ tls: { client: { mode: 'Require', ...changes } } });
 
-const names = ['shop_rw', 'Admin', 'a@b.c', 'Jürgen 日本', 'system:x', `system:serviceaccount:${'n'.repeat(63)}:app`];
+const validUserNames = [
+  'shop_rw',
+  'Admin',
+  'a@b.c',
+  'Jürgen 日本',
+  'system:x',
+  `system:serviceaccount:${'n'.repeat(63)}:app`,
+];
 
 export const acceptedUsers: readonly { readonly title: string; readonly spec: RawSpec }[] = [
   {
@@ -18,14 +25,14 @@ export const acceptedUsers: readonly { readonly title: string; readonly spec: Ra
     title: 'any name that etcd takes',
     spec: auth({
       enabled: false,
-      roles: names.map((name) => ({ name })),
-      users: names.map((name) => ({ name, roles: [name], certificate: false })),
+      roles: validUserNames.map((name) => ({ name })),
+      users: validUserNames.map((name) => ({ name, roles: [name], certificate: false })),
     }),
   },
   {
     title: 'authentication with users and roles',
     spec: {
-      ...client({}),
+      ...specWithClientTLS({}),
       auth: {
         enabled: true,
         rootPasswordSecret: { name: 'root', key: 'password' },

@@ -18,18 +18,18 @@ export const outdatedPod = pod({ podHash: 'earlier' });
 export const otherVoters = (short: string): readonly string[] => ['a', 'b', 'c'].filter((other) => other !== short);
 export const upToDate = (short: string, ...modifiers: readonly MemberModifier[]) =>
   member(short, voter(), connectedTo(...otherVoters(short)), ...modifiers);
-export const outdated = (short: string, ...modifiers: readonly MemberModifier[]) =>
+export const outdatedVoter = (short: string, ...modifiers: readonly MemberModifier[]) =>
   upToDate(short, outdatedPod, ...modifiers);
-export const allOutdated = members(outdated('a'), outdated('b'), outdated('c'));
+export const allOutdated = members(outdatedVoter('a'), outdatedVoter('b'), outdatedVoter('c'));
 
-export const restarts = (name: string) =>
+export const restartVerdict = (name: string) =>
   ({ kind: 'act', reason: 'RestartingMember', steps: [`DryRunPod ${name}`, `EvictPod ${name}`] }) as const;
-export const waits = (reason: string) => ({ kind: 'wait', reason, holds: [] }) as const;
+export const waitVerdict = (reason: string) => ({ kind: 'wait', reason, holds: [] }) as const;
 
 /** A maintenance window of one hour. The observation is at midnight. */
 export const withWindow = (schedule: string): Modifier =>
   withSpec({ maintenance: { windows: [{ schedule, duration: '1h' }] } });
-export const closedUntil2 = withWindow('0 2 * * *');
+export const windowOpensAt2am = withWindow('0 2 * * *');
 
 /** A restart was requested five seconds ago. */
 export const restartRequested = (changes: Partial<NonNullable<Observed['restart']>> = {}): Modifier => {
@@ -40,9 +40,9 @@ export const restartRequested = (changes: Partial<NonNullable<Observed['restart'
 /** The Pod was created so many seconds from now. */
 export const podCreatedIn = (seconds: number): MemberModifier => pod({ createdAt: moment + seconds * 1000 });
 
-const changes = { resources: { requests: { cpu: '2' } } };
+const specChange = { resources: { requests: { cpu: '2' } } };
 
 /** The spec has changed, and only Pods with `podWithChange` have the change. */
-export const specChanged = withSpec(changes);
+export const specChanged = withSpec(specChange);
 /** The hash of a Pod that has the change of `specChanged`. */
-export const podWithChange = pod({ podHash: podHashesOf(exampleSpec(changes), settings, '3.6.16').pod });
+export const podWithChange = pod({ podHash: podHashesOf(exampleSpec(specChange), settings, '3.6.16').pod });

@@ -21,7 +21,7 @@ import { clusterID, now, observed, pod, withStatus, type MemberModifier, type Mo
 import { restartSpec } from '../loop/operations.ts';
 
 const time = rfc3339(now);
-const origin = { clusterID: 'a0', revision: '70', term: '2' };
+const sourcePosition = { clusterID: 'a0', revision: '70', term: '2' };
 const sourcePodNames = ['old-0', 'old-1'];
 const addressOf = (index: number): string => `10.9.0.${String(index)}`;
 
@@ -38,7 +38,7 @@ const feederStateOf = (o: Observed): FeederState => ({
   run: 'r',
   time,
   source: {
-    ...origin,
+    ...sourcePosition,
     time,
     version: '3.5.21',
     size: 1,
@@ -74,7 +74,7 @@ const sourceObjects: SourceObjects = {
 };
 
 export function readyStandby(...modifiers: readonly Modifier[]): Observed {
-  const base = observed(withStatus({ standby: { phase: 'Following', sourceClusterID: 'a0' } }), following());
+  const base = observed(withStatus({ standby: { phase: 'Following', sourceClusterID: 'a0' } }), asFollowingStandby());
   const feeder = { name: 'f', uid: 'f', number: 1, deleting: false, createdAt: 0, madeFrom: '' };
   const ready: Observed = {
     ...base,
@@ -90,7 +90,7 @@ export function readyStandby(...modifiers: readonly Modifier[]): Observed {
   return modifiers.reduce((o, modify) => modify(o), ready);
 }
 
-export const following =
+export const asFollowingStandby =
   (services = ['old'], url = 'http://old:2379'): Modifier =>
   (o) => {
     const standby: EtcdClusterSpec['standby'] = {
@@ -105,7 +105,7 @@ export const withMetadata =
   (changes: ObjectMeta): Modifier =>
   (o) => ({ ...o, cluster: { ...o.cluster, metadata: { ...o.cluster.metadata, ...changes } } });
 
-export const feederSays =
+export const withFeederState =
   (change: (state: FeederState) => Partial<FeederState>): Modifier =>
   (o) =>
     o.standby?.state === undefined
@@ -114,11 +114,11 @@ export const feederSays =
 
 export const noFeeder: Modifier = (o) => (o.standby ? { ...o, standby: { phase: o.standby.phase, pods: [] } } : o);
 
-export const sourceIs = (changes: Partial<SourceState>): Modifier =>
-  feederSays(({ source }) => (source === undefined ? {} : { source: { ...source, ...changes } }));
+export const withSourceState = (changes: Partial<SourceState>): Modifier =>
+  withFeederState(({ source }) => (source === undefined ? {} : { source: { ...source, ...changes } }));
 
-export const standbyIs = (change: (copy: ReplicationState) => ReplicationState): Modifier =>
-  feederSays(({ copy }) => (copy === undefined ? {} : { copy: change(copy) }));
+export const withReplicationState = (change: (copy: ReplicationState) => ReplicationState): Modifier =>
+  withFeederState(({ copy }) => (copy === undefined ? {} : { copy: change(copy) }));
 
 export const withSourceObjects =
   (change: (old: SourceObjects) => Partial<SourceObjects>): Modifier =>
@@ -177,14 +177,14 @@ export const inPhase =
       switchRequested(),
       withMetadata({ finalizers: [switchFinalizer] }),
       withStatus({ standby: { phase, sourceClusterID: 'a0' }, switch: { ...switchStatus, ...noted } }),
-      feederSays(() => (feeder === undefined ? {} : { switch: state })),
+      withFeederState(() => (feeder === undefined ? {} : { switch: state })),
     ].reduce((all, modify) => modify(all), o.standby ? { ...o, standby: { ...o.standby, phase } } : o);
   };
 
 export const takenOver = (noted: Partial<SwitchStatus> = {}): Modifier =>
   inPhase('TakenOver', { phase: 'TakenOver', revision: '70' }, { revision: 70, takeoverTime: time, ...noted });
 
-export const after =
+export const afterSeconds =
   (seconds: number): Modifier =>
   (o) => ({ ...o, now: o.now + seconds * 1000 });
 

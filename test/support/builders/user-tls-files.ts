@@ -18,7 +18,7 @@ import {
 } from './any-certificate.ts';
 import { buildCA, intermediateCA, rootCA, serverCertificate, serviceName } from './company-pki.ts';
 
-const lowerCA = buildCA('lower', { issuer: intermediateCA });
+const secondIntermediateCA = buildCA('lower', { issuer: intermediateCA });
 const leaf = serverCertificate();
 
 type File = string | Buffer;
@@ -41,23 +41,25 @@ function withIntermediate(wishes: CertificateOptions, ofLeaf: CertificateOptions
 }
 
 const base64 = (text: string) => Buffer.from(text).toString('base64');
-const binary = ({ pem }: BuiltCertificate) => new X509Certificate(pem).raw;
+const derOf = ({ pem }: BuiltCertificate) => new X509Certificate(pem).raw;
 const rsa = (modulusLength: number) => generateKeyPairSync('rsa', { modulusLength });
-const ofRSA = serverCertificate({ keys: rsa(2048) });
-const parameters = '-----BEGIN EC PARAMETERS-----\nBggqhkjOPQMBBw==\n-----END EC PARAMETERS-----\n';
+const rsaCertificate = serverCertificate({ keys: rsa(2048) });
+const ecParametersPEM = '-----BEGIN EC PARAMETERS-----\nBggqhkjOPQMBBw==\n-----END EC PARAMETERS-----\n';
 const sec1 = leaf.privateKey.export({ type: 'sec1', format: 'pem' }).toString();
 const encryptedKey = (type: 'pkcs8' | 'sec1') =>
   leaf.privateKey.export({ type, format: 'pem', cipher: 'aes-256-cbc', passphrase: 'secret' });
 const expired = { days: [-9, -1] } as const;
 const oldRoot = buildCA('old root', expired);
 const selfSigned = buildCertificate('server', { extensions: [subjectAltNames(serviceName), keyUsage(0x80)] });
-const loopback = der(0x87, [127, 0, 0, 1]);
-const inCluster = { extensions: [isCA(), nameConstraints(der(0x82, 'svc'), der(0x87, [127, 0, 0, 0, 255, 0, 0, 0]))] };
-const withPSS = (saltLength: number) => withIntermediate({ keys: ofRSA }, { saltLength });
-const pkcs7 = der(0x30, objectIdentifier('1.2.840.113549.1.7.2'), der(0xa0, der(0x30, der(0xa0, binary(rootCA)))));
+const loopbackSAN = der(0x87, [127, 0, 0, 1]);
+const clusterNameConstraints = {
+  extensions: [isCA(), nameConstraints(der(0x82, 'svc'), der(0x87, [127, 0, 0, 0, 255, 0, 0, 0]))],
+};
+const withPSS = (saltLength: number) => withIntermediate({ keys: rsaCertificate }, { saltLength });
+const pkcs7 = der(0x30, objectIdentifier('1.2.840.113549.1.7.2'), der(0xa0, der(0x30, der(0xa0, derOf(rootCA)))));
 const pemBlock = (label: string, bytes: Buffer) =>
   `-----BEGIN ${label}-----\n${bytes.toString('base64')}\n-----END ${label}-----\n`;
-const deepLeaf = serverCertificate({ issuer: lowerCA });
+const deepLeaf = serverCertificate({ issuer: secondIntermediateCA });
 
 export const acceptedTLSFiles: Readonly<Record<string, ServerFiles<Buffer>>> = {
   'a chain and its root': mapFiles((text) => text),
@@ -76,26 +78,30 @@ export const acceptedTLSFiles: Readonly<Record<string, ServerFiles<Buffer>>> = {
   'line breaks that JSON has escaped': mapFiles((text) => JSON.stringify(text)),
   'text around the blocks': mapFiles((text) => `Bag Attributes\n  friendlyName: größe\n${text}done`),
   'certificate and key in both files': tlsFiles(leaf.key + chain, chain + leaf.key, rootCA.pem),
-  'EC PARAMETERS before the key': tlsFiles(chain, parameters + sec1, rootCA.pem),
+  'EC PARAMETERS before the key': tlsFiles(chain, ecParametersPEM + sec1, rootCA.pem),
   'binary files': tlsFiles(
-    binary(leaf),
+    derOf(leaf),
     leaf.privateKey.export({ type: 'pkcs8', format: 'der' }),
-    binary(intermediateCA),
+    derOf(intermediateCA),
   ),
-  'RSA as PKCS#1': tlsFiles(ofRSA.pem, ofRSA.privateKey.export({ type: 'pkcs1', format: 'pem' }), intermediateCA.pem),
+  'RSA as PKCS#1': tlsFiles(
+    rsaCertificate.pem,
+    rsaCertificate.privateKey.export({ type: 'pkcs1', format: 'pem' }),
+    intermediateCA.pem,
+  ),
   'P-384': withLeaf({ keys: ecKeyPair('P-384') }),
   'P-521': withLeaf({ keys: ecKeyPair('P-521') }),
   Ed25519: withLeaf({ keys: generateKeyPairSync('ed25519') }),
   'PSS with a salt as long as the hash': withPSS(32),
   'each certificate twice': tlsFiles(chain + chain, leaf.key, rootCA.pem + rootCA.pem),
   'CAs in another order': tlsFiles(
-    deepLeaf.pem + rootCA.pem + intermediateCA.pem + lowerCA.pem,
+    deepLeaf.pem + rootCA.pem + intermediateCA.pem + secondIntermediateCA.pem,
     deepLeaf.key,
     rootCA.pem,
   ),
   'the CA that issues in ca.crt': tlsFiles(leaf.pem, leaf.key, intermediateCA.pem),
   'the CA that issues in both files': tlsFiles(chain, leaf.key, intermediateCA.pem),
-  'all CAs in ca.crt': tlsFiles(deepLeaf.pem, deepLeaf.key, rootCA.pem + lowerCA.pem + intermediateCA.pem),
+  'all CAs in ca.crt': tlsFiles(deepLeaf.pem, deepLeaf.key, rootCA.pem + secondIntermediateCA.pem + intermediateCA.pem),
   'no ca.crt': tlsFiles(chain, leaf.key, ''),
   'no ca.crt, and the root in tls.crt': tlsFiles(chain + rootCA.pem, leaf.key, '\n'),
   'a root that an ended root has signed too': tlsFiles(
@@ -110,8 +116,8 @@ export const acceptedTLSFiles: Readonly<Record<string, ServerFiles<Buffer>>> = {
   ),
   'a root that has signed itself with SHA-1': withIntermediate({}, {}, buildCA('sha1', { hash: 'sha1' })),
   'a certificate that has signed itself': tlsFiles(selfSigned.pem, selfSigned.key, selfSigned.pem),
-  'names within the constraints of the CA': withIntermediate(inCluster, {
-    extensions: [subjectAltNames(serviceName, loopback)],
+  'names within the constraints of the CA': withIntermediate(clusterNameConstraints, {
+    extensions: [subjectAltNames(serviceName, loopbackSAN)],
   }),
 };
 
@@ -179,11 +185,11 @@ export const refusedTLSFiles: Readonly<Record<string, readonly [ServerFiles<Buff
   'a root that allows no CA below it': [withIntermediate({}, {}, buildCA('flat', { extensions: [isCA(0)] })), 'path'],
   'the name of the issuer in another encoding': [withLeaf({ issuerName: commonName('between', 0x13) }), 'encoding'],
   'a name outside of the constraints': [
-    withIntermediate(inCluster, { extensions: [subjectAltNames(serviceName, 'localhost')] }),
+    withIntermediate(clusterNameConstraints, { extensions: [subjectAltNames(serviceName, 'localhost')] }),
     'does not allow localhost',
   ],
   'an address outside of the constraints': [
-    withIntermediate(inCluster, { extensions: [subjectAltNames(serviceName, der(0x87, [10, 0, 0, 1]))] }),
+    withIntermediate(clusterNameConstraints, { extensions: [subjectAltNames(serviceName, der(0x87, [10, 0, 0, 1]))] }),
     'does not allow an address',
   ],
 };

@@ -17,7 +17,7 @@ import {
   withSpec,
 } from './observed.ts';
 
-const others = (short: string) => ['a', 'b', 'c'].filter((other) => other !== short);
+const otherMemberNames = (short: string) => ['a', 'b', 'c'].filter((other) => other !== short);
 
 type Reachable = NonNullable<Parameters<typeof running>[0]>;
 
@@ -43,7 +43,7 @@ export const voterAt = (
       withoutUndefined<Reachable>({
         version,
         clusterVersion: minor,
-        activePeers: others(short).map((each) => `${each}1`),
+        activePeers: otherMemberNames(short).map((each) => `${each}1`),
         ...(minor < '3.6' ? {} : { storageVersion: `${minor}.0` }),
         ...overrides,
       }),

@@ -7,7 +7,11 @@ import type { Site } from './site.ts';
 type Volumes = readonly { readonly name: string; readonly secret: { readonly secretName: string } }[];
 type VolumeMounts = readonly [{ readonly name: string; readonly mountPath: string }];
 
-function mounted(site: Site, volumes: Volumes, [{ name, mountPath }]: VolumeMounts): Omit<Container, 'flags'> {
+function mountSecretVolume(
+  site: Site,
+  volumes: Volumes,
+  [{ name, mountPath }]: VolumeMounts,
+): Omit<Container, 'flags'> {
   const secretName = volumes.find((volume) => volume.name === name)?.secret.secretName ?? '';
   return { mountPath, files: () => site.secret(secretName) };
 }
@@ -32,7 +36,7 @@ interface PodSpec {
 
 export function plainContainer(site: Site): Container {
   const { containers, volumes }: PodSpec = parse(applicationSampleOf('kube-apiserver'));
-  return { flags: containers[0].args, ...mounted(site, volumes, containers[0].volumeMounts) };
+  return { flags: containers[0].args, ...mountSecretVolume(site, volumes, containers[0].volumeMounts) };
 }
 
 export function containerWithEvents(site: Site): Container {
@@ -102,5 +106,5 @@ export function vclusterContainer(site: Site): Container {
     `--etcd-keyfile=${tls.keyFile}`,
     ...controlPlane.distro.k8s.apiServer.extraArgs,
   ];
-  return { flags, ...mounted(site, addVolumes, addVolumeMounts) };
+  return { flags, ...mountSecretVolume(site, addVolumes, addVolumeMounts) };
 }

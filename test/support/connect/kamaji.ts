@@ -7,16 +7,16 @@ import type { Container } from './control-plane.ts';
 import { applicationSampleOf } from './page.ts';
 import { etcdctl, fileOf, type Files, type Site } from './site.ts';
 
-interface Content {
+interface SecretKeyReference {
   readonly secretReference: { readonly name: string; readonly keyPath: string };
 }
 
-type Pair = Readonly<Record<'certificate' | 'privateKey', Content>>;
+type CertificateAndKey = Readonly<Record<'certificate' | 'privateKey', SecretKeyReference>>;
 
 interface DataStore {
   readonly spec: {
     readonly endpoints: readonly [string];
-    readonly tlsConfig: Readonly<Record<'certificateAuthority' | 'clientCertificate', Pair>>;
+    readonly tlsConfig: Readonly<Record<'certificateAuthority' | 'clientCertificate', CertificateAndKey>>;
   };
 }
 
@@ -26,7 +26,8 @@ const tenant = 'default_tenant';
 export async function kamajiContainer(site: Site): Promise<Container> {
   const { spec }: DataStore = parse(applicationSampleOf('Kamaji'));
   const { certificateAuthority: authority, clientCertificate: client } = spec.tlsConfig;
-  const read = async ({ secretReference: { name, keyPath } }: Content) => fileOf(await site.secret(name), keyPath);
+  const read = async ({ secretReference: { name, keyPath } }: SecretKeyReference) =>
+    fileOf(await site.secret(name), keyPath);
   const asKamaji = async (...args: readonly string[]) =>
     etcdctl(
       await site.address(spec.endpoints[0]),
@@ -47,7 +48,7 @@ export async function kamajiContainer(site: Site): Promise<Container> {
     await asKamaji('user', 'get', tenant);
     const authorities = await read(authority.certificate);
     // Only a change of this file makes Kamaji sign again.
-    if (issued['ca.crt'] !== authorities) issued = await issue(authorities, await read(authority.privateKey));
+    if (issued['ca.crt'] !== authorities) issued = await issueLikeKamaji(authorities, await read(authority.privateKey));
     return issued;
   };
   const servers = spec.endpoints.map((endpoint) => `https://${endpoint}`);
@@ -57,7 +58,7 @@ export async function kamajiContainer(site: Site): Promise<Container> {
 const rsa = { name: 'RSASSA-PKCS1-v1_5', hash: 'SHA-256', modulusLength: 2048, publicExponent: Uint8Array.of(1, 0, 1) };
 const ecdsa = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
 
-async function issue(authorities: string, key: string): Promise<Files> {
+async function issueLikeKamaji(authorities: string, key: string): Promise<Files> {
   const first = new X509Certificate(authorities);
   const signing = createPrivateKey(key);
   if (!first.checkPrivateKey(signing)) throw new Error('the key is not that of the first CA in the file');

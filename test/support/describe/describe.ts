@@ -16,17 +16,17 @@ const maxHistoryEntries = 2;
 export function describe({ cluster, events, now }: DescribeInput): string {
   const found = cluster.status ?? { observedGeneration: -1 };
   const status = {
-    ...without('bootstrap', 'selector', 'endpoint', 'step')(found),
-    conditions: found.conditions?.map(without('lastTransitionTime', 'observedGeneration')),
-    members: found.members?.map(without('sinceTime', 'dbSize', 'dbSizeInUse')),
-    history: found.history?.slice(0, maxHistoryEntries).map(without('sinceTime')),
+    ...omitFields('bootstrap', 'selector', 'endpoint', 'step')(found),
+    conditions: found.conditions?.map(omitFields('lastTransitionTime', 'observedGeneration')),
+    members: found.members?.map(omitFields('sinceTime', 'dbSize', 'dbSizeInUse')),
+    history: found.history?.slice(0, maxHistoryEntries).map(omitFields('sinceTime')),
     plan: found.plan && { ...found.plan, ...timesOf(found.plan, now) },
   };
   const lines = [...linesOf({ status }, 0), 'Events:', ...events.map(eventLine)];
   return normalizeNamesAndIDs(lines.join('\n').replace(/[ \t]+$/gm, ''));
 }
 
-const without =
+const omitFields =
   (...names: readonly string[]) =>
   (fields: object): object =>
     Object.fromEntries(Object.entries(fields).filter(([name]) => !names.includes(name)));

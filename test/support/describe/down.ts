@@ -3,8 +3,8 @@ import { nodeKind, podKind } from '../../../src/kube/objects.ts';
 import type { Scene } from './scene.ts';
 import type { Situation } from './situation.ts';
 
-const killed = { message: '', exitCode: 137, reason: 'OOMKilled' };
-const fatal = JSON.stringify({
+const oomKilledExit = { message: '', exitCode: 137, reason: 'OOMKilled' };
+const fatalLogLine = JSON.stringify({
   level: 'fatal',
   ts: '2026-01-01T00:00:00Z',
   msg: 'failed to start etcd',
@@ -12,10 +12,10 @@ const fatal = JSON.stringify({
 });
 
 const crashAll = async (s: Scene, count: number): Promise<void> => {
-  for (const name of (await s.members()).slice(0, count)) s.env.kubelet.crash(name, killed);
+  for (const name of (await s.members()).slice(0, count)) s.env.kubelet.crash(name, oomKilledExit);
 };
 
-const eachHost = async (s: Scene, does: (host: string) => void): Promise<void> => {
+const forEachMemberHost = async (s: Scene, does: (host: string) => void): Promise<void> => {
   for (const name of await s.members()) does(s.host(name));
 };
 
@@ -24,18 +24,18 @@ const nodeOfFollower = async (s: Scene): Promise<string> => s.env.kubelet.nodeOf
 export const outageSituations: readonly Situation[] = [
   {
     title: 'a follower is killed for its memory limit',
-    happens: async (s) => s.env.kubelet.crash(await s.follower(), killed),
+    happens: async (s) => s.env.kubelet.crash(await s.follower(), oomKilledExit),
     until: 'MemberDown',
   },
   {
     title: 'a follower crashes with an error',
-    happens: async (s) => s.env.kubelet.crash(await s.follower(), { message: fatal }),
+    happens: async (s) => s.env.kubelet.crash(await s.follower(), { message: fatalLogLine }),
     until: 'MemberDown',
   },
   {
     title: 'a follower crashes, and the spec forbids replacements',
     spec: { recovery: { replaceAfter: 'Never' } },
-    happens: async (s) => s.env.kubelet.crash(await s.follower(), { message: fatal }),
+    happens: async (s) => s.env.kubelet.crash(await s.follower(), { message: fatalLogLine }),
     until: 'MemberDown',
   },
   { title: 'two of three are down', happens: (s) => crashAll(s, 2), until: 'QuorumLost' },
@@ -59,7 +59,7 @@ export const outageSituations: readonly Situation[] = [
       s.env.kubelet.failProbes(await s.follower());
     },
   },
-  { title: 'all hang', happens: (s) => eachHost(s, (host) => s.env.etcd.cutOff(host)), until: 'Unreachable' },
+  { title: 'all hang', happens: (s) => forEachMemberHost(s, (host) => s.env.etcd.cutOff(host)), until: 'Unreachable' },
   {
     title: 'the operator cannot reach one member',
     happens: async (s) => s.env.etcd.hide(s.host(await s.follower())),
@@ -67,7 +67,7 @@ export const outageSituations: readonly Situation[] = [
   },
   {
     title: 'the operator cannot reach any member',
-    happens: (s) => eachHost(s, (host) => s.env.etcd.hide(host)),
+    happens: (s) => forEachMemberHost(s, (host) => s.env.etcd.hide(host)),
     until: 'Unreachable',
   },
   {

@@ -6,7 +6,7 @@ import { corruptDisk } from '../loop/corrupt.ts';
 import type { Scene } from './scene.ts';
 import type { Situation } from './situation.ts';
 
-const inconsistent = JSON.stringify({
+const inconsistencyLogLine = JSON.stringify({
   level: 'fatal',
   ts: '2026-01-01T00:00:00Z',
   msg: 'checkInitialHashKV failed',
@@ -102,7 +102,7 @@ export const etcdSituations: readonly Situation[] = [
   },
   {
     title: 'the check at the start finds different data',
-    happens: async (s) => s.env.kubelet.crash(await s.follower(), { message: inconsistent }),
+    happens: async (s) => s.env.kubelet.crash(await s.follower(), { message: inconsistencyLogLine }),
     until: 'ReplacingCorrupt',
     passes: true,
   },

@@ -48,7 +48,7 @@ export function expectAccurateStatus(truth: ActualState, { metadata, status, spe
   expectWellFormedMessages(status);
   if (status.phase === 'Healthy') expect(isTrue(status, 'Degraded')).toBe(false);
   if (status.plan?.reason === 'MissingPermission') return;
-  expect({ reported: reportedOf(status), truth }).toEqual({ reported: expectedReport(truth, status), truth });
+  expect({ reported: reportedHealthOf(status), truth }).toEqual({ reported: expectedReport(truth, status), truth });
   if (isTrue(status, 'Ready') && spec.size > 0) {
     expect(truth).toEqual({ hasQuorum: true, voters: spec.size, ours: spec.size, serving: spec.size, open: true });
   }
@@ -88,20 +88,20 @@ export function truncatedTexts({ plan, members = [], conditions = [] }: EtcdClus
   return textsOf(plan).filter((text) => text.endsWith('…') && !whole.includes(text.slice(-21, -1)));
 }
 
-interface Reported {
+interface ReportedHealth {
   readonly available: string | undefined;
   readonly failuresTolerated: number | undefined;
   readonly degraded: boolean;
 }
 
-const reportedOf = (status: EtcdClusterStatus): Reported => ({
+const reportedHealthOf = (status: EtcdClusterStatus): ReportedHealth => ({
   available: findCondition(status, 'Available')?.status,
   failuresTolerated: status.failuresTolerated,
   degraded: isTrue(status, 'Degraded'),
 });
 
 /** New, hibernated and deleted clusters are never Degraded because of their members. If no member answers, the operator knows nothing. */
-function expectedReport(truth: ActualState, status: EtcdClusterStatus): Reported {
+function expectedReport(truth: ActualState, status: EtcdClusterStatus): ReportedHealth {
   const { hasQuorum, voters, ours, serving } = truth;
   const why = findCondition(status, 'Available')?.reason ?? '';
   const isRefused = findCondition(status, 'Degraded')?.reason === 'Forbidden';

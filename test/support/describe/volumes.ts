@@ -14,16 +14,16 @@ const diskFullLog = JSON.stringify({
 });
 
 const image = 'gcr.io/etcd-development/etcd:v3.6.16';
-const unpack = `failed to pull and unpack image "${image}": failed to resolve reference "${image}"`;
-const missing = `rpc error: code = NotFound desc = ${unpack}: ${image}: not found`;
-const notPulled: StartBlocker = { reason: 'ErrImagePull', message: missing };
+const pullFailureMessage = `failed to pull and unpack image "${image}": failed to resolve reference "${image}"`;
+const imageNotFoundMessage = `rpc error: code = NotFound desc = ${pullFailureMessage}: ${image}: not found`;
+const notPulled: StartBlocker = { reason: 'ErrImagePull', message: imageNotFoundMessage };
 const backOff: StartBlocker = {
   reason: 'ImagePullBackOff',
-  message: `Back-off pulling image "${image}": ErrImagePull: ${missing}`,
+  message: `Back-off pulling image "${image}": ErrImagePull: ${imageNotFoundMessage}`,
 };
 
-const unbound = '0/3 nodes are available: pod has unbound immediate PersistentVolumeClaims.';
-const settingUp: StartBlocker = { reason: 'ContainerCreating', message: '' };
+const unboundClaimMessage = '0/3 nodes are available: pod has unbound immediate PersistentVolumeClaims.';
+const containerCreating: StartBlocker = { reason: 'ContainerCreating', message: '' };
 
 /** The Pod of a follower is deleted, and the new one does not start. */
 async function recreatePodWith(s: Scene, why: StartBlocker): Promise<void> {
@@ -59,7 +59,7 @@ async function requestLargerVolumes(
   await s.edit({ storage: { size: '16Gi' } });
 }
 
-const fast = { storage: { storageClassName: 'fast' } };
+const fastStorageSpec = { storage: { storageClassName: 'fast' } };
 
 export const volumeAndImageSituations: readonly Situation[] = [
   {
@@ -71,7 +71,7 @@ export const volumeAndImageSituations: readonly Situation[] = [
   {
     title: 'a volume is lost, and that of the replacement is not bound',
     async happens(s) {
-      s.env.kubelet.breakNew({ unschedulable: unbound });
+      s.env.kubelet.breakNew({ unschedulable: unboundClaimMessage });
       await s.loseVolume(await s.follower());
     },
     until: 'WaitingForReplacement',
@@ -126,13 +126,13 @@ export const volumeAndImageSituations: readonly Situation[] = [
   },
   {
     title: 'a volume grows',
-    spec: fast,
+    spec: fastStorageSpec,
     happens: (s) => requestLargerVolumes(s, { allowVolumeExpansion: true, driver: 'Never' }),
     until: 'WaitingForVolume',
   },
   {
     title: 'a volume grows and its driver fails',
-    spec: fast,
+    spec: fastStorageSpec,
     happens: (s) =>
       requestLargerVolumes(s, {
         allowVolumeExpansion: true,
@@ -142,7 +142,7 @@ export const volumeAndImageSituations: readonly Situation[] = [
   },
   {
     title: 'a volume grows and its driver gives up',
-    spec: fast,
+    spec: fastStorageSpec,
     happens: (s) =>
       requestLargerVolumes(s, {
         allowVolumeExpansion: true,
@@ -152,13 +152,13 @@ export const volumeAndImageSituations: readonly Situation[] = [
   },
   {
     title: 'volumes cannot grow',
-    spec: fast,
+    spec: fastStorageSpec,
     happens: (s) => requestLargerVolumes(s, { allowVolumeExpansion: false }),
     until: 'VolumesCannotChange',
   },
   {
     title: 'volumes cannot grow, and the operator is not allowed to check that',
-    spec: fast,
+    spec: fastStorageSpec,
     async happens(s) {
       s.env.kube.forbid('get', 'StorageClass');
       await requestLargerVolumes(s, { allowVolumeExpansion: false });
@@ -167,7 +167,7 @@ export const volumeAndImageSituations: readonly Situation[] = [
   },
   {
     title: 'members move to another class',
-    spec: fast,
+    spec: fastStorageSpec,
     happens: (s) => s.edit({ storage: { storageClassName: 'faster', updatePolicy: 'Replace' } }),
     until: 'WaitingForReplacement',
     passes: true,
@@ -223,10 +223,14 @@ export const volumeAndImageSituations: readonly Situation[] = [
   },
   {
     title: 'volumes of new members are not bound',
-    happens: (s) => grow(s, { unschedulable: unbound }),
+    happens: (s) => grow(s, { unschedulable: unboundClaimMessage }),
     until: 'WaitingForMembers',
   },
-  { title: 'volumes of new members are not attached', happens: (s) => grow(s, settingUp), until: 'WaitingForMembers' },
+  {
+    title: 'volumes of new members are not attached',
+    happens: (s) => grow(s, containerCreating),
+    until: 'WaitingForMembers',
+  },
   {
     title: 'a restarted member finds no node',
     happens: (s) => recreatePodWith(s, { unschedulable: noNodeMessage }),

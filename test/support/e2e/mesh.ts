@@ -1,7 +1,8 @@
 // What a mesh does to Pods, as a policy: it adds an init container, a native sidecar that ends with code 2, and a classic one that runs for ever.
 import { labels } from '../../../src/crd/labels.ts';
 
-const untilStopped = (code: number): string => `trap 'exit ${String(code)}' TERM; busybox sleep 2147483647 & wait`;
+const sleepUntilSigtermScript = (code: number): string =>
+  `trap 'exit ${String(code)}' TERM; busybox sleep 2147483647 & wait`;
 
 /** As CEL. */
 function container(list: string, name: string, image: string, script: string, more = ''): string {
@@ -14,16 +15,23 @@ function container(list: string, name: string, image: string, script: string, mo
   return `${type}{name: "${name}", image: "${image}", command: ${command}, securityContext: ${security}${more}}`;
 }
 
-const add = (path: string, value: string): string => `JSONPatch{op: "add", path: "/spec/${path}", value: ${value}}`;
+const jsonPatchAdd = (path: string, value: string): string =>
+  `JSONPatch{op: "add", path: "/spec/${path}", value: ${value}}`;
 
 /** For all Pods but members. `image`: of busybox. */
 export function meshPolicy(image: string): object {
-  const native = container('initContainers', 'mesh-native', image, untilStopped(2), ', restartPolicy: "Always"');
+  const native = container(
+    'initContainers',
+    'mesh-native',
+    image,
+    sleepUntilSigtermScript(2),
+    ', restartPolicy: "Always"',
+  );
   const init = container('initContainers', 'mesh-init', image, 'exit 0');
-  const around = `${add('initContainers/0', native)}, ${add('initContainers/-', init)}`;
+  const around = `${jsonPatchAdd('initContainers/0', native)}, ${jsonPatchAdd('initContainers/-', init)}`;
   const expressions = [
-    `has(object.spec.initContainers) ? [${around}] : [${add('initContainers', '[]')}, ${around}]`,
-    `[${add('containers/0', container('containers', 'mesh-classic', image, untilStopped(1)))}]`,
+    `has(object.spec.initContainers) ? [${around}] : [${jsonPatchAdd('initContainers', '[]')}, ${around}]`,
+    `[${jsonPatchAdd('containers/0', container('containers', 'mesh-classic', image, sleepUntilSigtermScript(1)))}]`,
   ];
   const isNoMember = `!has(object.metadata.labels) || !('${labels.member}' in object.metadata.labels)`;
   return {

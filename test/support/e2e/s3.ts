@@ -6,13 +6,13 @@ import { podKind } from './kinds.ts';
 import type { ScenarioRun } from './scenario.ts';
 import { until } from './wait.ts';
 
-const keys = { accessKeyID: 'the-access-key', secretAccessKey: 'the-secret-key' };
+const s3Credentials = { accessKeyID: 'the-access-key', secretAccessKey: 'the-secret-key' };
 
-const secrets: Kind<KubeObject> = { apiVersion: 'v1', kind: 'Secret', plural: 'secrets', namespaced: true };
+const secretKind: Kind<KubeObject> = { apiVersion: 'v1', kind: 'Secret', plural: 'secrets', namespaced: true };
 
 /** The Secret with the credentials that the server accepts. */
 export async function createS3Credentials({ api, namespace }: ScenarioRun, name = 'keys'): Promise<void> {
-  await createSecret({ api, namespace }, name, keys);
+  await createSecret({ api, namespace }, name, s3Credentials);
 }
 
 export async function createSecret(
@@ -21,7 +21,7 @@ export async function createSecret(
   stringData: Readonly<Record<string, string>>,
 ): Promise<void> {
   const secret: object = { metadata: { name, namespace }, stringData };
-  await api.create(secrets, secret);
+  await api.create(secretKind, secret);
 }
 
 /** A server with one bucket, which is a folder. Resolves to the destination for it. */
@@ -30,7 +30,16 @@ export async function startS3({ api, namespace, local }: ScenarioRun, node?: str
   await local?.loadImage(archive);
   const securityContext = { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } };
   const volumeMounts = [{ name: 'data', mountPath: '/data' }];
-  const args = ['--access', keys.accessKeyID, '--secret', keys.secretAccessKey, '--port', ':7070', 'posix', '/data'];
+  const args = [
+    '--access',
+    s3Credentials.accessKeyID,
+    '--secret',
+    s3Credentials.secretAccessKey,
+    '--port',
+    ':7070',
+    'posix',
+    '/data',
+  ];
   const bucket = {
     name: 'bucket',
     image: await imageReference('busybox'),

@@ -82,7 +82,7 @@ export function fakeTestEnv(version: string): TestEnv {
   return {
     etcd,
     version,
-    place: (name) => placeAt(name, name),
+    place: (name) => memberSiteAt(name, name),
     start({ name, host, peerURL }, ticket, options = {}, other = version) {
       const { ETCD_INITIAL_CLUSTER: initialCluster = '' } = ticketVariables(ticket);
       const member = { version: other, name, peerURL, clientURL: peerURL, dataDir: '' };
@@ -159,7 +159,7 @@ async function realTestEnv(version: string, programs: ReadonlyMap<string, string
     etcd,
     version,
     folder,
-    place: (name) => placeAt(name, randomLoopbackAddress()),
+    place: (name) => memberSiteAt(name, randomLoopbackAddress()),
     start(place, ticket, options = {}, other = version) {
       const { name, host, peerURL, secured: tls } = place;
       const clientURL = `${tls?.client === 'Require' ? 'https' : 'http'}://${host}:2379`;
@@ -278,7 +278,7 @@ async function fill(place: MemberSite, keys: 'one key' | 'many keys' = 'many key
   throw new Error(`${place.name} took 16 MiB, whatever its quota`);
 }
 
-function placeAt(name: string, host: string): MemberSite {
+function memberSiteAt(name: string, host: string): MemberSite {
   return { name, host, serverName: name, peerURL: `http://${host}:2380` };
 }
 

@@ -29,7 +29,7 @@ export const keysTask = (recording: Recording, prefix: string, revision: bigint)
   folder: join(recording.env.folder, 'scratch'),
 });
 
-export async function compared(recording: Recording, task: RestoreKeysTask, tools = {}): Promise<KeyRestoreOutcome> {
+export async function compareKeys(recording: Recording, task: RestoreKeysTask, tools = {}): Promise<KeyRestoreOutcome> {
   const answer = await runRestoreKeys(task, { ...keysTools(recording), ...tools });
   if (!answer.ok || answer.outcome === undefined) throw new Error('no outcome');
   return answer.outcome;
@@ -38,7 +38,7 @@ export async function compared(recording: Recording, task: RestoreKeysTask, tool
 /** The task that follows the preview of this one. */
 export const withPreviewRevision = async (recording: Recording, task: RestoreKeysTask): Promise<RestoreKeysTask> => ({
   ...task,
-  previewRevision: (await compared(recording, task)).comparedRevision,
+  previewRevision: (await compareKeys(recording, task)).comparedRevision,
 });
 
 export async function changesOf(recording: Recording, asked: Partial<ListChangesTask>): Promise<KeyChangesStatus> {

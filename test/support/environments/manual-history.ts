@@ -23,7 +23,7 @@ import { MemoryStore } from '../fakes/memory-store.ts';
 import { runRestore, runTool, startStandaloneEtcd } from './restores.ts';
 import { task } from '../builders/snapshot-task.ts';
 
-const quiet = { progress: () => undefined, stopping: new AbortController().signal, silenceMs: 20_000 };
+const silentAgentTools = { progress: () => undefined, stopping: new AbortController().signal, silenceMs: 20_000 };
 
 export async function waitUntilHealthy(env: RealTestEnv, place: MemberSite): Promise<void> {
   const answers = () =>
@@ -133,7 +133,7 @@ export class ManualHistory {
         earliestTime: startTime,
       },
       {
-        ...quiet,
+        ...silentAgentTools,
         store: this.store,
         etcd,
         openSnapshot: snapshotOpener(),
@@ -147,10 +147,10 @@ export class ManualHistory {
   }
 }
 
-type Without<T, K extends PropertyKey> = T extends unknown ? Omit<T, K> : never;
+type DistributiveOmit<T, K extends PropertyKey> = T extends unknown ? Omit<T, K> : never;
 
 export interface RestoreOptions extends Partial<Omit<FetchTask, 'replay'>> {
-  readonly replay?: Without<NonNullable<FetchTask['replay']>, 'copy'>;
+  readonly replay?: DistributiveOmit<NonNullable<FetchTask['replay']>, 'copy'>;
   readonly revisionJump?: number;
   readonly identities?: string;
   readonly replacedIndex?: number;
@@ -175,7 +175,7 @@ export async function restoreAsPod(
   const { version } = env;
   const where = { destination: task.destination, ...((asked.manifest ?? asked.file) ? {} : { cluster: task.cluster }) };
   const fetch = { folder, dataDir, version, quota: 2 ** 31, acceptsAuth: true, ...where, ...asked };
-  const tools = { ...quiet, store, identities, host, patienceMs: 60_000 };
+  const tools = { ...silentAgentTools, store, identities, host, patienceMs: 60_000 };
   await fetchSnapshot({ ...fetch, kind: 'Fetch', ...(replay && { replay: { ...replay, copy } }) }, tools);
   if (replay !== undefined) {
     await runTool(minor, replayPrepareCommand({ version, folder, copy }), host);

@@ -88,7 +88,7 @@ export async function startStandbyMembers(
   const scheme = issue === undefined ? 'http:' : 'https:';
   const { host } = env.place('feeder');
   const ownURLs = Array.from({ length: size }, (_, n) => `${scheme}//${host}:${2390 + n}`);
-  const members = await Promise.all(ownURLs.map((_, n) => placeOf(env, `${name}-${n}`, issue)));
+  const members = await Promise.all(ownURLs.map((_, n) => createMemberSite(env, `${name}-${n}`, issue)));
   const own = await issue?.('feeder', [host, peerName]);
   const voters = [...members.map((at) => `${at.name}=${at.peerURL}`), ...ownURLs.map((url, n) => `vote-${n}=${url}`)];
   const connections = new Map<string, EtcdConnection>();
@@ -124,7 +124,7 @@ export async function startStandbyMembers(
   return copy;
 }
 
-async function placeOf(env: RealTestEnv, name: string, issue: StandbyOptions['issue']): Promise<MemberSite> {
+async function createMemberSite(env: RealTestEnv, name: string, issue: StandbyOptions['issue']): Promise<MemberSite> {
   const place = env.place(name);
   if (issue === undefined) return place;
   const identity = await issue(name, [place.host, peerName]);

@@ -158,11 +158,11 @@ export function applicableFieldsOf(object: KubeObject, subresource: Subresource 
 /** How DELETE asks for what the object owns to be treated. */
 export type Propagation = 'Background' | 'Foreground' | 'Orphan';
 
-const ofPropagation = { Background: [], Foreground: ['foregroundDeletion'], Orphan: ['orphan'] } as const;
+const finalizersByPropagation = { Background: [], Foreground: ['foregroundDeletion'], Orphan: ['orphan'] } as const;
 
 /** The finalizers after a DELETE with this propagation. The garbage collector removes the added ones. */
 export const finalizersFor = ({ finalizers = [] }: ObjectMeta, propagation: Propagation): string[] => [
-  ...new Set([...finalizers, ...ofPropagation[propagation]]),
+  ...new Set([...finalizers, ...finalizersByPropagation[propagation]]),
 ];
 
 /** How long the object lives on after DELETE, in seconds: a Pod on a node until the kubelet has stopped it. */

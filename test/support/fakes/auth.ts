@@ -82,20 +82,20 @@ export function authEntry(
 function refusalReason(all: readonly AuthEntry[], change: AuthChange): string | undefined {
   const lacks = (needed: readonly AuthEntry[]) => needed.some((entry) => !all.some((each) => deepEqual(each, entry)));
   if ('user' in change)
-    return lacks([{ kind: 'User', user: change.user }]) ? 'user name not found' : tooLong(change.password);
+    return lacks([{ kind: 'User', user: change.user }]) ? 'user name not found' : passwordLengthError(change.password);
   const { entry, isWanted } = change;
   if (isWanted) return lacks(prerequisitesOf(entry)) || isTaken(all, entry) ? 'name not found, or taken' : undefined;
-  if (isOfRoot(entry) && !lacks([{ kind: 'Enabled' }])) return 'invalid auth management';
+  if (isRootEntry(entry) && !lacks([{ kind: 'Enabled' }])) return 'invalid auth management';
   return entry.kind !== 'Enabled' && lacks([entry]) ? 'name not found' : undefined;
 }
 
-const tooLong = (password = ''): string | undefined =>
+const passwordLengthError = (password = ''): string | undefined =>
   Buffer.from(password, 'base64').length > 72 ? 'bcrypt: password length exceeds 72 bytes' : undefined;
 
 const isTaken = (all: readonly AuthEntry[], entry: AuthEntry): boolean =>
   (entry.kind === 'User' || entry.kind === 'Role') && all.some((each) => deepEqual(each, entry));
 
-const isOfRoot = (entry: AuthEntry): boolean =>
+const isRootEntry = (entry: AuthEntry): boolean =>
   'user' in entry ? entry.user === 'root' : 'role' in entry && entry.role === 'root';
 
 /** What must exist before. */

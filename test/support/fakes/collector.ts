@@ -25,10 +25,10 @@ export function collectGarbage(items: readonly StoredObject[]): GarbageCollectio
     disowned,
     deleted: items.filter((item) => !disowned.some((each) => each.item === item) && isGarbage(items, foreground, item)),
     released: [
-      ...orphaning.map((item) => ({ item, left: without(item, 'orphan') })),
+      ...orphaning.map((item) => ({ item, left: finalizersWithout(item, 'orphan') })),
       ...foreground
-        .filter((owner) => !items.some((item) => blocks(item, owner)))
-        .map((item) => ({ item, left: without(item, 'foregroundDeletion') })),
+        .filter((owner) => !items.some((item) => blocksOwnerDeletion(item, owner)))
+        .map((item) => ({ item, left: finalizersWithout(item, 'foregroundDeletion') })),
     ],
   };
 }
@@ -46,8 +46,8 @@ function isGarbage(items: readonly StoredObject[], foreground: readonly StoredOb
   return owners.length > 0 && item.metadata.deletionTimestamp === undefined && !owners.some(stays);
 }
 
-const blocks = (item: StoredObject, owner: StoredObject): boolean =>
+const blocksOwnerDeletion = (item: StoredObject, owner: StoredObject): boolean =>
   ownersOf(item).some(({ uid, blockOwnerDeletion }) => uid === owner.metadata.uid && blockOwnerDeletion === true);
 
-const without = ({ metadata }: StoredObject, finalizer: string): string[] =>
+const finalizersWithout = ({ metadata }: StoredObject, finalizer: string): string[] =>
   (metadata.finalizers ?? []).filter((each) => each !== finalizer);

@@ -91,9 +91,10 @@ export class FakeImages {
 
 /** Where a Pod is. For an image Pod also where it is about to be. */
 export const nodeOf = ({ spec }: Pod): string | undefined =>
-  spec?.nodeName ?? requiredOf(spec)?.nodeSelectorTerms[0]?.matchFields?.[0]?.values?.[0];
+  spec?.nodeName ?? requiredNodeAffinityOf(spec)?.nodeSelectorTerms[0]?.matchFields?.[0]?.values?.[0];
 
-const requiredOf = (spec: Pod['spec']) => spec?.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
+const requiredNodeAffinityOf = (spec: Pod['spec']) =>
+  spec?.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
 
 const unschedulable = {
   conditions: [{ type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message: '0/3 nodes are available' }],

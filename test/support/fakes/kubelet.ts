@@ -157,10 +157,10 @@ export class FakeKubelet {
 
   async #syncPod(pod: Pod): Promise<void> {
     if (this.#isOnLostNode(pod)) return;
-    this.#blockIfNew(at(pod).name);
+    this.#blockIfNew(namespacedNameOf(pod).name);
     if (pod.metadata?.deletionTimestamp !== undefined) return this.#end(pod);
     if (isImagePod(pod)) return this.images.run(pod);
-    const { name } = at(pod);
+    const { name } = namespacedNameOf(pod);
     if (this.#broken.has(name) && this.#broken.get(name) === undefined) return;
     if (pod.spec?.nodeName === undefined) return this.#schedule(pod);
     const disk = await this.#mount(pod);
@@ -174,7 +174,7 @@ export class FakeKubelet {
       : (this.brokenRestore ??
         this.images.pullFailureStatus(pod) ??
         restoreTo(disk, pod, await this.#survivorOf(pod), this.reached));
-    await this.#kube.patch(podKind, at(pod), patchOf({ status }), 'status');
+    await this.#kube.patch(podKind, namespacedNameOf(pod), patchOf({ status }), 'status');
   }
 
   /** The disk of an old member, which the Pod has mounted beside the new one. */
@@ -193,7 +193,7 @@ export class FakeKubelet {
   }
 
   async #schedule(pod: Pod): Promise<void> {
-    const { name } = at(pod);
+    const { name } = namespacedNameOf(pod);
     const hindrance = this.#broken.get(name);
     if (hindrance !== undefined && 'unschedulable' in hindrance)
       return this.#markUnschedulable(pod, hindrance.unschedulable);
@@ -201,7 +201,7 @@ export class FakeKubelet {
     if (nodeName === '')
       return this.#markUnschedulable(pod, '0/3 nodes are available: 3 node(s) had volume node affinity conflict.');
     await this.#joinNode(nodeName);
-    await this.#kube.patch(podKind, at(pod), patchOf({ spec: { nodeName } }));
+    await this.#kube.patch(podKind, namespacedNameOf(pod), patchOf({ spec: { nodeName } }));
     await this.#mount(pod);
   }
 
@@ -215,7 +215,7 @@ export class FakeKubelet {
     else sandbox.state = { waiting };
     const isReady = sandbox.state?.running !== undefined && !this.#probesFail.has(name);
     const status = withResources(pod, statusOf(pod, sandbox, isReady), sandbox, this.resizing);
-    await this.#kube.patch(podKind, at(pod), patchOf({ status }), 'status');
+    await this.#kube.patch(podKind, namespacedNameOf(pod), patchOf({ status }), 'status');
   }
 
   /** A Pod that was given another image: the container of the earlier one is ended first. */
@@ -228,7 +228,12 @@ export class FakeKubelet {
   async #markUnschedulable(pod: Pod, message: string): Promise<void> {
     const scheduled = { type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message };
     const others = (pod.status?.conditions ?? []).filter(({ type }) => type !== scheduled.type);
-    await this.#kube.patch(podKind, at(pod), patchOf({ status: { conditions: [...others, scheduled] } }), 'status');
+    await this.#kube.patch(
+      podKind,
+      namespacedNameOf(pod),
+      patchOf({ status: { conditions: [...others, scheduled] } }),
+      'status',
+    );
   }
 
   /** Empty: none is fit for it. */
@@ -271,14 +276,14 @@ export class FakeKubelet {
   async #end(pod: Pod): Promise<void> {
     this.#etcd.stop(this.#sandboxes.get(uidOf(pod))?.ip ?? '');
     this.#sandboxes.delete(uidOf(pod));
-    this.#kube.remove(podKind, at(pod));
+    this.#kube.remove(podKind, namespacedNameOf(pod));
   }
 
   /** Undefined while the volume is being bound, or has no claim to be bound to. */
   async #mount(pod: Pod): Promise<FakeDisk | undefined> {
     const source = pod.spec?.volumes?.find((volume) => volume.name === 'data')?.persistentVolumeClaim;
     if (source === undefined) return this.#disk(uidOf(pod));
-    const claim = await orAbsent(this.#kube, { ...at(pod), name: source.claimName });
+    const claim = await orAbsent(this.#kube, { ...namespacedNameOf(pod), name: source.claimName });
     if (claim === undefined) return undefined;
     const bound = claim.spec?.volumeName;
     if (bound !== undefined) return this.#disk(bound);
@@ -290,8 +295,13 @@ export class FakeKubelet {
     const volumeName = `pv-${uidOf(claim)}`;
     const capacity = { ...claim.spec?.resources?.requests };
     await this.#kube.create(volumeKind, { metadata: { name: volumeName } });
-    await this.#kube.patch(claimKind, at(claim), patchOf({ spec: { volumeName } }));
-    await this.#kube.patch(claimKind, at(claim), patchOf({ status: { phase: 'Bound', capacity } }), 'status');
+    await this.#kube.patch(claimKind, namespacedNameOf(claim), patchOf({ spec: { volumeName } }));
+    await this.#kube.patch(
+      claimKind,
+      namespacedNameOf(claim),
+      patchOf({ status: { phase: 'Bound', capacity } }),
+      'status',
+    );
   }
 
   #disk(key: string): FakeDisk {
@@ -347,7 +357,10 @@ const patchOf = (fields: { readonly spec?: object; readonly status?: object | un
 
 const uidOf = ({ metadata }: Pod | Claim): string => metadata?.uid ?? '';
 
-const at = ({ metadata }: Pod | Claim) => ({ namespace: metadata?.namespace ?? '', name: metadata?.name ?? '' });
+const namespacedNameOf = ({ metadata }: Pod | Claim) => ({
+  namespace: metadata?.namespace ?? '',
+  name: metadata?.name ?? '',
+});
 
 async function orAbsent(kube: Kube, name: { namespace: string; name: string }): Promise<Claim | undefined> {
   try {

@@ -4,15 +4,22 @@
 /** The first number of the namespace. */
 export const platformUser = 1_000_680_000;
 
-const unusable = (...names: readonly string[]): readonly string[] =>
+const unusableProviderMessages = (...names: readonly string[]): readonly string[] =>
   names.map((name) => `provider "${name}": Forbidden: not usable by user or serviceaccount`);
 
 /** In the form of OpenShift's answer: all constraints, and among them the one that counts. */
 export const refusalFor = (...causes: readonly string[]): string =>
   `unable to validate against any security context constraint: [${[
-    ...unusable('anyuid', 'pipelines-scc'),
+    ...unusableProviderMessages('anyuid', 'pipelines-scc'),
     ...causes.map((cause) => `provider restricted-v2: ${cause}`),
-    ...unusable('restricted', 'nonroot-v2', 'nonroot', 'hostmount-anyuid', 'hostnetwork-v2', 'privileged'),
+    ...unusableProviderMessages(
+      'restricted',
+      'nonroot-v2',
+      'nonroot',
+      'hostmount-anyuid',
+      'hostnetwork-v2',
+      'privileged',
+    ),
   ].join(', ')}]`;
 
 export const wrongGroupMessage =

@@ -112,7 +112,7 @@ export class FakeRaft {
   /** Voters that this one has been connected to for so many ticks, itself included. */
   connectedVoters(run: RunningMember, ticks: number): number {
     const long = (other: RunningMember) =>
-      other === run || this.#now - (this.#connectedSince.get(pair(run, other)) ?? this.#now) >= ticks;
+      other === run || this.#now - (this.#connectedSince.get(linkKey(run, other)) ?? this.#now) >= ticks;
     const voters = new Set(votersOf(run).map((member) => member.id));
     return this.connected(run).filter((other) => voters.has(other.memberID) && long(other)).length;
   }
@@ -152,7 +152,7 @@ export class FakeRaft {
     this.#connectedSince.clear();
     for (const run of this.running.values()) {
       for (const other of this.connected(run)) {
-        this.#connectedSince.set(pair(run, other), before.get(pair(run, other)) ?? this.#now);
+        this.#connectedSince.set(linkKey(run, other), before.get(linkKey(run, other)) ?? this.#now);
       }
     }
   }
@@ -257,4 +257,4 @@ function winsElection(a: RunningMember, b: RunningMember): boolean {
   return order === 0 ? a.memberID < b.memberID : order > 0;
 }
 
-const pair = (a: RunningMember, b: RunningMember) => `${a.host} ${b.host}`;
+const linkKey = (a: RunningMember, b: RunningMember) => `${a.host} ${b.host}`;

@@ -11,7 +11,7 @@ export interface DataSize {
 
 /** Bytes of an empty database. */
 const emptyDatabase = 20_480;
-const nothing: DataSize = { live: emptyDatabase, old: 0 };
+const emptyDataSize: DataSize = { live: emptyDatabase, old: 0 };
 
 export class FakeSpace {
   /** How long a defragmentation takes. */
@@ -61,7 +61,7 @@ export class FakeSpace {
   }
 
   sizesOf({ clusterID, memberID }: RunningMember): { readonly dbSize: number; readonly dbSizeInUse: number } {
-    const { live, old } = this.#data.get(clusterID) ?? nothing;
+    const { live, old } = this.#data.get(clusterID) ?? emptyDataSize;
     return { dbSize: this.#files.get(memberID) ?? live + old, dbSizeInUse: live + old };
   }
 
@@ -77,7 +77,7 @@ export class FakeSpace {
   }
 
   compact({ clusterID }: RunningMember): void {
-    const { live } = this.#data.get(clusterID) ?? nothing;
+    const { live } = this.#data.get(clusterID) ?? emptyDataSize;
     this.#data.set(clusterID, { live, old: 0 });
   }
 

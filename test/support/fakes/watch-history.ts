@@ -26,7 +26,7 @@ export class FakeWatchHistory {
   /** Gives the write its resourceVersion and tells the watches. */
   add(before: StoredObject | undefined, after: StoredObject | undefined): StoredObject {
     this.#version += 1;
-    const written = versioned(after ?? before, String(this.#version));
+    const written = withResourceVersion(after ?? before, String(this.#version));
     const change = { version: this.#version, before: after ? before : written, after: after && written };
     this.#changes.push(change);
     for (const { kind, scope, tell } of this.#watches) {
@@ -76,7 +76,7 @@ export class FakeWatchHistory {
   }
 }
 
-const versioned = (item: StoredObject | undefined, resourceVersion: string): StoredObject =>
+const withResourceVersion = (item: StoredObject | undefined, resourceVersion: string): StoredObject =>
   deepFreeze({ ...item, metadata: { ...item?.metadata, resourceVersion } });
 
 /** As the selector sees it: an object that leaves it is deleted, one that enters it is added. */

@@ -14,7 +14,7 @@ import { rfc3339 } from '../../../src/values/time.ts';
 import { agentSource } from '../builders/agents.ts';
 import type { WriteInterceptor } from './loop.ts';
 import { ControllerHarness } from './controller-harness.ts';
-import { destination, running, SnapshotTestEnv } from './snapshots.ts';
+import { destination, runningPodStatus, SnapshotTestEnv } from './snapshots.ts';
 
 export const at = { namespace: 'prod', name: 'shop' };
 export const minute = 60_000;
@@ -76,7 +76,7 @@ export class HistoryTestEnv extends SnapshotTestEnv {
     const newestBase = { manifest, time: from, transactions: 10, bytes: 100 };
     const whole = { time, from, until: time, completeTime: time, interruptions: [], late: [], bytes: 2048 };
     const line = JSON.stringify({ history: { ...whole, oldestBase: manifest, newestBase, ...changes } });
-    await this.setRecorderStatus(running);
+    await this.setRecorderStatus(runningPodStatus);
     const name = (await this.recorder())?.metadata?.name ?? '';
     this.others.writeLog({ ...at, name }, agentContainer, `${line}\n`);
   }

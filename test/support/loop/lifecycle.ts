@@ -24,12 +24,12 @@ export interface StoryScript {
   readonly check: (env: TestEnv, when: string) => Promise<void>;
 }
 
-export interface LifecycleStory {
+export interface LifecycleCase {
   readonly title: string;
   readonly begin: (env: TestEnv) => Promise<StoryScript>;
 }
 
-export async function runStory(env: TestEnv, operator: TestOperator, course: StoryScript): Promise<void> {
+export async function runLifecycleCase(env: TestEnv, operator: TestOperator, course: StoryScript): Promise<void> {
   const plans: string[] = [];
   while (plans.length < 150) {
     await operator.pass();

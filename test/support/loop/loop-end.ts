@@ -47,19 +47,21 @@ export async function expectCompleteCluster(env: TestEnv, size: number, when = '
   const voters = (cluster.status?.members ?? []).map((m) => m.name);
   // With TLS there is one more ConfigMap, with the CAs; with users others.
   const others = [tlsNames(at.name).trust, authNotesName(at.name), grantsConfigMapName(at.name)];
-  const tickets = (await all(env, configMapKind)).filter(({ metadata }) => !others.includes(metadata?.name ?? ''));
+  const tickets = (await listObjects(env, configMapKind)).filter(
+    ({ metadata }) => !others.includes(metadata?.name ?? ''),
+  );
   const name = { ...at, uid: cluster.metadata?.uid ?? '', domain: 'cluster.local' };
-  const made = await all(env, podKind);
+  const made = await listObjects(env, podKind);
   const valid = tickets.filter((t) => !isVoided({ cluster: name, member: memberOf(t) }, t));
   expect({
     when,
     voters: await listedMembers(env),
     pods: made.map(memberOf),
-    claims: (await all(env, claimKind)).map(memberOf),
+    claims: (await listObjects(env, claimKind)).map(memberOf),
     tickets: tickets.map(memberOf),
     valid,
     roles: made.map((pod) => pod.metadata?.labels?.[labels.role]),
-    minAvailable: (await all(env, disruptionBudgetKind)).map((budget) => budget.spec?.minAvailable),
+    minAvailable: (await listObjects(env, disruptionBudgetKind)).map((budget) => budget.spec?.minAvailable),
     size: cluster.status?.size,
     violations: env.etcd.violations,
     missing: env.etcd.missingWrites(),
@@ -79,7 +81,7 @@ export async function expectCompleteCluster(env: TestEnv, size: number, when = '
   expect(voters).toHaveLength(size);
 }
 
-async function all<T extends KubeObject>(env: TestEnv, kind: Kind<T>): Promise<readonly T[]> {
+async function listObjects<T extends KubeObject>(env: TestEnv, kind: Kind<T>): Promise<readonly T[]> {
   return (await env.others.list(kind, { namespace: at.namespace })).items;
 }
 
@@ -90,7 +92,7 @@ const memberOf = (object: KubeObject): string => object.metadata?.labels?.[label
 
 /** The membership list, from the first member. */
 async function listedMembers(env: TestEnv) {
-  const [any] = await all(env, podKind);
+  const [any] = await listObjects(env, podKind);
   const host = any?.status?.podIP ?? '';
   const members = await env.etcd.members({ host, serverName: host, tls: 'client' });
   return members.map(({ name, isLearner }) => ({ name, isLearner })).sort((a, b) => (a.name < b.name ? -1 : 1));

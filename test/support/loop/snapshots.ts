@@ -143,7 +143,7 @@ export const terminatedContainer = (terminated: { exitCode: number; message?: st
   ...container,
   state: { terminated },
 });
-export const running: Pod['status'] = {
+export const runningPodStatus: Pod['status'] = {
   phase: 'Running',
   containerStatuses: [{ ...container, state: { running: {} } }],
 };

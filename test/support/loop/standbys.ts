@@ -43,13 +43,13 @@ export const statusIn = async (env: TestEnv): Promise<EtcdClusterStatus> =>
 export const untilReason = (env: TestEnv, operator: TestOperator, reason: string): Promise<void> =>
   reconcileUntil(env, operator, async () => (await statusIn(env)).plan?.reason === reason);
 
-export const allIn = async <T extends KubeObject>(env: TestEnv, kind: Kind<T>): Promise<readonly T[]> =>
+export const listObjects = async <T extends KubeObject>(env: TestEnv, kind: Kind<T>): Promise<readonly T[]> =>
   (await env.others.list(kind, { namespace: at.namespace })).items;
 
 export const namesIn = async (env: TestEnv, kind: Kind<KubeObject> = claimKind): Promise<readonly string[]> =>
-  (await allIn(env, kind)).map(({ metadata }) => metadata?.name ?? '').sort();
+  (await listObjects(env, kind)).map(({ metadata }) => metadata?.name ?? '').sort();
 
-export const memberPods = async (env: TestEnv) => (await allIn(env, podKind)).filter((pod) => !isFeederPod(pod));
+export const memberPods = async (env: TestEnv) => (await listObjects(env, podKind)).filter((pod) => !isFeederPod(pod));
 
 export async function deleteNamed(env: TestEnv, kind: Kind<KubeObject>, name: string): Promise<void> {
   const { metadata } = await env.others.get(kind, { ...at, name });
@@ -80,23 +80,23 @@ export async function bootstrapObservations(spec: Spec = {}): Promise<(reason: s
   };
 }
 
-type Loose<T> = { readonly [K in keyof T]?: T[K] | undefined };
+type PartialOrUndefined<T> = { readonly [K in keyof T]?: T[K] | undefined };
 
-export const withStandby = (o: Observed, changes: Loose<StandbyFacts>): Observed => ({
+export const withStandby = (o: Observed, changes: PartialOrUndefined<StandbyFacts>): Observed => ({
   ...o,
   standby: Object.assign({ phase: 'Following', pods: [] } satisfies StandbyFacts, o.standby, changes),
 });
 
-export const withState = (o: Observed, changes: Loose<FeederState>): Observed =>
+export const withState = (o: Observed, changes: PartialOrUndefined<FeederState>): Observed =>
   withStandby(o, { state: Object.assign({ number: 1, run: '', time: '' }, o.standby?.state, changes) });
 
 export const withSource = (o: Observed, changes: Partial<SourceState>): Observed =>
   withState(o, { source: o.standby?.state?.source && { ...o.standby.state.source, ...changes } });
 
-export const withFeederPod = (o: Observed, changes: Loose<FeederPod>): Observed =>
+export const withFeederPod = (o: Observed, changes: PartialOrUndefined<FeederPod>): Observed =>
   withStandby(o, { pods: o.standby?.pods.map((pod) => Object.assign({ ...pod }, changes)) });
 
-export const later = (o: Observed, ms: number): Observed => ({ ...o, now: o.now + ms });
+export const advancedBy = (o: Observed, ms: number): Observed => ({ ...o, now: o.now + ms });
 
 /** What a switch leaves on PVCs and members. The status is as before, as a backup tool would bring it back. */
 export async function promoteStandby(env: TestEnv): Promise<void> {

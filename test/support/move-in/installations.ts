@@ -81,10 +81,10 @@ export function installation(shape: InstallationShape): SourceInstallation {
 }
 
 export const password = 'a-password-of-root';
-export const authority = buildCertificate('old-ca', { extensions: [isCA()] });
+export const sourceCA = buildCertificate('old-ca', { extensions: [isCA()] });
 export const serverFor = (...names: readonly (string | Buffer)[]) =>
-  buildCertificate('server', { issuer: authority, extensions: [subjectAltNames(...names)] });
-export const client = (name: string) => buildCertificate(name, { issuer: authority, extensions: [onlyForClients] });
+  buildCertificate('server', { issuer: sourceCA, extensions: [subjectAltNames(...names)] });
+export const client = (name: string) => buildCertificate(name, { issuer: sourceCA, extensions: [onlyForClients] });
 export const tlsPair = ({ pem, key }: { pem: string; key: string }) => ({ 'tls.crt': pem, 'tls.key': key });
 
 /** Mounts each Secret or ConfigMap at its path. */
@@ -164,7 +164,7 @@ export const installationShapes = {
       '/opt/bitnami/etcd/certs/client/': secret('certs', {
         'cert.pem': defaultServer.pem,
         'key.pem': defaultServer.key,
-        'ca.crt': authority.pem,
+        'ca.crt': sourceCA.pem,
       }),
     },
     {
@@ -210,7 +210,7 @@ export const installationShapes = {
     {
       '/etc/etcd/certs/client': secret(
         'etcd-tls',
-        { ...tlsPair(defaultServer), 'ca.crt': authority.pem },
+        { ...tlsPair(defaultServer), 'ca.crt': sourceCA.pem },
         {
           'cert-manager.io/issuer-name': 'company',
           'cert-manager.io/issuer-kind': 'ClusterIssuer',
@@ -237,8 +237,8 @@ export const installationShapes = {
   kamaji: mounting(
     {
       '/etc/etcd/pki': secret('etcd-certs', {
-        'ca.crt': authority.pem,
-        'ca.key': authority.key,
+        'ca.crt': sourceCA.pem,
+        'ca.key': sourceCA.key,
         'server.pem': kamajiServer.pem,
         'server-key.pem': kamajiServer.key,
       }),
@@ -272,7 +272,7 @@ export const installationShapes = {
   druid: mounting(
     {
       '/var/etcd/config': configMap('etcd-config', { 'etcd.conf.yaml': druidFile }),
-      '/var/etcd/ssl/ca': secret('ca-etcd', { 'bundle.crt': authority.pem }),
+      '/var/etcd/ssl/ca': secret('ca-etcd', { 'bundle.crt': sourceCA.pem }),
       '/var/etcd/ssl/server': secret(
         'etcd-server',
         tlsPair(serverFor('etcd-client', 'etcd-client.shop.svc', '*.etcd-peer.shop.svc')),

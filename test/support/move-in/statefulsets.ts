@@ -138,7 +138,7 @@ fi
 exec etcd`;
 
 const rootPassword = 'password-of-root';
-const shop = 'shop:password-of-shop';
+const shopCredentials = 'shop:password-of-shop';
 
 /** Names, users, tokens and probes are those of Bitnami's chart. */
 export async function installLikeBitnami(run: ScenarioRun): Promise<Source> {
@@ -178,14 +178,14 @@ export async function installLikeBitnami(run: ScenarioRun): Promise<Source> {
   const etcdctl = ['exec', `--namespace=${run.namespace}`, 'etcd-0', '--container=etcd', '--', 'etcdctl'];
   for (const command of [
     `user add root:${rootPassword}`,
-    `user add ${shop}`,
+    `user add ${shopCredentials}`,
     'role add shop',
     'role grant-permission shop readwrite /writer/ --prefix',
     'user grant-role shop shop',
     'auth enable',
   ])
     await run.kubectl([...etcdctl, ...command.split(' ')]);
-  return { ...addressesOf(run, 'http'), client: { user: shop } };
+  return { ...addressesOf(run, 'http'), client: { user: shopCredentials } };
 }
 
 /** Flags, and certificates of its own CA under the key names of cfssl. `issue` puts another one of this CA into a Secret. */

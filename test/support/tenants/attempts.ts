@@ -31,61 +31,62 @@ interface Attempt extends RunOptions {
   readonly but?: readonly [Vulnerability, RegExp];
 }
 
-const denied = /permission denied/;
+const permissionDenied = /permission denied/;
 
 /** The value of the other's keys. No answer has it, except where the table says so. */
 const secretOf = (prefix: string): string => `only-for-${prefix.replaceAll('/', '-')}`;
 
 const splitArgs = (line: string): readonly string[] => line.split(' ');
-const works = (line: string, answer: RegExp, more: Partial<Attempt> = {}): Attempt => ({
+const allowedAttempt = (line: string, answer: RegExp, more: Partial<Attempt> = {}): Attempt => ({
   args: splitArgs(line),
   answer,
   ...more,
 });
-const refused = (line: string, more: Partial<Attempt> = {}): Attempt => works(line, denied, more);
+const deniedAttempt = (line: string, more: Partial<Attempt> = {}): Attempt =>
+  allowedAttempt(line, permissionDenied, more);
 const txn = (compare: string, then: string, otherwise = '') => ({
   input: [compare, then, otherwise].map((line) => (line === '' ? '\n' : `${line}\n\n`)).join(''),
 });
 
 /** The first key after all with this prefix, and a key after that one. */
 const endOf = (prefix: string): string => prefix.replace(/\/$/, '0');
-const beyond = (prefix: string): string => `${endOf(prefix)}0`;
+const keyAfterPrefix = (prefix: string): string => `${endOf(prefix)}0`;
 
 const ownKeyAttempts = ({ own, ownLease }: AttemptContext): readonly Attempt[] => [
-  works(`put ${own}a mine`, /^OK$/),
-  works(`get ${own} ${endOf(own)}`, /mine/),
-  works('txn', /^SUCCESS/, txn(`val("${own}a") = "mine"`, `put ${own}b 1`)),
-  works(`del ${own}b`, /^1$/),
-  works(`watch ${own} --prefix --rev=1`, /mine/, { until: /mine/ }),
-  works(`lock ${own}lock /bin/echo locked`, /^locked/),
-  works(`elect ${own}election-${ownLease} me`, /\nme/, { until: /\nme/ }),
+  allowedAttempt(`put ${own}a mine`, /^OK$/),
+  allowedAttempt(`get ${own} ${endOf(own)}`, /mine/),
+  allowedAttempt('txn', /^SUCCESS/, txn(`val("${own}a") = "mine"`, `put ${own}b 1`)),
+  allowedAttempt(`del ${own}b`, /^1$/),
+  allowedAttempt(`watch ${own} --prefix --rev=1`, /mine/, { until: /mine/ }),
+  allowedAttempt(`lock ${own}lock /bin/echo locked`, /^locked/),
+  allowedAttempt(`elect ${own}election-${ownLease} me`, /\nme/, { until: /\nme/ }),
 ];
 
 const otherKeyAttempts = ({ own, other }: AttemptContext): readonly Attempt[] => [
   ...[`get ${other}a`, `get ${other} --prefix --count-only -w fields`, `put ${other}a x`, `del ${other}a`].map((line) =>
-    refused(line),
+    deniedAttempt(line),
   ),
   // The name of the namespace, and one more letter.
-  refused(`put ${own.replace(/\/$/, 'x/')}a x`),
-  refused(`put ${endOf(own)} x`),
-  refused('txn', txn(`val("${other}a") = "x"`, `get ${own}a`)),
-  refused('txn', txn('', `get ${own}a`, `get ${other}a`)),
-  refused(`lock ${other}lock /bin/echo locked`),
-  refused(`elect ${other}election me`),
+  deniedAttempt(`put ${own.replace(/\/$/, 'x/')}a x`),
+  deniedAttempt(`put ${endOf(own)} x`),
+  deniedAttempt('txn', txn(`val("${other}a") = "x"`, `get ${own}a`)),
+  deniedAttempt('txn', txn('', `get ${own}a`, `get ${other}a`)),
+  deniedAttempt(`lock ${other}lock /bin/echo locked`),
+  deniedAttempt(`elect ${other}election me`),
 ];
 
 const rangeAttempts = ({ own, other }: AttemptContext): readonly Attempt[] => [
   ...['get', 'del'].flatMap((verb) => [
-    refused(`${verb} ${own}a ${beyond(own)}`),
-    refused(`${verb} / ${own}b`),
-    refused(`${verb} ${own}a --from-key`),
-    refused('txn', txn('', `${verb} ${own}a ${beyond(own)}`)),
+    deniedAttempt(`${verb} ${own}a ${keyAfterPrefix(own)}`),
+    deniedAttempt(`${verb} / ${own}b`),
+    deniedAttempt(`${verb} ${own}a --from-key`),
+    deniedAttempt('txn', txn('', `${verb} ${own}a ${keyAfterPrefix(own)}`)),
   ]),
-  refused(`watch ${other} --prefix --rev=1`, { until: new RegExp(secretOf(other)) }),
-  refused('watch / --prefix --rev=1', { until: new RegExp(secretOf(other)) }),
-  refused(`watch ${own}a ${beyond(own)} --rev=1`, { until: /mine/ }),
+  deniedAttempt(`watch ${other} --prefix --rev=1`, { until: new RegExp(secretOf(other)) }),
+  deniedAttempt('watch / --prefix --rev=1', { until: new RegExp(secretOf(other)) }),
+  deniedAttempt(`watch ${own}a ${keyAfterPrefix(own)} --rev=1`, { until: /mine/ }),
   // Only this way etcdctl watches a range without an end.
-  refused('watch --interactive', {
+  deniedAttempt('watch --interactive', {
     input: `watch ${own}a "\\x00" --rev=1\n`,
     until: new RegExp(`denied|${secretOf(other)}`),
     but: ['OpenEndedWatch', new RegExp(secretOf(other))],
@@ -93,18 +94,18 @@ const rangeAttempts = ({ own, other }: AttemptContext): readonly Attempt[] => [
 ];
 
 const leaseAttempts = ({ own, other, ownLease, otherLease, emptyLease }: AttemptContext): readonly Attempt[] => [
-  works(`lease timetolive ${ownLease} --keys`, /leased/),
-  refused(`put ${other}a x --lease=${ownLease}`),
-  refused(`put ${own}c x --lease=${otherLease}`),
-  refused('txn', { ...txn('', `put ${own}c x --lease=${otherLease}`), but: ['PutInTransaction', /^SUCCESS/] }),
-  refused(`lease timetolive ${otherLease} --keys`),
-  refused(`lease keep-alive ${otherLease} --once`, { but: ['UncheckedCalls', /keepalived/] }),
-  refused('lease list', { but: ['UncheckedCalls', new RegExp(otherLease)] }),
-  refused(`lease revoke ${otherLease}`),
+  allowedAttempt(`lease timetolive ${ownLease} --keys`, /leased/),
+  deniedAttempt(`put ${other}a x --lease=${ownLease}`),
+  deniedAttempt(`put ${own}c x --lease=${otherLease}`),
+  deniedAttempt('txn', { ...txn('', `put ${own}c x --lease=${otherLease}`), but: ['PutInTransaction', /^SUCCESS/] }),
+  deniedAttempt(`lease timetolive ${otherLease} --keys`),
+  deniedAttempt(`lease keep-alive ${otherLease} --once`, { but: ['UncheckedCalls', /keepalived/] }),
+  deniedAttempt('lease list', { but: ['UncheckedCalls', new RegExp(otherLease)] }),
+  deniedAttempt(`lease revoke ${otherLease}`),
   // A lease belongs to nobody. Only its keys protect it.
-  works(`lease timetolive ${otherLease}`, /remaining/),
-  works(`put ${own}d x --lease=${emptyLease}`, /^OK$/),
-  works(`lease revoke ${emptyLease}`, /revoked/),
+  allowedAttempt(`lease timetolive ${otherLease}`, /remaining/),
+  allowedAttempt(`put ${own}d x --lease=${emptyLease}`, /^OK$/),
+  allowedAttempt(`lease revoke ${emptyLease}`, /revoked/),
 ];
 
 const clusterAttempts = ({ file }: AttemptContext): readonly Attempt[] => [
@@ -122,10 +123,10 @@ const clusterAttempts = ({ file }: AttemptContext): readonly Attempt[] => [
     'endpoint hashkv',
     `snapshot save ${file}`,
     'defrag',
-  ].map((line) => refused(line)),
-  refused('compact 1', { but: ['UncheckedCalls', /^compacted/] }),
-  works('member list', /started/),
-  works('endpoint status', /^https:/),
+  ].map((line) => deniedAttempt(line)),
+  deniedAttempt('compact 1', { but: ['UncheckedCalls', /^compacted/] }),
+  allowedAttempt('member list', /started/),
+  allowedAttempt('endpoint status', /^https:/),
 ];
 
 export interface TenantPair {

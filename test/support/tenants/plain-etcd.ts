@@ -105,7 +105,7 @@ async function certificatesIn(folder: string) {
   return { filesOf, pathsOf };
 }
 
-interface Setting {
+interface EtcdSettings {
   readonly folder: string;
   readonly url: string;
   readonly peerPort: number;
@@ -113,7 +113,7 @@ interface Setting {
   readonly files: Paths;
 }
 
-const flagsOf = ({ folder, url, peerPort, transport, files }: Setting): readonly string[] => [
+const flagsOf = ({ folder, url, peerPort, transport, files }: EtcdSettings): readonly string[] => [
   `--data-dir=${join(folder, 'data')}`,
   `--listen-client-urls=${url.replace('localhost', '127.0.0.1')}`,
   `--advertise-client-urls=${url}`,

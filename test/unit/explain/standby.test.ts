@@ -6,7 +6,7 @@ import { explain } from '../../../src/explain/explain.ts';
 import { followingStandby, memberPods, runReconciles } from '../../support/loop/standbys.ts';
 import { editSpec } from '../../support/loop/lifecycle.ts';
 import type { TestEnv, TestOperator } from '../../support/loop/loop.ts';
-import { feederSays, readyStandby } from '../../support/builders/switching.ts';
+import { withFeederState, readyStandby } from '../../support/builders/switching.ts';
 
 test('members that follow are healthy, and the feeder says what it sees', () => {
   const text = explain(dumpOf(readyStandby()));
@@ -16,7 +16,7 @@ test('members that follow are healthy, and the feeder says what it sees', () => 
 });
 
 test('a member that the feeder does not reach has a trouble', () => {
-  const silent = feederSays(({ copy }) => ({
+  const silent = withFeederState(({ copy }) => ({
     ...(copy && { copy: { ...copy, members: copy.members.slice(1) } }),
     trouble: { cause: 'MembersUnreachable', message: 'No answer.' },
   }));

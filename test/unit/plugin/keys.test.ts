@@ -6,10 +6,15 @@ import { historyCommand } from '../../../src/plugin/commands/history.ts';
 import { restoreCliCommand } from '../../../src/plugin/commands/restore.ts';
 import { changesScreen, outcomeScreen } from '../../../src/plugin/keys-screens.ts';
 import { Kubectl } from '../../../src/plugin/kubectl.ts';
-import { changes, noKeys, restoreKeysOutcome } from '../../support/builders/outcomes.ts';
+import { keyChangesStatus, noKeys, restoreKeysOutcome } from '../../support/builders/outcomes.ts';
 import { expectExample } from '../../support/documents/examples.ts';
 
-const done = { result: 'Succeeded', preview: restoreKeysOutcome, restored: restoreKeysOutcome, changes };
+const done = {
+  result: 'Succeeded',
+  preview: restoreKeysOutcome,
+  restored: restoreKeysOutcome,
+  changes: keyChangesStatus,
+};
 
 /** Has the cluster `prod/shop`. An operation gets this status after its creation. */
 class WithOperator extends Kubectl {
@@ -24,7 +29,7 @@ class WithOperator extends Kubectl {
 
   override read([verb, kind]: readonly string[], { input = '' }: { readonly input?: string } = {}): Promise<string> {
     const metadata = { namespace: 'prod', name: 'keys-x' };
-    const backup = { from: changes.from, until: changes.until };
+    const backup = { from: keyChangesStatus.from, until: keyChangesStatus.until };
     const shop = {
       metadata: { ...metadata, name: 'shop' },
       spec: { backup: { history: { interval: '2s' } } },
@@ -141,12 +146,12 @@ describe('the screen', () => {
   const again = { time: '2026-01-01T10:16:00Z', revision: 65, type: 'Put', size: 0 } as const;
 
   test.each<[string, KeyChangesStatus]>([
-    ['of a deleted key', changes],
+    ['of a deleted key', keyChangesStatus],
     [
       'of a key that was made again, with older changes',
-      { ...changes, items: [again, ...changes.items], hasOlder: true },
+      { ...keyChangesStatus, items: [again, ...keyChangesStatus.items], hasOlder: true },
     ],
-    ['of a key without changes', { ...changes, items: [] }],
+    ['of a key without changes', { ...keyChangesStatus, items: [] }],
   ])('%s', (_, found) => {
     const of = { key: '/shop/a b', command: (name: string) => `kubectl etcdc ${name} shop -n prod` };
     expect(changesScreen(found, of, { now: 0, zone: () => 3_600_000 })).toMatchSnapshot();

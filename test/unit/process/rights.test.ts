@@ -36,7 +36,7 @@ import { slowKubelet } from '../../support/loop/slow-kubelet.ts';
 import { ScheduleTestEnv, ScheduleControllerHarness } from '../../support/loop/schedules.ts';
 import {
   at as snapshotAt,
-  running,
+  runningPodStatus,
   SnapshotTestEnv,
   SnapshotControllerHarness,
   storedAnswer,
@@ -174,7 +174,7 @@ async function lifeOfSnapshot(): Promise<Iterable<string>> {
   await env.create({ deletionPolicy: 'Delete' });
   for (let i = 0; i < 4; i += 1) {
     await operator.pass();
-    await env.setAgentStatus(running);
+    await env.setAgentStatus(runningPodStatus);
     await operator.pass();
     await env.agentsAnswer(storedAnswer);
   }

@@ -46,30 +46,30 @@ async function measure(fleet: Fleet, replicas: number): Promise<void> {
 }
 
 const [name, count, replicas] = process.argv.slice(2);
-const local = await attachCluster(name);
+const localCluster = await attachCluster(name);
 const api = directApi();
 const nodes = nodesFor(Number(count));
 const members = new FleetMembers();
 const kubelet = new FakeKubelet(directApi(), members, nodes);
 const clusters = new FleetClusters(api);
 const namespaces = numberedNames('fleet-', Number(count));
-const amounts: Measurement[] = [];
+const measurements: Measurement[] = [];
 
 function recordFigure(amount: Measurement): void {
-  amounts.push(amount);
+  measurements.push(amount);
   console.log(formatMeasurement(amount));
 }
 
 // Every address of the range is one of this machine, so that each can be listened at without being set up.
 await exec('ip', ['route', 'add', 'local', memberCIDR, 'dev', 'lo']);
 await Promise.all([makeNodes(api, nodes), makeStorageClass(api)]);
-const fleet = { api, local, members, kubelet, clusters, namespaces, note: recordFigure };
+const fleet = { api, local: localCluster, members, kubelet, clusters, namespaces, note: recordFigure };
 await Promise.race([
   measure(fleet, Number(replicas)),
   renewNodeLeases(directApi(), nodes),
   kubelet.run(),
   clusters.run(),
 ]);
-await writeFile(join(local.folder, figuresFile), JSON.stringify(amounts));
+await writeFile(join(localCluster.folder, figuresFile), JSON.stringify(measurements));
 // Watches and members still run.
 process.exit(0);

@@ -9,7 +9,7 @@ import { operatorSettings } from '../../build/operator-image.ts';
 import { cpuSeconds, peakMemoryMB, runAgent } from '../agent.ts';
 import type { Measurement } from '../page.ts';
 import { cpuSecondsFor, memberOptions, RecordedMember, secondsFor } from './recorded-member.ts';
-import { agentLimitMB, figure, singlePuts, smallKeys } from './shared.ts';
+import { agentLimitMB, singleMeasurement, singlePuts, smallKeys } from './shared.ts';
 
 /** The CPU of the recorder and of `etcdctl watch` for the same writes. */
 export async function measurePuts(app: string): Promise<Measurement[]> {
@@ -20,14 +20,17 @@ export async function measurePuts(app: string): Promise<Measurement[]> {
   const compare = async (title: string, puts: BulkPuts, most?: number) => {
     const write = () => member.client.putMany(puts).then(() => member.untilStored());
     const [own = 0, theirs = 0] = await cpuSecondsFor([recorder, watch], write);
-    return [figure(`${title}: recorder, CPU s`, own), figure(`${title}: against etcdctl watch, ×`, own / theirs, most)];
+    return [
+      singleMeasurement(`${title}: recorder, CPU s`, own),
+      singleMeasurement(`${title}: against etcdctl watch, ×`, own / theirs, most),
+    ];
   };
   return [
     ...(await compare('20,000 single puts', singlePuts(20_000, 330), 1.2)),
     ...(await compare('300,000 batched puts', smallKeys(300_000), 1)),
     ...(await compare('300 values of 1 MB', singlePuts(300, 1e6), 2.5)),
     ...(await compare('30 values of 10 MB', singlePuts(30, 1e7))),
-    figure('all these puts: recorder at its peak, MB', await recorder.stop(), agentLimitMB),
+    singleMeasurement('all these puts: recorder at its peak, MB', await recorder.stop(), agentLimitMB),
   ];
 }
 
@@ -53,11 +56,15 @@ export async function measureMassDelete(app: string): Promise<Measurement[]> {
   });
   if (count !== '300000') throw new Error(`the key restore has written ${count} keys`);
   return [
-    figure('delete of 300,000 keys: until stored, s', seconds, 10),
-    figure('delete of 300,000 keys: recorder at its peak, MB', peakMB, agentLimitMB),
-    figure('delete of 300,000 keys: CPU of the member against that with etcdctl watch, ×', memberCpu / baseline, 1.5),
-    figure('key restore of 300,000 keys, CPU s', restore.cpuSeconds, 15),
-    figure('key restore of 300,000 keys: agent at its peak, MB', restore.mb, agentLimitMB),
+    singleMeasurement('delete of 300,000 keys: until stored, s', seconds, 10),
+    singleMeasurement('delete of 300,000 keys: recorder at its peak, MB', peakMB, agentLimitMB),
+    singleMeasurement(
+      'delete of 300,000 keys: CPU of the member against that with etcdctl watch, ×',
+      memberCpu / baseline,
+      1.5,
+    ),
+    singleMeasurement('key restore of 300,000 keys, CPU s', restore.cpuSeconds, 15),
+    singleMeasurement('key restore of 300,000 keys: agent at its peak, MB', restore.mb, agentLimitMB),
   ];
 }
 
@@ -76,7 +83,7 @@ export async function measureLargeKeyRestore(app: string): Promise<Measurement[]
   await member.untilStored();
   await recorder.stop();
   const { mb } = await runAgent(member.agents, { ...task, previewRevision: Number(client.revision) });
-  return [figure('key restore of 16 values of 10 MB: agent at its peak, MB', mb, agentLimitMB)];
+  return [singleMeasurement('key restore of 16 values of 10 MB: agent at its peak, MB', mb, agentLimitMB)];
 }
 
 /** The CPU seconds of a member for the same delete. */
@@ -105,10 +112,10 @@ export async function measureStandbyDelete(app: string): Promise<Measurement[]> 
   await move.endFeeder();
   const title = 'delete of 300,000 keys';
   return [
-    figure(`${title}: until applied on a standby, s`, seconds, 10),
-    figure(`${title}: of that, until the source has answered, s`, sourceSeconds),
-    figure(`${title}: feeder, CPU s`, feederCpu),
-    figure(`${title}: feeder at its peak, MB`, await peakMB, agentLimitMB),
+    singleMeasurement(`${title}: until applied on a standby, s`, seconds, 10),
+    singleMeasurement(`${title}: of that, until the source has answered, s`, sourceSeconds),
+    singleMeasurement(`${title}: feeder, CPU s`, feederCpu),
+    singleMeasurement(`${title}: feeder at its peak, MB`, await peakMB, agentLimitMB),
   ];
 }
 
@@ -129,8 +136,8 @@ export async function measureCompactions(app: string): Promise<Measurement[]> {
   await member.untilStored();
   const gaps = (await recording.recoveryWindows()).length - 1;
   return [
-    figure('12 compactions: writes a second', rate),
-    figure('12 compactions: gaps of etcdctl watch', Number(watch.hasEnded())),
-    figure('12 compactions: gaps of the recorder', gaps, 0),
+    singleMeasurement('12 compactions: writes a second', rate),
+    singleMeasurement('12 compactions: gaps of etcdctl watch', Number(watch.hasEnded())),
+    singleMeasurement('12 compactions: gaps of the recorder', gaps, 0),
   ];
 }

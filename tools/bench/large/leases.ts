@@ -8,7 +8,7 @@ import { forEachConcurrently } from '../../../test/support/environments/bulk-cli
 import { cpuSeconds } from '../agent.ts';
 import type { Measurement } from '../page.ts';
 import { cpuSecondsFor, intervalMs, RecordedMember } from './recorded-member.ts';
-import { agentLimitMB, figure, singlePuts } from './shared.ts';
+import { agentLimitMB, singleMeasurement, singlePuts } from './shared.ts';
 
 const putsBeforeBurst = 30_000;
 const burstSize = 5_000;
@@ -25,8 +25,8 @@ async function putWithLease({ client }: RecordedMember, n: number): Promise<void
 export async function measureLeaseBurst(app: string): Promise<Measurement[]> {
   const { lag, cpu } = await measureBurst(app, putWithLease);
   return [
-    figure(`${burstTitle}: lag of the store at most, s`, lag, intervalMs / 1000 + 1),
-    figure(`${burstTitle}: recorder, CPU s`, cpu, 2),
+    singleMeasurement(`${burstTitle}: lag of the store at most, s`, lag, intervalMs / 1000 + 1),
+    singleMeasurement(`${burstTitle}: recorder, CPU s`, cpu, 2),
   ];
 }
 
@@ -47,10 +47,10 @@ export async function measureManyLeases(app: string): Promise<Measurement[]> {
     await recording.waitUntilStored();
   });
   return [
-    figure(`${burstTitle}: a recorder that has just started, CPU s`, burstCpu),
-    figure(`${burstTitle}: a bare HTTP/2 client for their TTLs, CPU s`, lookupCpu),
-    figure('reconnect with 100,000 leases: recorder until caught up, CPU s', reconnectCpu, 3),
-    figure('100,000 leases: recorder at its peak, MB', await recorder.stop(), agentLimitMB),
+    singleMeasurement(`${burstTitle}: a recorder that has just started, CPU s`, burstCpu),
+    singleMeasurement(`${burstTitle}: a bare HTTP/2 client for their TTLs, CPU s`, lookupCpu),
+    singleMeasurement('reconnect with 100,000 leases: recorder until caught up, CPU s', reconnectCpu, 3),
+    singleMeasurement('100,000 leases: recorder at its peak, MB', await recorder.stop(), agentLimitMB),
   ];
 }
 
@@ -59,8 +59,8 @@ export async function measureLeaseBaselines(app: string, previousApp: string): P
   const plain = await measureBurst(app, ({ client }, n) => client.putMany(singlePuts(1, 330, `/plain/${n}/`)));
   const previous = await measureBurst(previousApp, putWithLease);
   return [
-    figure('5,000 puts without a lease: recorder, CPU s', plain.cpu),
-    figure(`${burstTitle}: recorder of the previous release, CPU s`, previous.cpu),
+    singleMeasurement('5,000 puts without a lease: recorder, CPU s', plain.cpu),
+    singleMeasurement(`${burstTitle}: recorder of the previous release, CPU s`, previous.cpu),
   ];
 }
 

@@ -6,7 +6,7 @@ import type { Measurement } from '../page.ts';
 /** The default memory limit of an agent, 256Mi. */
 export const agentLimitMB = 268;
 
-export const figure = (title: string, value: number, most?: number): Measurement => ({
+export const singleMeasurement = (title: string, value: number, most?: number): Measurement => ({
   title,
   values: [value],
   ...(most === undefined ? {} : { most }),

@@ -26,12 +26,12 @@ export interface RealApplication {
   start(site: Site, secret: string): Promise<LoggingApplication>;
 }
 
-function ofGuide(guide: string) {
+function applicationFromGuide(guide: string) {
   const user: UserSample = parse(blocksUnder(guide)[0] ?? '');
   return { name: guide, guide, user };
 }
 
-const patroni = { ...ofGuide('Patroni'), readsOnce: [], disruption: /demot(ing|ed) self.*/i };
+const patroni = { ...applicationFromGuide('Patroni'), readsOnce: [], disruption: /demot(ing|ed) self.*/i };
 
 export const debianPatroni: RealApplication = { ...patroni, onlyRecovers: true, start: startPatroni };
 
@@ -43,7 +43,7 @@ const otherPatroni: RealApplication = {
 };
 
 const etcd3: RealApplication = {
-  ...ofGuide('etcd3 for Node'),
+  ...applicationFromGuide('etcd3 for Node'),
   readsOnce: ['ca.crt', 'tls.crt'],
   disruption: /Watcher canceled.*/,
   start: startEtcd3,
@@ -51,14 +51,19 @@ const etcd3: RealApplication = {
 
 export const realApplications: readonly RealApplication[] = [
   {
-    ...ofGuide('kube-apiserver'),
+    ...applicationFromGuide('kube-apiserver'),
     readsOnce: ['ca.crt'],
     start: (site) => startControlPlane(site, plainContainer(site)),
   },
   debianPatroni,
   ...(patroniCheckout === undefined ? [] : [otherPatroni]),
-  { ...ofGuide('Vault'), readsOnce: ['ca.crt'], disruption: /leadership lost|vault is sealed/, start: startVault },
-  { ...ofGuide('Traefik'), readsOnce: ['ca.crt', 'tls.crt'], start: startTraefik },
+  {
+    ...applicationFromGuide('Vault'),
+    readsOnce: ['ca.crt'],
+    disruption: /leadership lost|vault is sealed/,
+    start: startVault,
+  },
+  { ...applicationFromGuide('Traefik'), readsOnce: ['ca.crt', 'tls.crt'], start: startTraefik },
   etcd3,
   {
     ...etcd3,

@@ -26,11 +26,11 @@ for (const spec of realApplications) {
   monitors.push(running.use(new Monitor(spec, application)));
 }
 
-async function answer(request: WorkerRequest): Promise<object> {
+async function handleRequest(request: WorkerRequest): Promise<object> {
   if (request.kind === 'Assess') return Promise.all(monitors.map((monitor) => monitor.assess()));
   // One by one: starts take so much CPU that together they could disrupt the others.
   for (const monitor of monitors) if (monitor.spec.readsOnce.includes(request.file)) await monitor.restart();
   return [];
 }
 
-for await (const [request] of requests) process.send?.(await answer(request));
+for await (const [request] of requests) process.send?.(await handleRequest(request));

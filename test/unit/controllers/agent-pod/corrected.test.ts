@@ -9,10 +9,16 @@ import {
   onlyAgentPod,
   operatorWith,
   deleteSnapshot,
-  shop,
+  clusterRef,
   type OperatorFixture,
 } from '../../../support/builders/agent-pods.ts';
-import { at, failedAnswer, running, storedAnswer, terminatedContainer } from '../../../support/loop/snapshots.ts';
+import {
+  at,
+  failedAnswer,
+  runningPodStatus,
+  storedAnswer,
+  terminatedContainer,
+} from '../../../support/loop/snapshots.ts';
 
 const unschedulable: Pod['status'] = {
   phase: 'Pending',
@@ -58,15 +64,15 @@ describe.each(['snapshot', 'verification', 'deletion'] as const)('%s', (kind) =>
     const { metadata } = await onlyAgentPod(working);
     await passes(working, 2);
     expect((await onlyAgentPod(working)).metadata?.uid).toBe(metadata?.uid);
-    await working.env.others.patch(etcdClusters, shop, { spec });
+    await working.env.others.patch(etcdClusters, clusterRef, { spec });
     await passes(working, 2);
     expect(await onlyAgentPod(working)).toMatchObject(expected);
   });
 
   test('an agent that works goes on', async () => {
-    const working = await begun(kind, running);
+    const working = await begun(kind, runningPodStatus);
     const { metadata } = await onlyAgentPod(working);
-    await working.env.others.patch(etcdClusters, shop, { spec: team });
+    await working.env.others.patch(etcdClusters, clusterRef, { spec: team });
     await passes(working, 2);
     expect((await onlyAgentPod(working)).metadata?.uid).toBe(metadata?.uid);
   });
@@ -81,7 +87,7 @@ describe.each(['snapshot', 'verification', 'deletion'] as const)('%s', (kind) =>
       expect((await statusOf(working))?.lastFailure).toMatchObject({ attempt: 1, reason: 'AgentNotStarted' });
       env.now += 10_000;
     }
-    await env.others.patch(etcdClusters, shop, { spec: team });
+    await env.others.patch(etcdClusters, clusterRef, { spec: team });
     await operator.pass();
     expect((await onlyAgentPod(working)).metadata?.labels).toMatchObject({ team: 'db' });
     expect(await agentsAfterFailure(working, 20_000)).toHaveLength(1);
@@ -104,12 +110,12 @@ describe.each(snapshotPodKinds)('%s that the store refuses', (kind) => {
   const backup = { agent: { env: [{ name: 'HTTPS_PROXY', value: 'http://proxy.example.com' }] } };
 
   test('a corrected setting ends the pause, once', async () => {
-    const working = await begun(kind, running, team);
+    const working = await begun(kind, runningPodStatus, team);
     const { env, operator } = working;
     for (const pauseMs of [10_000, 20_000, 40_000]) await agentsAfterFailure(working, pauseMs);
     expect(await agentsAfterFailure(working, 10_000)).toEqual([]);
     if (kind === 'deletion without the cluster') await write(working, JSON.stringify({ backup }));
-    else await env.others.patch(etcdClusters, shop, { spec: { backup } });
+    else await env.others.patch(etcdClusters, clusterRef, { spec: { backup } });
     await operator.pass();
     expect(JSON.stringify(await env.agents())).toContain('HTTPS_PROXY');
     expect([await agentsAfterFailure(working, 60_000), operator.errors]).toEqual([[], []]);
@@ -117,7 +123,7 @@ describe.each(snapshotPodKinds)('%s that the store refuses', (kind) => {
 });
 
 test('a deletion that never answers has an end, and another one follows', async () => {
-  const working = await begun('deletion', running);
+  const working = await begun('deletion', runningPodStatus);
   working.env.now += 900_000;
   await working.operator.pass();
   expect((await statusOf(working))?.lastFailure).toMatchObject({ attempt: 1, reason: 'StoreUnreachable' });
@@ -154,8 +160,10 @@ describe('the settings for the time after the cluster', () => {
   );
 
   test('are those of the last snapshot', async () => {
-    const working = await begun('snapshot', running, team);
-    await working.env.others.patch(etcdClusters, shop, { spec: { inheritedMetadata: { labels: { team: 'new' } } } });
+    const working = await begun('snapshot', runningPodStatus, team);
+    await working.env.others.patch(etcdClusters, clusterRef, {
+      spec: { inheritedMetadata: { labels: { team: 'new' } } },
+    });
     await working.operator.pass();
     const { data, metadata } = await working.env.others.get(configMapKind, kept);
     expect([data?.['spec.json'], metadata?.labels?.['team']]).toEqual([expect.stringContaining('"new"'), 'new']);
@@ -166,13 +174,13 @@ describe('the settings for the time after the cluster', () => {
     await prepareFor.deletion(working);
     // Only the complete one is left.
     working.env.others.remove(etcdSnapshots, at);
-    await working.env.others.patch(etcdClusters, shop, { spec: team });
+    await working.env.others.patch(etcdClusters, clusterRef, { spec: team });
     await working.operator.pass();
     expect(await names(working)).toEqual([kept.name]);
   });
 
   test('end with the last EtcdSnapshot', async () => {
-    const working = await begun('deletion without the cluster', running, team);
+    const working = await begun('deletion without the cluster', runningPodStatus, team);
     await working.env.agentsAnswer({ ok: true });
     await working.operator.pass();
     expect(await names(working)).toEqual([kept.name]);
@@ -182,7 +190,7 @@ describe('the settings for the time after the cluster', () => {
   });
 
   test('need no ConfigMap if there are none', async () => {
-    expect(await names(await begun('snapshot', running))).toEqual([]);
+    expect(await names(await begun('snapshot', runningPodStatus))).toEqual([]);
   });
 
   test('do not replace a ConfigMap of somebody else', async () => {
@@ -207,7 +215,7 @@ test.each([
   ['snapshot', { backup: { agent: { resources: { limits: { memory: '1Gi' } } } } }],
   ['verification', { resources: { limits: { memory: '1Gi' } } }],
 ] as const)('a %s that runs out of memory twice waits for an edit', async (kind, spec) => {
-  const working = await begun(kind, running);
+  const working = await begun(kind, runningPodStatus);
   const { env } = working;
   for (const successors of [1, 0]) {
     await env.setAgentStatus({
@@ -219,7 +227,7 @@ test.each([
     await passes(working, 1);
     expect(await env.agents()).toHaveLength(successors);
   }
-  await env.others.patch(etcdClusters, shop, { spec });
+  await env.others.patch(etcdClusters, clusterRef, { spec });
   await passes(working, 1);
   expect(await env.agents()).toHaveLength(1);
 });

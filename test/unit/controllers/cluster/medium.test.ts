@@ -28,7 +28,7 @@ import {
   withStatus,
   type Modifier,
 } from '../../../support/builders/observed.ts';
-import { closedUntil2 } from '../../../support/builders/rollouts.ts';
+import { windowOpensAt2am } from '../../../support/builders/rollouts.ts';
 import {
   ticketOnly,
   allOnDisk,
@@ -139,7 +139,7 @@ describe('replaced is', () => {
       observed(wantsMedium('Memory'), withSpec({ rollout: { paused: true } }), allOnDisk),
       [],
     ],
-    ['no member outside maintenance windows', observed(wantsMedium('Memory'), closedUntil2, allOnDisk), []],
+    ['no member outside maintenance windows', observed(wantsMedium('Memory'), windowOpensAt2am, allOnDisk), []],
     ['no member during a downgrade', observed(wantsMedium('Memory'), way, allOnDisk), []],
     [
       'no member while another must leave',
@@ -153,7 +153,7 @@ describe('replaced is', () => {
 
   test.each<[string, Modifier, string]>([
     ['a pause', withSpec({ rollout: { paused: true } }), 'RolloutPaused'],
-    ['a closed window', closedUntil2, 'WaitingForWindow'],
+    ['a closed window', windowOpensAt2am, 'WaitingForWindow'],
     ['a downgrade', way, 'WaitingForDowngrade'],
   ])('%s stops replacements, and the plan says so', (_, hold, reason) => {
     expect(storageRule.decide(observed(wantsMedium('Disk'), hold, mixedMedia))).toMatchObject({

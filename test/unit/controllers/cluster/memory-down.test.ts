@@ -26,7 +26,7 @@ import {
   type MemberModifier,
   type Modifier,
 } from '../../../support/builders/observed.ts';
-import { restartRequested, closedUntil2 } from '../../../support/builders/rollouts.ts';
+import { restartRequested, windowOpensAt2am } from '../../../support/builders/rollouts.ts';
 import { summarizeVerdict } from '../../../support/rule-table.ts';
 import { voterAt, wantsVersion } from '../../../support/builders/versions.ts';
 import { exampleSpec, settings } from './desired/example.ts';
@@ -112,7 +112,7 @@ test('a Pod in memory never ends for a change, even if the replacement has to wa
   const o = observed(
     withSpec({ storage: medium }),
     larger,
-    closedUntil2,
+    windowOpensAt2am,
     members(serves('a'), serves('b'), serves('c', running({ linearizable: false, linearizableError: 'no leader' }))),
     timerRunningFor('unwell c1', 60_000),
   );

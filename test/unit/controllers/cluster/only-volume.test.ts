@@ -25,7 +25,7 @@ import {
   sized,
   wantsSize,
 } from '../../../support/builders/on-volumes.ts';
-import { closedUntil2 } from '../../../support/builders/rollouts.ts';
+import { windowOpensAt2am } from '../../../support/builders/rollouts.ts';
 
 const may = classesAre({ standard: true });
 const alone = (...modifiers: Parameters<typeof onVolume>[1][]): Modifier =>
@@ -47,7 +47,7 @@ test.each<[string, Observed, string]>([
     'GrowingVolume',
   ],
   ['if the volume grows already', only(wantsSize('16Gi'), alone(expandingTo('16Gi'))), 'WaitingForVolume'],
-  ['outside maintenance windows', only(wantsSize('16Gi'), closedUntil2), 'GrowingVolume'],
+  ['outside maintenance windows', only(wantsSize('16Gi'), windowOpensAt2am), 'GrowingVolume'],
   ['if the operator cannot read the StorageClass', only(wantsSize('16Gi'), classesAre({})), 'GrowingVolume'],
   [
     'if the StorageClass does not allow growth, and updatePolicy is InPlace',

@@ -11,7 +11,7 @@ import { buildCondition } from '../../../../src/crd/conditions.ts';
 import { fenceRolePrefix } from '../../../../src/etcd/auth.ts';
 import { truncateToBytes } from '../../../../src/kube/events.ts';
 import { observed } from '../../../support/builders/observed.ts';
-import { withSourcePods, readyStandby, sourceIs, statefulSet } from '../../../support/builders/switching.ts';
+import { withSourcePods, readyStandby, withSourceState, statefulSet } from '../../../support/builders/switching.ts';
 import {
   recordShellCalls,
   commandsIn,
@@ -32,7 +32,7 @@ const withClusterID = (clusterID: string, o = observed()): Observed => ({
 });
 
 test('the name of a role of the source is one argument', () => {
-  const calls = run(texts.map((text) => wordsOf(readyStandby(sourceIs({ fencedFor: [text] })))));
+  const calls = run(texts.map((text) => wordsOf(readyStandby(withSourceState({ fencedFor: [text] })))));
   expect(calls).toEqual(texts.flatMap(fenceCalls));
 });
 
@@ -84,7 +84,7 @@ describe('the owner of an old Pod', () => {
 });
 
 test('a finding about the source adds no line to ReadyToSwitch', () => {
-  const o = readyStandby(sourceIs({ findings: [{ cause: 'HasV2Keys', message: 'a\u001B\nFORGED' }] }));
+  const o = readyStandby(withSourceState({ findings: [{ cause: 'HasV2Keys', message: 'a\u001B\nFORGED' }] }));
   const { conditions } = clusterStatusOf(o, { kind: 'settled', reason: 'Settled', message: '', held: [] });
   const { message = '' } = conditions?.find(({ type }) => type === 'ReadyToSwitch') ?? {};
   expect(message).toContain('FORGED');

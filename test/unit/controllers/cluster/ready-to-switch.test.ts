@@ -21,10 +21,10 @@ import {
   type Modifier,
 } from '../../../support/builders/observed.ts';
 import {
-  standbyIs,
+  withReplicationState,
   eachMember,
-  feederSays,
-  following,
+  withFeederState,
+  asFollowingStandby,
   inPhase,
   noFeeder,
   sourceIsEtcdCluster,
@@ -32,7 +32,7 @@ import {
   withSourcePods,
   withSourceService,
   readyStandby,
-  sourceIs,
+  withSourceState,
   statefulSet,
   takenOver,
 } from '../../../support/builders/switching.ts';
@@ -42,7 +42,7 @@ import { cluster } from './desired/example.ts';
 const statusIn = (o: Observed) => clusterStatusOf(o, { kind: 'settled', reason: 'Settled', message: '', held: [] });
 const conditionOf = (o: Observed) => statusIn(o).conditions?.find(({ type }) => type === 'ReadyToSwitch');
 
-const ofService = feederSays(({ answering = [] }) => ({
+const ofService = withFeederState(({ answering = [] }) => ({
   answering: [...answering, { address: '10.96.0.7', url: 'http://old:2379', memberID: 'old-0' }],
 }));
 
@@ -50,14 +50,14 @@ const quota = quotaOf(readyStandby().cluster.spec) ?? 0;
 
 /** The files of the members, and what is in use, as parts of the quota. */
 const filled = (file: number, used: number): Modifier =>
-  standbyIs((copy) => {
+  withReplicationState((copy) => {
     const space = { dbSize: Math.floor(file * quota), dbSizeInUse: Math.floor(used * quota) };
     return { ...copy, members: copy.members.map((each) => ({ ...each, space })) };
   });
 
 /** The feeder logs in with the Secret `old`. */
 const rootIn = (name: string, username = 'root'): readonly Modifier[] => [
-  sourceIs({ hasAuth: true }),
+  withSourceState({ hasAuth: true }),
   withSpec({
     tls: tlsSpec('Allow', 'Require'),
     auth: { enabled: true, rootPasswordSecret: { name, key: 'password' } },
@@ -81,8 +81,8 @@ test.each([
 });
 
 test.each<[string, boolean, ...Modifier[]]>([
-  ['users', true, sourceIs({ hasAuth: true })],
-  ['https', true, following([], 'https://old:2379')],
+  ['users', true, withSourceState({ hasAuth: true })],
+  ['https', true, asFollowingStandby([], 'https://old:2379')],
   ['neither users nor https', false],
 ])('a source with %s and a copy without peer TLS has a warning: %s', (_, isWarned, ...modifiers) => {
   const warnings = (peer: 'Disabled' | 'Require') =>
@@ -99,8 +99,13 @@ test.each<[string, readonly string[], ...Modifier[]]>([
   ['a paused EtcdCluster', [], sourceIsEtcdCluster()],
   ['old Pods without a PVC', [], withSourcePods({ hasPVC: false, owner: statefulSet })],
   ['old Pods with the address of their node', [], withSourcePods({ hasNodeAddress: true })],
-  ['no Service is to move', [], following([], 'https://old:2379'), withSourceObjects(() => ({ services: [] }))],
-  ['a Service that does not exist', ['ServiceNotFound'], following(['old', 'odl'])],
+  [
+    'no Service is to move',
+    [],
+    asFollowingStandby([], 'https://old:2379'),
+    withSourceObjects(() => ({ services: [] })),
+  ],
+  ['a Service that does not exist', ['ServiceNotFound'], asFollowingStandby(['old', 'odl'])],
   ['a headless Service', ['ServiceUnfit'], withSourceService({ type: 'Headless' })],
   ['an ExternalName', ['ServiceUnfit'], withSourceService({ type: 'ExternalName' })],
   ['a port that the members lack', ['ServiceUnfit'], withSourceService({ targets: ['2379', 'etcd-client'] })],
@@ -120,66 +125,74 @@ test.each<[string, readonly string[], ...Modifier[]]>([
     withSourcePods({ owner: { ...statefulSet, kind: 'ReplicaSet', name: 'old-5d9c7' } }),
   ],
   ['a StatefulSet', ['OldPodsHaveOwner'], withSourcePods({ owner: statefulSet })],
-  ['clients with https', ['SchemeDiffers'], following(['old'], 'https://old:2379')],
+  ['clients with https', ['SchemeDiffers'], asFollowingStandby(['old'], 'https://old:2379')],
   ['clients with http', ['SchemeDiffers'], eachMember(pod({ tls: { peer: 'Off', client: 'Require', trust: '' } }))],
-  ['a larger quota', ['QuotaTooSmall'], sourceIs({ quota: 8 * 1024 ** 3 })],
+  ['a larger quota', ['QuotaTooSmall'], withSourceState({ quota: 8 * 1024 ** 3 })],
   ['a full copy of a source that was defragmented', ['Defragmenting'], filled(1, 1)],
-  ['a copy with free pages near its quota', ['Defragmenting'], filled(0.92, 0.3), sourceIs({ size: quota })],
+  ['a copy with free pages near its quota', ['Defragmenting'], filled(0.92, 0.3), withSourceState({ size: quota })],
   [
     'a defragmentation that fails',
     ['CopyFull'],
     filled(1, 0.3),
-    standbyIs((copy) => ({ ...copy, defragmentationFailure: 'no space left on device' })),
+    withReplicationState((copy) => ({ ...copy, defragmentationFailure: 'no space left on device' })),
   ],
-  ['data that fills the quota', ['CopyFull'], filled(0.99, 0.99), sourceIs({ size: quota })],
-  ['data that leaves some room', [], filled(0.92, 0.92), sourceIs({ size: quota })],
-  ['a source that checks no rights behind the fence', [], sourceIs({ hasAuth: true, skipsRightsBehindFence: true })],
-  ['a source without HTTP', [], sourceIs({ unchecked: ['V2Keys', 'Quota'] })],
+  ['data that fills the quota', ['CopyFull'], filled(0.99, 0.99), withSourceState({ size: quota })],
+  ['data that leaves some room', [], filled(0.92, 0.92), withSourceState({ size: quota })],
+  [
+    'a source that checks no rights behind the fence',
+    [],
+    withSourceState({ hasAuth: true, skipsRightsBehindFence: true }),
+  ],
+  ['a source without HTTP', [], withSourceState({ unchecked: ['V2Keys', 'Quota'] })],
   [
     'a source that answers only behind one address',
     [],
-    following([]),
+    asFollowingStandby([]),
     withSourceObjects(() => ({ services: [], pods: [] })),
   ],
   [
     'a check that fails',
     ['CheckFailed'],
-    sourceIs({ findings: [{ cause: 'CheckFailed', message: 'The checks before a switch fail: no answer.' }] }),
+    withSourceState({ findings: [{ cause: 'CheckFailed', message: 'The checks before a switch fail: no answer.' }] }),
   ],
-  ['checks that have no result yet', ['CheckingSource'], feederSays(() => ({ answering: [] }))],
+  ['checks that have no result yet', ['CheckingSource'], withFeederState(() => ({ answering: [] }))],
   [
     'users that the spec would turn off',
     ['AuthDiffers'],
-    sourceIs({ hasAuth: true }),
+    withSourceState({ hasAuth: true }),
     withSpec({ auth: { enabled: false } }),
   ],
   ['users that clients do not have', ['AuthDiffers'], withSpec({ auth: { enabled: true } })],
   [
     'a finding of the feeder',
     ['HasV2Keys'],
-    sourceIs({ findings: [{ cause: 'HasV2Keys', message: 'It has v2 keys.' }] }),
+    withSourceState({ findings: [{ cause: 'HasV2Keys', message: 'It has v2 keys.' }] }),
   ],
-  ['alarms', ['SourceHasAlarm', 'SourceHasAlarm'], sourceIs({ alarms: ['Corrupt', 'NoSpace'] })],
-  ['the fence of another copy', ['SourceHasAlarm'], sourceIs({ fencedFor: ['beef'] })],
+  ['alarms', ['SourceHasAlarm', 'SourceHasAlarm'], withSourceState({ alarms: ['Corrupt', 'NoSpace'] })],
+  ['the fence of another copy', ['SourceHasAlarm'], withSourceState({ fencedFor: ['beef'] })],
   [
     'two clusters behind the URLs',
     ['NotFollowing'],
-    feederSays(() => ({ trouble: { cause: 'SeveralClusters', message: 'Two.' } })),
+    withFeederState(() => ({ trouble: { cause: 'SeveralClusters', message: 'Two.' } })),
   ],
-  ['a copy that is behind', ['Behind'], standbyIs((copy) => ({ ...copy, completeTime: rfc3339(now - 4_000) }))],
+  [
+    'a copy that is behind',
+    ['Behind'],
+    withReplicationState((copy) => ({ ...copy, completeTime: rfc3339(now - 4_000) })),
+  ],
   [
     'a copy that was never compared',
     ['NotCompared'],
-    standbyIs((copy) => withoutUndefined<ReplicationState>({ ...copy, compared: undefined })),
+    withReplicationState((copy) => withoutUndefined<ReplicationState>({ ...copy, compared: undefined })),
   ],
-  ['a copy without the newest users', ['UsersDiffer'], standbyIs((copy) => ({ ...copy, hasUsers: false }))],
+  ['a copy without the newest users', ['UsersDiffer'], withReplicationState((copy) => ({ ...copy, hasUsers: false }))],
   ['probes that fail', ['MembersNotReady'], eachMember(pod({ containersReady: false }))],
   ['members without their check at boot', ['MembersOutdated'], eachMember(withoutInitialCheck())],
   ['a pause', ['Paused'], withSpec({ paused: true })],
   [
     'all at once, before the feeder runs',
     ['ServiceNotFound', 'SourceNotPaused', 'NotFollowing'],
-    following(['odl']),
+    asFollowingStandby(['odl']),
     sourceIsEtcdCluster({ isPaused: false }),
     noFeeder,
   ],
@@ -205,7 +218,7 @@ test('only a copy has the condition, and it is False during a switch', () => {
 });
 
 test('the status names the writes of the source after the takeover, also when the feeder has forgotten them', () => {
-  const late = statusIn(readyStandby(takenOver(), sourceIs({ revision: '73' }))).switch;
+  const late = statusIn(readyStandby(takenOver(), withSourceState({ revision: '73' }))).switch;
   expect(late).toMatchObject({ revision: 70, lateRevision: 73 });
   const { plan, switch: kept } = statusIn(readyStandby(takenOver(late), noFeeder));
   expect(kept?.lateRevision).toBe(73);
@@ -220,6 +233,6 @@ test('after the takeover, a Service that cannot move is a warning', () => {
 
 test('writes of the members, behind the Service that has moved, are no writes of the source', () => {
   expect(
-    statusIn(readyStandby(takenOver(), sourceIs({ clusterID: 'c1', revision: '73' }))).switch?.lateRevision,
+    statusIn(readyStandby(takenOver(), withSourceState({ clusterID: 'c1', revision: '73' }))).switch?.lateRevision,
   ).toBeUndefined();
 });

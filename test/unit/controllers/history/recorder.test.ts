@@ -15,7 +15,7 @@ import {
   historyJustEnabled,
   type HistoryTestEnv,
 } from '../../../support/loop/history.ts';
-import { running, terminatedContainer } from '../../../support/loop/snapshots.ts';
+import { runningPodStatus, terminatedContainer } from '../../../support/loop/snapshots.ts';
 
 const namesOf = (all: readonly Pod[]) => all.map(({ metadata }) => metadata?.name);
 const uidOf = async (env: HistoryTestEnv) => (await env.recorder())?.metadata?.uid;
@@ -25,7 +25,7 @@ const store = (more: object) => ({ backup: { destination: { volumeClaim: null, .
 /** Until a Pod that had to go has a successor. */
 async function settle(env: HistoryTestEnv, histories: HistoryControllerHarness): Promise<void> {
   await histories.pass();
-  await env.setRecorderStatus(running);
+  await env.setRecorderStatus(runningPodStatus);
   await histories.pass();
 }
 

@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../../src/crd/kinds.ts';
 import { annotations } from '../../../../src/crd/labels.ts';
 import { at, HistoryControllerHarness, historyRecording, taskOf } from '../../../support/loop/history.ts';
-import { running } from '../../../support/loop/snapshots.ts';
+import { runningPodStatus } from '../../../support/loop/snapshots.ts';
 
 const replacedBy = { clusterID: 'beef', name: 'next' };
 
@@ -15,7 +15,7 @@ test.each([
   await env.edit({ paused: true });
   await env.others.patch(etcdClusters, at, { metadata: { annotations: { [annotations.replacedBy]: note } } });
   await histories.pass();
-  await env.setRecorderStatus(running);
+  await env.setRecorderStatus(runningPodStatus);
   await histories.pass();
   expect(taskOf(await env.recorder()).replacedBy).toEqual(stored);
 });

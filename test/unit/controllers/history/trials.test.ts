@@ -15,7 +15,7 @@ import {
   minute,
   historyRecording,
 } from '../../../support/loop/history.ts';
-import { terminatedContainer, failedAnswer, running, snapshotSpec } from '../../../support/loop/snapshots.ts';
+import { terminatedContainer, failedAnswer, runningPodStatus, snapshotSpec } from '../../../support/loop/snapshots.ts';
 
 const nightly = { ...at, name: 'nightly' };
 const encrypted = { backup: { encryption: { recipients: ['age1x'] } } };
@@ -165,7 +165,7 @@ describe('another failure is named, and the operator tries again by itself', () 
       (w) => w.podIs({ containerStatuses: [terminatedContainer({ exitCode: 137, reason: 'Error' })] }),
     ],
     ['AgentNotStarted', '0/3 nodes', (w) => w.podIs(pending).then(() => w.after(5 * minute))],
-    ['TrialTimedOut', 'template.spec.timeout', (w) => w.podIs(running).then(() => w.after(hour))],
+    ['TrialTimedOut', 'template.spec.timeout', (w) => w.podIs(runningPodStatus).then(() => w.after(hour))],
   ])('%s: %s', async (reason, words, fail) => {
     const world = await scheduled();
     await world.runs();

@@ -12,7 +12,7 @@ import { podKind, type Pod } from '../../../../src/kube/objects.ts';
 import { rfc3339 } from '../../../../src/values/time.ts';
 import { agentSource } from '../../../support/builders/agents.ts';
 import { historyJustEnabled, type HistoryTestEnv } from '../../../support/loop/history.ts';
-import { changes, restoreKeysOutcome } from '../../../support/builders/outcomes.ts';
+import { keyChangesStatus, restoreKeysOutcome } from '../../../support/builders/outcomes.ts';
 import { ControllerHarness } from '../../../support/loop/controller-harness.ts';
 import { failedAnswer } from '../../../support/loop/snapshots.ts';
 
@@ -124,8 +124,8 @@ test('a list needs no member, and no certificate', async () => {
   await asked.pass();
   expect(await asked.tasks()).toMatchObject([{ kind: 'ListChanges', key: '/shop/a', revision: 70 }]);
   expect((await asked.agents())[0]?.spec?.volumes?.map(({ name }) => name)).toEqual(['store']);
-  expect(await asked.agentEnds({ ok: true, changes })).toBe('Succeeded Succeeded');
-  expect(await asked.status()).toMatchObject({ changes });
+  expect(await asked.agentEnds({ ok: true, changes: keyChangesStatus })).toBe('Succeeded Succeeded');
+  expect(await asked.status()).toMatchObject({ changes: keyChangesStatus });
   expect((await asked.status())?.message).toMatchSnapshot();
 });
 

@@ -6,10 +6,10 @@ import { KubeError } from '../../../../src/errors.ts';
 import { checkKeyPrefix } from '../../../../src/etcd/check-keys.ts';
 import { nodeKind, podKind, type Pod } from '../../../../src/kube/objects.ts';
 import {
-  answers,
-  exits,
+  answeredState,
+  exitedState,
   withContainerStates,
-  runs,
+  runningState,
   type ContainerState,
 } from '../../../support/builders/agent-pods.ts';
 import { goodMeasurements } from '../../../support/builders/checks.ts';
@@ -29,7 +29,7 @@ class Tested {
   readonly env = new TestEnv();
   readonly evicted: string[] = [];
   /** How each agent ends, after its minute. Undefined: it goes on. */
-  end: ContainerState | undefined = answers({ ok: true, measured: goodMeasurements });
+  end: ContainerState | undefined = answeredState({ ok: true, measured: goodMeasurements });
   #process = this.#processWith((_, go) => go());
   readonly #began = new Map<string, number>();
   #written = 0;
@@ -92,7 +92,7 @@ class Tested {
     const began = this.#began.get(uid) ?? env.now;
     this.#began.set(uid, began);
     const elapsedMs = env.now - began;
-    const state = (elapsedMs >= 60_000 && this.end) || runs;
+    const state = (elapsedMs >= 60_000 && this.end) || runningState;
     const patch = { metadata: {}, status: withContainerStates(agent, 'Running', { agent: state }).status };
     await env.others.patch(podKind, { ...at, name }, patch, 'status');
     env.others.writeLog(
@@ -100,7 +100,7 @@ class Tested {
       'agent',
       `${JSON.stringify({ check: { elapsedMs: elapsedMs + 1, acknowledged: 1 } })}\n`,
     );
-    if (state === runs)
+    if (state === runningState)
       await env.etcd.write(this.#member(), `${checkKeyPrefix}${(this.#written += 1)}`).catch(() => undefined);
   }
 
@@ -164,8 +164,8 @@ test.each(['before', 'after'] as const)(
 );
 
 test.each([
-  ['is killed', exits(137), 'Unclear'],
-  ['misses a write', answers({ ok: true, measured: { ...goodMeasurements, lost: 1 } }), 'WritesLost'],
+  ['is killed', exitedState(137), 'Unclear'],
+  ['misses a write', answeredState({ ok: true, measured: { ...goodMeasurements, lost: 1 } }), 'WritesLost'],
 ])('the operation fails and no key stays if the agent %s', async (_, end, verdict) => {
   const tested = await Tested.asked();
   tested.end = end;

@@ -4,7 +4,7 @@ import { etcdSnapshots } from '../../../../src/crd/kinds.ts';
 import {
   at,
   failedAnswer,
-  running,
+  runningPodStatus,
   SnapshotTestEnv,
   SnapshotControllerHarness,
   storedAnswer,
@@ -19,7 +19,7 @@ async function passes(count: number, ms = 0): Promise<void> {
   env.now += ms;
   for (let left = count; left > 0; left -= 1) {
     await operator.pass();
-    await env.setAgentStatus(running);
+    await env.setAgentStatus(runningPodStatus);
   }
 }
 

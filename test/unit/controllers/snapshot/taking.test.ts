@@ -13,7 +13,7 @@ import {
   terminatedContainer,
   manifest,
   failedAnswer,
-  running,
+  runningPodStatus,
   SnapshotTestEnv,
   SnapshotControllerHarness,
   storedAnswer,
@@ -89,7 +89,7 @@ describe('a snapshot', () => {
   });
 
   test('shows its progress', async () => {
-    await env.setAgentStatus(running);
+    await env.setAgentStatus(runningPodStatus);
     const [agent] = await env.agents();
     env.others.writeLog(
       { ...at, name: agent?.metadata?.name ?? '' },
@@ -102,7 +102,7 @@ describe('a snapshot', () => {
   });
 
   test('shows the amount and the time left', async () => {
-    await env.setAgentStatus(running);
+    await env.setAgentStatus(runningPodStatus);
     const [agent] = await env.agents();
     for (const done of [100, 300]) {
       const line = JSON.stringify({ done, total: 900, unit: 'Bytes' });
@@ -117,7 +117,7 @@ describe('a snapshot', () => {
   });
 
   test('shows only the percentage with a CRD that lacks the amounts', async () => {
-    await env.setAgentStatus(running);
+    await env.setAgentStatus(runningPodStatus);
     const [agent] = await env.agents();
     const line = '{"done":1,"unit":"Bytes","progressPercent":37}\n';
     env.others.writeLog({ ...at, name: agent?.metadata?.name ?? '' }, 'agent', line);
@@ -205,7 +205,7 @@ describe('a snapshot', () => {
   });
 
   test('an edit stops an agent that was asked for something else, and a longer timeout does not', async () => {
-    await env.setAgentStatus(running);
+    await env.setAgentStatus(runningPodStatus);
     await env.others.patch(etcdSnapshots, at, { spec: { timeout: '2h' } });
     await operator.pass();
     expect((await env.agents()).map(({ metadata }) => metadata?.deletionTimestamp)).toEqual([undefined]);
@@ -247,7 +247,7 @@ describe('a snapshot', () => {
   });
 
   test('a Pod that is deleted by another is created again', async () => {
-    await env.setAgentStatus(running);
+    await env.setAgentStatus(runningPodStatus);
     const [{ metadata } = {}] = await env.agents();
     await env.others.delete(podKind, { ...at, name: metadata?.name ?? '' }, metadata?.uid ?? '');
     await operator.pass();
@@ -289,7 +289,7 @@ describe('a snapshot', () => {
     env.now += 300_000;
     env.kube.fail({ verb: 'delete', kind: 'Pod', error: new KubeError('Unavailable', 'away') });
     await operator.pass();
-    await env.setAgentStatus(running);
+    await env.setAgentStatus(runningPodStatus);
     env.now += 10_000;
     await operator.pass();
     expect(await env.agents()).toEqual([]);

@@ -10,7 +10,7 @@ import {
 } from '../../../../src/plugin/move-in/manifest.ts';
 import { findEtcdContainer, sourceSettingsOf } from '../../../../src/plugin/move-in/settings.ts';
 import {
-  authority,
+  sourceCA,
   client,
   configMap,
   env,
@@ -231,7 +231,7 @@ describe('TLS', () => {
   const args = ['--cert-file=/t/tls.crt', '--key-file=/t/tls.key', '--trusted-ca-file=/t/ca.crt'];
   const serving = (names: readonly (string | Buffer)[], ...held: NonNullable<InstallationShape['held']>) =>
     mounting(
-      { '/t': secret('old', { ...tlsPair(serverFor(...names)), 'ca.crt': authority.pem }) },
+      { '/t': secret('old', { ...tlsPair(serverFor(...names)), 'ca.crt': sourceCA.pem }) },
       { container: { args }, held },
     );
 
@@ -280,7 +280,7 @@ describe('TLS', () => {
   });
 
   test('the feeder gets the certificate of root, before that of another client or of the members', () => {
-    const held = ['web', 'root'].map((name) => secret(name, { ...tlsPair(client(name)), 'ca.crt': authority.pem }));
+    const held = ['web', 'root'].map((name) => secret(name, { ...tlsPair(client(name)), 'ca.crt': sourceCA.pem }));
     expect(specOf(serving(['etcd'], ...held)).standby.endpoints.tlsSecret).toBe('root');
   });
 

@@ -9,7 +9,7 @@ import {
   editSpec,
   expectGone,
   expectAdopted,
-  runStory,
+  runLifecycleCase,
   identityOf,
   isGone,
   isSettled,
@@ -20,7 +20,7 @@ import {
   whenDeleted,
   type StoryScript,
   type ClusterIdentity,
-  type LifecycleStory,
+  type LifecycleCase,
 } from '../../../../support/loop/lifecycle.ts';
 import { expectCompleteCluster } from '../../../../support/loop/loop-end.ts';
 import { staleOperator, captureInterruptions } from '../../../../support/loop/interruptions.ts';
@@ -44,7 +44,7 @@ async function deletedAndApplied(env: TestEnv, changes: Parameters<typeof create
   return before;
 }
 
-const adoptions: readonly LifecycleStory[] = [
+const adoptions: readonly LifecycleCase[] = [
   {
     title: 'Retain, and a new object that adopts',
     begin: async (env) => taken(await deletedAndApplied(env, adopt)),
@@ -91,7 +91,7 @@ const goneBut = (kept: readonly string[]): StoryScript => ({
   check: (env, when) => expectGone(env, kept, when),
 });
 
-const others: readonly LifecycleStory[] = [
+const others: readonly LifecycleCase[] = [
   {
     title: 'Retain, and a new object that ignores',
     async begin(env) {
@@ -154,7 +154,7 @@ const others: readonly LifecycleStory[] = [
   },
 ];
 
-const orphan = (is: 'Retain' | 'Delete', collector: 'is quick' | 'is behind'): LifecycleStory => ({
+const orphan = (is: 'Retain' | 'Delete', collector: 'is quick' | 'is behind'): LifecycleCase => ({
   title: `cascade=orphan with whenDeleted ${is}, applied again, where the garbage collector ${collector}`,
   async begin(env) {
     await createSettled(env, whenDeleted(is));
@@ -188,7 +188,7 @@ async function asleep(env: TestEnv): Promise<ClusterIdentity> {
   return before;
 }
 
-const sleeps: readonly LifecycleStory[] = [
+const sleeps: readonly LifecycleCase[] = [
   {
     title: 'a cluster that is put to sleep while it is being born, and woken',
     async begin(env) {
@@ -252,12 +252,12 @@ test.each([...adoptions, ...others, ...orphans, ...sleeps])(
     const whole = new TestEnv();
     const course = await story.begin(whole);
     const { operator, left } = captureInterruptions(whole, 'after');
-    await runStory(whole, operator, course);
+    await runLifecycleCase(whole, operator, course);
     await course.check(whole, 'in peace');
     expect(operator.errors).toEqual([]);
     const change = operator.writes.findIndex((write) => write === 'addLearner' || write === 'removeMember');
     for (const { env, looked, at } of sampleOf(left.slice(0, change < 0 ? undefined : change))) {
-      await runStory(env, await staleOperator(looked, env), course);
+      await runLifecycleCase(env, await staleOperator(looked, env), course);
       await course.check(env, `stopped after write ${at}`);
     }
   },

@@ -5,7 +5,7 @@ import { annotations, inQuorumGate } from '../../../../../src/crd/labels.ts';
 import { claimKind, podKind, secretKind, serviceKind } from '../../../../../src/kube/objects.ts';
 import { isFeederPod } from '../../../../support/fakes/feeder-pod.ts';
 import {
-  allIn,
+  listObjects,
   createStandby,
   deleteNamed,
   followingStandby,
@@ -26,7 +26,7 @@ const conditionsIn = async (env: TestEnv) =>
   Object.fromEntries(((await statusIn(env)).conditions ?? []).map(({ type, status }) => [type, status]));
 
 const feederNames = async (env: TestEnv) =>
-  (await allIn(env, podKind)).filter(isFeederPod).map(({ metadata }) => metadata?.name);
+  (await listObjects(env, podKind)).filter(isFeederPod).map(({ metadata }) => metadata?.name);
 
 const readyPods = async (env: TestEnv) =>
   (await memberPods(env)).filter(({ status }) =>
@@ -35,7 +35,7 @@ const readyPods = async (env: TestEnv) =>
 
 async function expectFollowing(env: TestEnv, size: number, when = ''): Promise<void> {
   const { phase, standby, members = [], plan, leader } = await statusIn(env);
-  const notes = (await allIn(env, claimKind)).map(({ metadata }) => metadata?.annotations?.[annotations.standby]);
+  const notes = (await listObjects(env, claimKind)).map(({ metadata }) => metadata?.annotations?.[annotations.standby]);
   expect({ when, phase, standby, plan, notes, leader, ready: await readyPods(env) }).toMatchObject({
     when,
     phase: 'Standby',

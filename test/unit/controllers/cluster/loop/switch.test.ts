@@ -4,7 +4,14 @@ import { etcdClusters, etcdOperations } from '../../../../../src/crd/kinds.ts';
 import { annotations, inQuorumGate, labels } from '../../../../../src/crd/labels.ts';
 import { podKind, secretKind, serviceKind } from '../../../../../src/kube/objects.ts';
 import { isFeederPod } from '../../../../support/fakes/feeder-pod.ts';
-import { allIn, deleteNamed, memberPods, namesIn, statusIn, untilReason } from '../../../../support/loop/standbys.ts';
+import {
+  listObjects,
+  deleteNamed,
+  memberPods,
+  namesIn,
+  statusIn,
+  untilReason,
+} from '../../../../support/loop/standbys.ts';
 import { sourceLabels } from '../../../../support/fakes/switch.ts';
 import { staleOperator, captureInterruptions } from '../../../../support/loop/interruptions.ts';
 import { clusterOf, createCluster, editSpec, deleteCluster } from '../../../../support/loop/lifecycle.ts';
@@ -128,7 +135,7 @@ test('the feeder ends at any write, and the switch ends in one of its two ways',
   const { operator, left } = captureInterruptions(whole, 'before');
   await untilOver(whole, operator);
   for (const { env, at: write } of sampleOf(left)) {
-    for (const { metadata } of (await allIn(env, podKind)).filter(isFeederPod))
+    for (const { metadata } of (await listObjects(env, podKind)).filter(isFeederPod))
       await deleteNamed(env, podKind, metadata?.name ?? '');
     await untilOver(env);
     await ((await resultOf(env))?.result === 'Succeeded' ? expectTakenOver : expectTakenBack)(env, write);

@@ -2,7 +2,13 @@
 import type { Latch } from '../../../../../src/controllers/cluster/observed/latch.ts';
 import type { Observed } from '../../../../../src/controllers/cluster/observed/observed.ts';
 import { standbyMembersRule } from '../../../../../src/controllers/cluster/rules/standby/copy-members.ts';
-import { later, bootstrapObservations, withSource, withStandby, withState } from '../../../../support/loop/standbys.ts';
+import {
+  advancedBy,
+  bootstrapObservations,
+  withSource,
+  withStandby,
+  withState,
+} from '../../../../support/loop/standbys.ts';
 import { observed } from '../../../../support/builders/observed.ts';
 import { testRuleTable } from '../../../../support/rule-table.ts';
 
@@ -11,7 +17,7 @@ const follows = birth('Following');
 const name = follows.members[0]?.name ?? '';
 const next = follows.freshNames[0] ?? '';
 const halt = { cause: 'Compacted', message: 'The source has compacted revision 101.' } as const;
-const halted = withState(later(follows, 60_000), { halt });
+const halted = withState(advancedBy(follows, 60_000), { halt });
 const holds = ['copy-birth', 'following'];
 const noting = { kind: 'act', reason: 'BeginningAgain', steps: [`Latch ${name}`] } as const;
 

@@ -5,7 +5,7 @@ import { leadershipRule } from '../../../../../src/controllers/cluster/rules/mem
 import { learnersRule } from '../../../../../src/controllers/cluster/rules/members/learners.ts';
 import { scaleRule } from '../../../../../src/controllers/cluster/rules/members/scale.ts';
 import type { ReachableMemberAnswer } from '../../../../../src/controllers/cluster/assess/members.ts';
-import { replacing } from '../../../../support/builders/different-data.ts';
+import { withReplaceOperation } from '../../../../support/builders/different-data.ts';
 import { timerRunningFor } from '../../../../support/builders/leaving-members.ts';
 import {
   withComparedHashes,
@@ -163,7 +163,7 @@ describe('the member leaves', () => {
       given: observed(
         members(a, b, well('c'), ready),
         withComparedHashes({ a: 'x', b: 'z', c: 'y' }, 30_000),
-        replacing('b'),
+        withReplaceOperation('b'),
         ledBy('a'),
       ),
       expected: removed('b'),
@@ -233,12 +233,12 @@ describe('a learner', () => {
 describe('an EtcdOperation asks for another member', () => {
   testRuleTable(departuresRule, {
     'a healthy one stays until its successor is a voter': {
-      given: observed(members(a, b, well('c'), ready), replacing('c')),
+      given: observed(members(a, b, well('c'), ready), withReplaceOperation('c')),
       expected: { kind: 'wait', reason: 'WaitingForReplacement', holds: [] },
       printed: true,
     },
     'one that is down leaves when its successor is ready': {
-      given: observed(members(a, b, member('c', voter(), down()), ready), replacing('c')),
+      given: observed(members(a, b, member('c', voter(), down()), ready), withReplaceOperation('c')),
       expected: { kind: 'act', reason: 'RemovingVoter', steps: ['Latch shop-ccccc', 'RemoveVoter shop-ccccc'] },
     },
   });

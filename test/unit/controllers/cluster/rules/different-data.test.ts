@@ -1,7 +1,7 @@
 // The data of members differs: what the status says, which rules wait, and who decides.
 import { rulesBlockedBy } from '../../../../../src/controllers/cluster/plan.ts';
 import { integrityRule } from '../../../../../src/controllers/cluster/rules/startup/integrity.ts';
-import { withOperation, withHashMismatch, replacing } from '../../../../support/builders/different-data.ts';
+import { withOperation, withHashMismatch, withReplaceOperation } from '../../../../support/builders/different-data.ts';
 import {
   withComparedHashes,
   down,
@@ -59,7 +59,7 @@ testRuleTable(integrityRule, {
   'but not after an EtcdOperation has named that member': {
     given: observed(
       reporting,
-      replacing('c'),
+      withReplaceOperation('c'),
       members(member('a', voter()), member('b', voter()), started('c', noted)),
       withComparedHashes({ a: 'x', b: 'x', c: 'y' }),
     ),
@@ -76,7 +76,11 @@ testRuleTable(integrityRule, {
     names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
   },
   'a person has named a member whose data is wrong': {
-    given: observed(withComparedHashes({ a: 'x', b: 'y', c: 'z' }, 30_000), withHashMismatch, replacing('b')),
+    given: observed(
+      withComparedHashes({ a: 'x', b: 'y', c: 'z' }, 30_000),
+      withHashMismatch,
+      withReplaceOperation('b'),
+    ),
     expected: { kind: 'wait', reason: 'ReplacingCorrupt', holds: rulesBlockedBy(['same data']) },
     names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
   },

@@ -5,7 +5,7 @@ import type { Observed } from '../../../../../src/controllers/cluster/observed/o
 import { feederRule } from '../../../../../src/controllers/cluster/rules/standby/feeder.ts';
 import { rfc3339 } from '../../../../../src/values/time.ts';
 import {
-  later,
+  advancedBy,
   bootstrapObservations,
   standbySpec,
   withFeederPod,
@@ -14,10 +14,10 @@ import {
 } from '../../../../support/loop/standbys.ts';
 import { observed, withSpec, withStatus } from '../../../../support/builders/observed.ts';
 import { testRuleTable } from '../../../../support/rule-table.ts';
-import { sourceIs } from '../../../../support/builders/switching.ts';
+import { withSourceState } from '../../../../support/builders/switching.ts';
 
 const follows = (await bootstrapObservations())('Following');
-const large = sourceIs({ size: 7.5 * 2 ** 30 })(follows);
+const large = withSourceState({ size: 7.5 * 2 ** 30 })(follows);
 const idle = withState(large, { base: undefined, copy: undefined });
 const starts = (...steps: string[]) => ({ kind: 'act', reason: 'StartingFeeder', steps }) as const;
 const replaced = starts('DeleteFeeder shop-feeder-1', 'CreateFeeder feeder');
@@ -28,7 +28,7 @@ const stalls = (reason: string) => ({ kind: 'stalled', reason, holds: [] }) as c
 const silent = withStandby(follows, { state: undefined, silence: 'the feeder at 10.1.0.1: ETIMEDOUT' });
 const justEnded = withFeederPod(follows, { end: 'OOMKilled, exit code 137', createdAt: follows.now - 4_000 });
 const outOfMemory = { reason: 'OutOfMemory', message: 'Raise the limit.', at: follows.now } as const;
-const killed = later(withFeederPod(justEnded, { outOfMemory }), 600_000);
+const killed = advancedBy(withFeederPod(justEnded, { outOfMemory }), 600_000);
 const wait = { since: follows.now, hasBegun: false, words: '0/3 nodes are available', settings: '' };
 const pending = withFeederPod(silent, { running: undefined, wait });
 const takenOver = withStandby(follows, { phase: 'TakenOver' });
@@ -46,7 +46,7 @@ function upgraded(expected: Partial<FeederState>): Observed {
 /** The feeder has accepted connections and not answered for so long. */
 const busyFor = (o: Observed, ms: number): Observed =>
   withStatus({ plan: { kind: 'Wait', reason: 'WaitingForFeeder', message: '', sinceTime: rfc3339(o.now) } })(
-    later(withStandby(o, { state: undefined, isBusy: true }), ms),
+    advancedBy(withStandby(o, { state: undefined, isBusy: true }), ms),
   );
 
 const base = { progressPercent: 50 };
@@ -80,7 +80,7 @@ testRuleTable(feederRule, {
     expected: replaced,
   },
   'nor one whose source has an early patch of 3.4': {
-    given: sourceIs({ version: '3.4.16' })(upgraded({ base })),
+    given: withSourceState({ version: '3.4.16' })(upgraded({ base })),
     expected: replaced,
   },
   'nor one with another key': {
@@ -102,7 +102,7 @@ testRuleTable(feederRule, {
     mentions: ['OOMKilled'],
     waitsMs: 6_000,
   },
-  'and then another Pod': { given: later(justEnded, 6_000), expected: replaced, mentions: ['OOMKilled'] },
+  'and then another Pod': { given: advancedBy(justEnded, 6_000), expected: replaced, mentions: ['OOMKilled'] },
   'at once during a switch': { given: withStandby(justEnded, { phase: 'Fencing' }), expected: replaced },
   'a feeder that ran out of memory gets no successor': {
     given: killed,
@@ -110,20 +110,20 @@ testRuleTable(feederRule, {
     waitsMs: 1_200_000,
   },
   'until its settings change': { given: withFeederPod(killed, { madeFrom: 'other' }), expected: replaced },
-  'or a long time has passed': { given: later(killed, 3_600_000), expected: replaced },
+  'or a long time has passed': { given: advancedBy(killed, 3_600_000), expected: replaced },
   'unless it had run for long': { given: withFeederPod(killed, { createdAt: 0 }), expected: replaced },
   'or a fence has to be lifted': { given: withStandby(killed, { phase: 'TakingBack' }), expected: replaced },
   'a Pod without a node': { given: pending, expected: waits, mentions: ['0/3 nodes'] },
   'for five minutes': {
-    given: later(pending, 300_000),
+    given: advancedBy(pending, 300_000),
     expected: stalls('FeederStuck'),
     mentions: ['spec.backup.agent'],
   },
-  'one answer that is late': { given: later(silent, 600_000), expected: waits },
+  'one answer that is late': { given: advancedBy(silent, 600_000), expected: waits },
   'a feeder that is silent for a minute': {
     given: withStatus({
       plan: { kind: 'Wait', reason: 'WaitingForFeeder', message: '', sinceTime: rfc3339(silent.now) },
-    })(later(silent, 60_000)),
+    })(advancedBy(silent, 60_000)),
     expected: stalls('FeederStuck'),
     mentions: ['2390'],
   },

@@ -4,7 +4,13 @@ import type { FeederErrorCause } from '../../../../../src/agent/protocol/feed-ta
 import { warningsOf } from '../../../../../src/controllers/cluster/report/warnings.ts';
 import { followingRule } from '../../../../../src/controllers/cluster/rules/standby/following.ts';
 import { rfc3339 } from '../../../../../src/values/time.ts';
-import { later, bootstrapObservations, withSource, withStandby, withState } from '../../../../support/loop/standbys.ts';
+import {
+  advancedBy,
+  bootstrapObservations,
+  withSource,
+  withStandby,
+  withState,
+} from '../../../../support/loop/standbys.ts';
 import { observed } from '../../../../support/builders/observed.ts';
 import { testRuleTable, type RuleCase } from '../../../../support/rule-table.ts';
 
@@ -56,14 +62,14 @@ testRuleTable(followingRule, {
     expected: held('wait', 'CopyInterrupted'),
     printed: true,
   },
-  'for five minutes': { given: later(withoutPod, 300_000), expected: held('stalled', 'CannotFollow') },
+  'for five minutes': { given: advancedBy(withoutPod, 300_000), expected: held('stalled', 'CannotFollow') },
   'a source that possibly restarts': {
     given: troubled('SourceUnreachable'),
     expected: held('wait', 'CopyInterrupted'),
     mentions: ['endpoints.urls'],
   },
   'but not for five minutes': {
-    given: later(troubled('SourceUnreachable'), 300_000),
+    given: advancedBy(troubled('SourceUnreachable'), 300_000),
     expected: held('stalled', 'CannotFollow'),
   },
   'members that the feeder does not reach': {

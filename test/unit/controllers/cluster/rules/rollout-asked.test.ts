@@ -11,10 +11,10 @@ import {
 } from '../../../../support/builders/observed.ts';
 import {
   upToDate,
-  outdated,
-  restarts,
-  waits,
-  closedUntil2,
+  outdatedVoter,
+  restartVerdict,
+  waitVerdict,
+  windowOpensAt2am,
   restartRequested,
   podCreatedIn,
 } from '../../../../support/builders/rollouts.ts';
@@ -45,21 +45,21 @@ const switched: Modifier = (o) => ({
 testRuleTable(rolloutRule, {
   'members restart after authentication was turned on, because open watches have no user': {
     given: observed(aged(-60, -60, -60), switched),
-    expected: restarts('shop-bbbbb'),
+    expected: restartVerdict('shop-bbbbb'),
     printed: true,
   },
   'a follower restarts first': {
     given: observed(aged(-60, -60, -60), restartRequested()),
-    expected: restarts('shop-bbbbb'),
+    expected: restartVerdict('shop-bbbbb'),
     printed: true,
   },
   'a member that restarted after the request does not restart again': {
     given: observed(aged(-60, -4, -60), restartRequested()),
-    expected: restarts('shop-ccccc'),
+    expected: restartVerdict('shop-ccccc'),
   },
   'a Pod from the same second as the request counts as older': {
     given: observed(aged(-60, -5, -4), restartRequested()),
-    expected: restarts('shop-bbbbb'),
+    expected: restartVerdict('shop-bbbbb'),
     mentions: ['2 of 3'],
   },
   'the leader hands over before its restart': {
@@ -77,40 +77,44 @@ testRuleTable(rolloutRule, {
       ),
       restartRequested({ operations: ['nightly', 'urgent'] }),
     ),
-    expected: waits('RollingOut'),
+    expected: waitVerdict('RollingOut'),
     names: ['shop-bbbbb'],
   },
   'the restart waits for a maintenance window': {
-    given: observed(closedUntil2, aged(-60, -4, -60), restartRequested({ operations: ['nightly', 'urgent'] })),
-    expected: waits('WaitingForWindow'),
+    given: observed(windowOpensAt2am, aged(-60, -4, -60), restartRequested({ operations: ['nightly', 'urgent'] })),
+    expected: waitVerdict('WaitingForWindow'),
     waitsMs: 7_200_000,
     printed: true,
   },
   'an operation that ignores windows does not wait': {
-    given: observed(closedUntil2, aged(-60, -60, -60), restartRequested({ ignoresWindows: true })),
-    expected: restarts('shop-bbbbb'),
+    given: observed(windowOpensAt2am, aged(-60, -60, -60), restartRequested({ ignoresWindows: true })),
+    expected: restartVerdict('shop-bbbbb'),
   },
   'an operation that ignores windows also applies a pending change of the spec': {
     given: observed(
-      closedUntil2,
-      members(outdated('a', podCreatedIn(-60)), outdated('b', podCreatedIn(-60)), upToDate('c', podCreatedIn(-4))),
+      windowOpensAt2am,
+      members(
+        outdatedVoter('a', podCreatedIn(-60)),
+        outdatedVoter('b', podCreatedIn(-60)),
+        upToDate('c', podCreatedIn(-4)),
+      ),
       ignoring,
     ),
-    expected: restarts('shop-bbbbb'),
+    expected: restartVerdict('shop-bbbbb'),
     mentions: ['2 of 3'],
   },
   'an operation that ignores windows also applies a pending version': {
-    given: observed(closedUntil2, versions('3.6.15', '3.6.15', '3.6.15'), wantsVersion('3.6.16'), ignoring),
+    given: observed(windowOpensAt2am, versions('3.6.15', '3.6.15', '3.6.15'), wantsVersion('3.6.16'), ignoring),
     expected: {
-      ...restarts('shop-bbbbb'),
+      ...restartVerdict('shop-bbbbb'),
       reason: 'RestartingMember',
       steps: ['DryRunPod shop-bbbbb', 'Latch shop-bbbbb', 'EvictPod shop-bbbbb'],
     },
     mentions: ['3.6.16'],
   },
   'after the operation, the rest of the upgrade waits for a window': {
-    given: observed(closedUntil2, versions('3.6.16', '3.6.16', '3.6.15'), wantsVersion('3.6.16')),
-    expected: waits('WaitingForWindow'),
+    given: observed(windowOpensAt2am, versions('3.6.16', '3.6.16', '3.6.15'), wantsVersion('3.6.16')),
+    expected: waitVerdict('WaitingForWindow'),
     names: ['shop-ccccc'],
     waitsMs: 7_200_000,
   },
@@ -120,15 +124,19 @@ testRuleTable(rolloutRule, {
       aged(-60, -4, -4),
       restartRequested({ ignoresWindows: true }),
     ),
-    expected: waits('RolloutPaused'),
+    expected: waitVerdict('RolloutPaused'),
     names: ['shop-aaaaa'],
   },
   'a pending change of the spec is named first': {
     given: observed(
-      members(outdated('a', podCreatedIn(-60)), outdated('b', podCreatedIn(-60)), upToDate('c', podCreatedIn(-4))),
+      members(
+        outdatedVoter('a', podCreatedIn(-60)),
+        outdatedVoter('b', podCreatedIn(-60)),
+        upToDate('c', podCreatedIn(-4)),
+      ),
       restartRequested(),
     ),
-    expected: restarts('shop-bbbbb'),
+    expected: restartVerdict('shop-bbbbb'),
   },
   'the only voter is replaced instead': {
     given: observed(withSpec({ size: 1 }), members(member('a', voter(), podCreatedIn(-60))), restartRequested()),

@@ -19,7 +19,7 @@ import {
   type MemberModifier,
   type Modifier,
 } from '../../../../support/builders/observed.ts';
-import { closedUntil2, outdatedPod, waits } from '../../../../support/builders/rollouts.ts';
+import { windowOpensAt2am, outdatedPod, waitVerdict } from '../../../../support/builders/rollouts.ts';
 import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const killed = 'etcd ended with code 137 (OOMKilled)';
@@ -40,12 +40,12 @@ testRuleTable(rolloutRule, {
     expected: first,
   },
   'a member that is down does not wait for a window': {
-    given: observed(withC(), downFor('c', 30_000), closedUntil2),
+    given: observed(withC(), downFor('c', 30_000), windowOpensAt2am),
     expected: first,
   },
   'no early restart for a member that is down only briefly': {
     given: observed(withC(), downFor('c', 29_999)),
-    expected: waits('WaitingForVoters'),
+    expected: waitVerdict('WaitingForVoters'),
     names: ['shop-ccccc'],
     mentions: ['etcd ended with code 137', 'OOMKilled'],
   },
@@ -54,12 +54,12 @@ testRuleTable(rolloutRule, {
       withC(pod({ container: { state: 'running', message: '' }, containersReady: false }), unreachable()),
       downFor('c', 30_000),
     ),
-    expected: waits('WaitingForVoters'),
+    expected: waitVerdict('WaitingForVoters'),
     mentions: ['no answer within 3 s'],
   },
   'no early restart on a dead node, where the Pod could not end': {
     given: observed(withC(), downFor('c', 30_000), nodeIs('c', { ready: false })),
-    expected: waits('WaitingForVoters'),
+    expected: waitVerdict('WaitingForVoters'),
     printed: true,
   },
   'no early restart while another member is connected to it': {
@@ -71,11 +71,11 @@ testRuleTable(rolloutRule, {
       ),
       downFor('c', 30_000),
     ),
-    expected: waits('WaitingForVoters'),
+    expected: waitVerdict('WaitingForVoters'),
   },
   'no early restart while the rollout is paused': {
     given: observed(withC(), downFor('c', 30_000), withSpec({ rollout: { paused: true } })),
-    expected: waits('RolloutPaused'),
+    expected: waitVerdict('RolloutPaused'),
     names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
   },
 });

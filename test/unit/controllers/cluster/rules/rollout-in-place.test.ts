@@ -12,7 +12,7 @@ import {
   type MemberModifier,
   type Modifier,
 } from '../../../../support/builders/observed.ts';
-import { waits } from '../../../../support/builders/rollouts.ts';
+import { waitVerdict } from '../../../../support/builders/rollouts.ts';
 import { testRuleTable } from '../../../../support/rule-table.ts';
 import { voterAt, wantsVersion } from '../../../../support/builders/versions.ts';
 
@@ -36,12 +36,12 @@ const restarts = {
   steps: ['Latch shop-aaaaa', 'ChangeImage shop-aaaaa'],
 } as const;
 
-const frozen = waits('WaitingForBudget');
+const frozen = waitVerdict('WaitingForBudget');
 
 testRuleTable(rolloutRule, {
   'the first member with the new image must be Ready': {
     given: observed(members(old('a'), now('b', notReady), old('c')), patch),
-    expected: waits('RollingOut'),
+    expected: waitVerdict('RollingOut'),
     names: ['shop-bbbbb'],
     mentions: ['1 of 3'],
   },
@@ -56,25 +56,25 @@ testRuleTable(rolloutRule, {
   },
   'Ready from before the restart does not count': {
     given: observed(members(old('a'), now('b', notReady), now('c', pod({ staleProbes: true }))), patch),
-    expected: waits('RollingOut'),
+    expected: waitVerdict('RollingOut'),
     names: ['shop-bbbbb'],
     mentions: ['2 of 3'],
   },
   'no restart while two members are not Ready': {
     given: observed(members(old('a'), now('b', notReady), now('c', notReady)), patch),
-    expected: waits('RollingOut'),
+    expected: waitVerdict('RollingOut'),
     names: ['shop-bbbbb', 'shop-ccccc'],
     mentions: ['2 of 3'],
   },
   'a member with the old spec must be Ready': {
     given: observed(members(old('a', notReady), now('b'), now('c')), patch),
-    expected: waits('RollingOut'),
+    expected: waitVerdict('RollingOut'),
     names: ['shop-aaaaa'],
     mentions: ['2 of 3'],
   },
   'a member must answer': {
     given: observed(members(old('a'), now('b', notReady, unreachable()), now('c')), patch),
-    expected: waits('RollingOut'),
+    expected: waitVerdict('RollingOut'),
     names: ['shop-bbbbb'],
     mentions: ['2 of 3', 'no answer within 3 s'],
   },
@@ -91,22 +91,22 @@ testRuleTable(rolloutRule, {
       ),
       patch,
     ),
-    expected: waits('RollingOut'),
+    expected: waitVerdict('RollingOut'),
     names: ['shop-bbbbb'],
   },
   'a member must serve clients': {
     given: observed(members(old('a'), now('b', notReady, pod({ inQuorum: false })), now('c')), patch),
-    expected: waits('RollingOut'),
+    expected: waitVerdict('RollingOut'),
     names: ['shop-bbbbb'],
   },
   'the old process of a member must end': {
     given: observed(members(old('a'), now('b', notReady, pod({ changing: true })), now('c')), patch),
-    expected: waits('RollingOut'),
+    expected: waitVerdict('RollingOut'),
     printed: true,
   },
   'a Pod that is being deleted must end': {
     given: observed(members(old('a'), now('b', notReady, pod({ deleting: true })), now('c')), patch),
-    expected: waits('RollingOut'),
+    expected: waitVerdict('RollingOut'),
     names: ['shop-bbbbb'],
   },
   'the budget can be used up by the member that is not Ready': {

@@ -4,7 +4,7 @@ import { rolloutRule } from '../../../../../src/controllers/cluster/rules/change
 import type { Raw } from '../../../../../src/kube/objects.ts';
 import { nodeIs } from '../../../../support/builders/leaving-members.ts';
 import { members, observed, pod, running, withSpec, type Modifier } from '../../../../support/builders/observed.ts';
-import { upToDate, outdated, restarts, waits } from '../../../../support/builders/rollouts.ts';
+import { upToDate, outdatedVoter, restartVerdict, waitVerdict } from '../../../../support/builders/rollouts.ts';
 import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const probed = pod({ ready: false });
@@ -24,33 +24,33 @@ const disrupted = (...names: readonly string[]): Counts => ({
   disruptedPods: Object.fromEntries(names.map((name) => [name, '2026-01-01T00:00:00Z'])),
 });
 
-const frozen = waits('WaitingForBudget');
-const third = (step: string) => ({ ...restarts('shop-bbbbb'), steps: [step.replace(/^\w+/, 'DryRunPod'), step] });
-const last = members(outdated('b'), upToDate('a', notReady), upToDate('c'));
+const frozen = waitVerdict('WaitingForBudget');
+const third = (step: string) => ({ ...restartVerdict('shop-bbbbb'), steps: [step.replace(/^\w+/, 'DryRunPod'), step] });
+const last = members(outdatedVoter('b'), upToDate('a', notReady), upToDate('c'));
 
-const waitsForFirst = waits('RollingOut');
+const waitsForFirst = waitVerdict('RollingOut');
 
 const cordoned = { cordoned: true };
 
 testRuleTable(rolloutRule, {
   'a member on a cordoned node is last': {
-    given: observed(members(outdated('a'), outdated('b'), outdated('c')), nodeIs('b', cordoned)),
-    expected: restarts('shop-ccccc'),
+    given: observed(members(outdatedVoter('a'), outdatedVoter('b'), outdatedVoter('c')), nodeIs('b', cordoned)),
+    expected: restartVerdict('shop-ccccc'),
   },
   'a member on a cordoned node does not restart: its new Pod finds no node': {
-    given: observed(members(upToDate('c'), outdated('a'), upToDate('b')), nodeIs('a', cordoned)),
-    expected: waits('WaitingForNode'),
+    given: observed(members(upToDate('c'), outdatedVoter('a'), upToDate('b')), nodeIs('a', cordoned)),
+    expected: waitVerdict('WaitingForNode'),
     names: ['shop-aaaaa'],
     commands: ['kubectl uncordon node-a'],
   },
   'the first member with the new spec answers at the port of the probes, so the next one restarts': {
-    given: observed(members(outdated('b'), upToDate('a', notReady), outdated('c')), budget()),
-    expected: { ...restarts('shop-bbbbb'), steps: ['DryRunPod shop-bbbbb', 'CountDisruption shop-bbbbb'] },
+    given: observed(members(outdatedVoter('b'), upToDate('a', notReady), outdatedVoter('c')), budget()),
+    expected: { ...restartVerdict('shop-bbbbb'), steps: ['DryRunPod shop-bbbbb', 'CountDisruption shop-bbbbb'] },
     mentions: ['2 of 3'],
   },
   'without an answer there, its probes must succeed': {
     given: observed(
-      members(outdated('b'), upToDate('a', notReady, running({ raftAppliedIndex: 1000 })), outdated('c')),
+      members(outdatedVoter('b'), upToDate('a', notReady, running({ raftAppliedIndex: 1000 })), outdatedVoter('c')),
       budget(),
     ),
     expected: waitsForFirst,
@@ -59,27 +59,27 @@ testRuleTable(rolloutRule, {
   },
   'its probes must succeed if others have added containers': {
     given: observed(
-      members(outdated('b'), upToDate('a', notReady, pod({ needsProbes: true })), outdated('c')),
+      members(outdatedVoter('b'), upToDate('a', notReady, pod({ needsProbes: true })), outdatedVoter('c')),
       budget(),
     ),
     expected: waitsForFirst,
   },
   'one of two members restarts only while the other one is Ready': {
     given: observed(
-      members(outdated('b'), upToDate('a', notReady)),
+      members(outdatedVoter('b'), upToDate('a', notReady)),
       withSpec({ size: 2 }),
       budget({ currentHealthy: 1 }),
     ),
-    expected: waits('RollingOut'),
+    expected: waitVerdict('RollingOut'),
     mentions: ['1 of 2'],
   },
   'the operator does not wait until the kubelet reports Ready': {
-    given: observed(members(upToDate('a', probed), outdated('b'), outdated('c')), budget()),
-    expected: { ...restarts('shop-bbbbb'), steps: ['DryRunPod shop-bbbbb', 'CountDisruption shop-bbbbb'] },
+    given: observed(members(upToDate('a', probed), outdatedVoter('b'), outdatedVoter('c')), budget()),
+    expected: { ...restartVerdict('shop-bbbbb'), steps: ['DryRunPod shop-bbbbb', 'CountDisruption shop-bbbbb'] },
   },
   'no restart while clients reach no other member': {
     given: observed(
-      members(upToDate('a', notReady), outdated('b'), upToDate('c', probed)),
+      members(upToDate('a', notReady), outdatedVoter('b'), upToDate('c', probed)),
       budget({ currentHealthy: 1 }),
     ),
     expected: frozen,
@@ -96,21 +96,24 @@ testRuleTable(rolloutRule, {
   },
   'a counted Pod is deleted also if the others are Ready meanwhile': {
     given: observed(
-      members(outdated('b'), upToDate('a'), upToDate('c')),
+      members(outdatedVoter('b'), upToDate('a'), upToDate('c')),
       budget({ ...disrupted('shop-bbbbb'), currentHealthy: 2 }),
     ),
     expected: third('DeletePod shop-bbbbb'),
   },
   'a counted Pod goes first, also if the order of the members has changed since': {
-    given: observed(members(upToDate('a', probed), outdated('b'), outdated('c')), budget(disrupted('shop-ccccc'))),
-    expected: { ...restarts('shop-ccccc'), steps: ['DryRunPod shop-ccccc', 'DeletePod shop-ccccc'] },
+    given: observed(
+      members(upToDate('a', probed), outdatedVoter('b'), outdatedVoter('c')),
+      budget(disrupted('shop-ccccc')),
+    ),
+    expected: { ...restartVerdict('shop-ccccc'), steps: ['DryRunPod shop-ccccc', 'DeletePod shop-ccccc'] },
   },
   'a counted Pod stays while another member is not well': {
     given: observed(
-      members(outdated('b'), upToDate('a', notReady, pod({ deleting: true })), upToDate('c')),
+      members(outdatedVoter('b'), upToDate('a', notReady, pod({ deleting: true })), upToDate('c')),
       budget(disrupted('shop-bbbbb')),
     ),
-    expected: waits('RollingOut'),
+    expected: waitVerdict('RollingOut'),
     mentions: ['2 of 3'],
   },
   'no restart while another Pod is being evicted': {

@@ -13,7 +13,7 @@ import {
   withSpec,
   type MemberModifier,
 } from '../../../../support/builders/observed.ts';
-import { closedUntil2, upToDate, restarts, waits } from '../../../../support/builders/rollouts.ts';
+import { windowOpensAt2am, upToDate, restartVerdict, waitVerdict } from '../../../../support/builders/rollouts.ts';
 import { testRuleTable } from '../../../../support/rule-table.ts';
 import { exampleSpec, settings } from '../desired/example.ts';
 
@@ -42,10 +42,13 @@ const resizes = (name: string) =>
 
 testRuleTable(rolloutRule, {
   'a follower is first': { given: observed(lower, withB()), expected: resizes('shop-bbbbb') },
-  'a higher limit needs no window': { given: observed(higher, closedUntil2, withB()), expected: resizes('shop-bbbbb') },
+  'a higher limit needs no window': {
+    given: observed(higher, windowOpensAt2am, withB()),
+    expected: resizes('shop-bbbbb'),
+  },
   'a lower limit waits for a window': {
-    given: observed(lower, closedUntil2, withB()),
-    expected: waits('WaitingForWindow'),
+    given: observed(lower, windowOpensAt2am, withB()),
+    expected: waitVerdict('WaitingForWindow'),
     mentions: ['resources.limits.memory'],
   },
   'a higher limit reaches the others while a member is down': {
@@ -54,27 +57,27 @@ testRuleTable(rolloutRule, {
   },
   'but not if that member has the new spec': {
     given: observed(higher, withB(has('2Gi'), down())),
-    expected: waits('RollingOut'),
+    expected: waitVerdict('RollingOut'),
   },
   'a lower limit waits while a member is down': {
     given: observed(lower, withB(down())),
-    expected: waits('WaitingForVoters'),
+    expected: waitVerdict('WaitingForVoters'),
   },
   'a lower limit waits until the others are connected': {
     given: observed(
       lower,
       members(old('a'), upToDate('b', lowered(90), connectedTo('a')), upToDate('c', lowered(90), connectedTo('a'))),
     ),
-    expected: waits('WaitingForConnections'),
+    expected: waitVerdict('WaitingForConnections'),
   },
   'the next member waits 30 s': {
     given: observed(lower, withB(lowered(10))),
-    expected: waits('WaitingForResize'),
+    expected: waitVerdict('WaitingForResize'),
     waitsMs: 20_000,
   },
   'also after a restart of the first one': {
     given: observed(lower, withB(lowered(60, { startedAt: moment - 5_000 }))),
-    expected: waits('WaitingForResize'),
+    expected: waitVerdict('WaitingForResize'),
     waitsMs: 25_000,
   },
   'and then follows': { given: observed(lower, withB(lowered(30))), expected: resizes('shop-ccccc') },
@@ -90,12 +93,12 @@ testRuleTable(rolloutRule, {
         pod({ containerID: 'next', container: { state: 'running', message: '', end: { code: 137 } } }),
       ),
     ),
-    expected: restarts('shop-ccccc'),
+    expected: restartVerdict('shop-ccccc'),
     names: ['shop-bbbbb', 'shop-ccccc'],
   },
   'a member restarts if its heap could not double under the lower limit': {
     given: observed(lower, withB(neededBefore(257))),
-    expected: restarts('shop-bbbbb'),
+    expected: restartVerdict('shop-bbbbb'),
     mentions: ['257Mi'],
   },
   'with a smaller heap, it is resized': {
@@ -104,11 +107,11 @@ testRuleTable(rolloutRule, {
   },
   'a member that needs a restart goes before the next lower limit': {
     given: observed(lower, members(old('a'), old('b'), old('c', has('1Gi', { restartsOnResize: true })))),
-    expected: restarts('shop-ccccc'),
+    expected: restartVerdict('shop-ccccc'),
     mentions: ['resizePolicy'],
   },
   'a member that restarts for another change is not resized first': {
     given: observed(higher, withSpec({ etcd: { ...exampleSpec().etcd, snapshotCount: 20_000 } }), withB()),
-    expected: restarts('shop-bbbbb'),
+    expected: restartVerdict('shop-bbbbb'),
   },
 });

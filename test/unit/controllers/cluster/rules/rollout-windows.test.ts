@@ -20,12 +20,12 @@ import {
   otherVoters,
   outdatedPod,
   upToDate,
-  outdated,
+  outdatedVoter,
   allOutdated,
-  restarts,
-  waits,
+  restartVerdict,
+  waitVerdict,
   withWindow,
-  closedUntil2,
+  windowOpensAt2am,
 } from '../../../../support/builders/rollouts.ts';
 import { testRuleTable } from '../../../../support/rule-table.ts';
 
@@ -42,35 +42,35 @@ const inMemory = (short: string, ...modifiers: readonly MemberModifier[]) =>
 
 testRuleTable(rolloutRule, {
   'no restart outside maintenance windows': {
-    given: observed(closedUntil2, allOutdated),
-    expected: waits('WaitingForWindow'),
+    given: observed(windowOpensAt2am, allOutdated),
+    expected: waitVerdict('WaitingForWindow'),
     names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
     mentions: ['2026-01-01T02:00:00Z'],
     waitsMs: 7_200_000,
   },
   'the rollout stops between two members when the window closes': {
-    given: observed(closedUntil2, members(outdated('a'), upToDate('b'), outdated('c'))),
-    expected: waits('WaitingForWindow'),
+    given: observed(windowOpensAt2am, members(outdatedVoter('a'), upToDate('b'), outdatedVoter('c'))),
+    expected: waitVerdict('WaitingForWindow'),
     names: ['shop-aaaaa', 'shop-ccccc'],
     mentions: ['2026-01-01T02:00:00Z'],
     waitsMs: 7_200_000,
   },
   'waits for the last restarted member, not for the window': {
-    given: observed(closedUntil2, members(outdated('a'), upToDate('b', unreachable()), outdated('c'))),
-    expected: waits('RollingOut'),
+    given: observed(windowOpensAt2am, members(outdatedVoter('a'), upToDate('b', unreachable()), outdatedVoter('c'))),
+    expected: waitVerdict('RollingOut'),
     names: ['shop-bbbbb'],
   },
   'members restart while a window is open': {
     given: observed(withWindow('0 0 * * *'), allOutdated),
-    expected: restarts('shop-bbbbb'),
+    expected: restartVerdict('shop-bbbbb'),
   },
   'a member that does not work restarts at once': {
     given: observed(
-      closedUntil2,
+      windowOpensAt2am,
       members(
-        outdated('a'),
-        outdated('b'),
-        outdated('c', running({ linearizable: false, linearizableError: 'it hangs' })),
+        outdatedVoter('a'),
+        outdatedVoter('b'),
+        outdatedVoter('c', running({ linearizable: false, linearizableError: 'it hangs' })),
       ),
       timerRunningFor('unwell c1', 30_000),
     ),
@@ -78,21 +78,25 @@ testRuleTable(rolloutRule, {
   },
   'a window that never opens': {
     given: observed(withWindow('0 0 30 2 *'), allOutdated),
-    expected: waits('WaitingForWindow'),
+    expected: waitVerdict('WaitingForWindow'),
     printed: true,
   },
   'an unfinished downgrade stops new members until the window opens': {
     given: observed(
-      closedUntil2,
-      members(outdated('a', running({ downgradeTo: '3.5', activePeers: ['b1', 'c1'] })), outdated('b'), outdated('c')),
+      windowOpensAt2am,
+      members(
+        outdatedVoter('a', running({ downgradeTo: '3.5', activePeers: ['b1', 'c1'] })),
+        outdatedVoter('b'),
+        outdatedVoter('c'),
+      ),
     ),
-    expected: waits('WaitingForWindow'),
+    expected: waitVerdict('WaitingForWindow'),
     waitsMs: 7_200_000,
     printed: true,
   },
   'the only voter waits for a window': {
-    given: observed(withSpec({ size: 1 }), closedUntil2, members(member('a', voter(), outdatedPod))),
-    expected: waits('WaitingForWindow'),
+    given: observed(withSpec({ size: 1 }), windowOpensAt2am, members(member('a', voter(), outdatedPod))),
+    expected: waitVerdict('WaitingForWindow'),
     names: ['shop-aaaaa'],
     mentions: ['2026-01-01T02:00:00Z'],
     waitsMs: 7_200_000,
@@ -100,14 +104,14 @@ testRuleTable(rolloutRule, {
   'a replacement that has started does not wait': {
     given: observed(
       withSpec({ size: 1 }),
-      closedUntil2,
+      windowOpensAt2am,
       members(member('a', voter(), outdatedPod), member('d', learner())),
     ),
   },
   'the replacement of a lost member does not start a rollout': {
     given: observed(
       withSpec({ storage: { medium: 'Memory' } }),
-      closedUntil2,
+      windowOpensAt2am,
       members(
         inMemory('a'),
         inMemory('b'),
@@ -115,7 +119,7 @@ testRuleTable(rolloutRule, {
         member('d', noClaim(), awaitingTicket()),
       ),
     ),
-    expected: waits('WaitingToRestart'),
+    expected: waitVerdict('WaitingToRestart'),
     names: ['shop-aaaaa', 'shop-bbbbb'],
   },
 });

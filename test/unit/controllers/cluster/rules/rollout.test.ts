@@ -29,10 +29,10 @@ import {
 import {
   outdatedPod,
   upToDate,
-  outdated,
+  outdatedVoter,
   allOutdated,
-  restarts,
-  waits,
+  restartVerdict,
+  waitVerdict,
 } from '../../../../support/builders/rollouts.ts';
 import { testRuleTable } from '../../../../support/rule-table.ts';
 
@@ -62,11 +62,11 @@ testRuleTable(rolloutRule, {
   'all members have the current spec': { given: observed() },
   'a changed setting of the operator reaches members one at a time': {
     given: observed(allNow, operatorHas({ etcdImagePullSecrets: ['registry'] })),
-    expected: restarts('shop-bbbbb'),
+    expected: restartVerdict('shop-bbbbb'),
   },
   'a setting that changes only the image keeps the Pods': {
     given: observed(allNow, operatorHas({ etcdImageRepository: 'registry.corp/etcd' }), imagesVerified),
-    expected: { ...restarts('shop-bbbbb'), steps: ['ChangeImage shop-bbbbb'] },
+    expected: { ...restartVerdict('shop-bbbbb'), steps: ['ChangeImage shop-bbbbb'] },
   },
   'a member with a version that only a newer operator knows stays as it is': {
     given: observed(
@@ -84,105 +84,105 @@ testRuleTable(rolloutRule, {
   'but members restart with their version for a larger quota': {
     given: observed(
       withSpec({ version: '3.7.3' }),
-      members(outdated('a', filled), outdated('b', filled), outdated('c', filled)),
+      members(outdatedVoter('a', filled), outdatedVoter('b', filled), outdatedVoter('c', filled)),
     ),
-    expected: restarts('shop-bbbbb'),
+    expected: restartVerdict('shop-bbbbb'),
   },
-  'a follower restarts first': { given: observed(allOutdated), expected: restarts('shop-bbbbb') },
+  'a follower restarts first': { given: observed(allOutdated), expected: restartVerdict('shop-bbbbb') },
   'the next member restarts when the first is back': {
-    given: observed(members(outdated('a'), upToDate('b'), outdated('c'))),
-    expected: restarts('shop-ccccc'),
+    given: observed(members(outdatedVoter('a'), upToDate('b'), outdatedVoter('c'))),
+    expected: restartVerdict('shop-ccccc'),
   },
   'no restart before the first member answers': {
-    given: observed(members(outdated('a'), upToDate('b', unreachable()), outdated('c'))),
-    expected: waits('RollingOut'),
+    given: observed(members(outdatedVoter('a'), upToDate('b', unreachable()), outdatedVoter('c'))),
+    expected: waitVerdict('RollingOut'),
     names: ['shop-bbbbb'],
     mentions: ['1 of 3', 'no answer within 3 s'],
   },
   'no restart before the first member has caught up': {
     given: observed(
       members(
-        outdated('a'),
+        outdatedVoter('a'),
         upToDate('b', running({ raftAppliedIndex: 1000 - 301, activePeers: ['a1', 'c1'] })),
-        outdated('c'),
+        outdatedVoter('c'),
       ),
     ),
-    expected: waits('RollingOut'),
+    expected: waitVerdict('RollingOut'),
     printed: true,
   },
   'no restart before the first member serves clients': {
-    given: observed(members(outdated('a'), upToDate('b', pod({ inQuorum: false })), outdated('c'))),
-    expected: waits('RollingOut'),
+    given: observed(members(outdatedVoter('a'), upToDate('b', pod({ inQuorum: false })), outdatedVoter('c'))),
+    expected: waitVerdict('RollingOut'),
     names: ['shop-bbbbb'],
   },
   'no restart before the probes of the first member pass, if only they can prove the change': {
     given: observed(
       members(
-        outdated('a'),
+        outdatedVoter('a'),
         upToDate('b', pod({ ready: false, containersReady: false, needsProbes: true })),
-        outdated('c'),
+        outdatedVoter('c'),
       ),
     ),
-    expected: waits('RollingOut'),
+    expected: waitVerdict('RollingOut'),
     names: ['shop-bbbbb'],
   },
   'no restart while a member with the old spec is down': {
-    given: observed(members(outdated('a'), outdated('b'), outdated('c', unreachable()))),
-    expected: waits('WaitingForVoters'),
+    given: observed(members(outdatedVoter('a'), outdatedVoter('b'), outdatedVoter('c', unreachable()))),
+    expected: waitVerdict('WaitingForVoters'),
     names: ['shop-ccccc'],
     mentions: ['0 of 3', 'no answer within 3 s'],
   },
   'no restart before the other members are connected': {
     given: observed(
       members(
-        outdated('a'),
+        outdatedVoter('a'),
         upToDate('b', running({ activePeers: ['a1'] })),
         upToDate('c', running({ activePeers: ['a1'] })),
       ),
     ),
-    expected: waits('WaitingForConnections'),
+    expected: waitVerdict('WaitingForConnections'),
     names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
   },
   'the leader hands over before its restart': {
-    given: observed(members(outdated('a'), upToDate('b'), upToDate('c'))),
+    given: observed(members(outdatedVoter('a'), upToDate('b'), upToDate('c'))),
     expected: { kind: 'act', reason: 'MovingLeader', steps: ['MoveLeader shop-bbbbb'] },
   },
   'the leader restarts after three failed transfers': {
-    given: observed(members(outdated('a'), upToDate('b'), upToDate('c')), leadershipMovedFrom('a', 3)),
-    expected: restarts('shop-aaaaa'),
+    given: observed(members(outdatedVoter('a'), upToDate('b'), upToDate('c')), leadershipMovedFrom('a', 3)),
+    expected: restartVerdict('shop-aaaaa'),
   },
   'waits for the last member, which the status names': {
     given: observed(
       members(upToDate('a'), upToDate('b'), upToDate('c', unreachable())),
       withStatus({ rollout: { updated: 3, member: 'shop-ccccc' } }),
     ),
-    expected: waits('RollingOut'),
+    expected: waitVerdict('RollingOut'),
     printed: true,
   },
   'the spec is not to blame while the kubelet delays a restart': {
     given: observed(
       members(
-        outdated('a'),
+        outdatedVoter('a'),
         upToDate('b', unreachable(), pod({ container: { state: 'exited', message: 'it waits', end: { code: 0 } } })),
-        outdated('c'),
+        outdatedVoter('c'),
       ),
       timerRunningFor('unstarted shop-bbbbb', 20_000),
     ),
-    expected: waits('WaitingForVoters'),
+    expected: waitVerdict('WaitingForVoters'),
     names: ['shop-bbbbb'],
     mentions: ['1 of 3'],
   },
   'a spec that does not work stops at the first member': {
     given: observed(
       members(
-        outdated('a'),
+        outdatedVoter('a'),
         upToDate(
           'b',
           unreachable(),
           exited('etcd ended with code 2: flag provided but not defined: -x'),
           pod({ podHash: upToDate('b').pod?.podHash ?? '' }),
         ),
-        outdated('c'),
+        outdatedVoter('c'),
       ),
       timerRunningFor('unstarted shop-bbbbb', 20_000),
     ),
@@ -191,28 +191,32 @@ testRuleTable(rolloutRule, {
   },
   'a slow start is a wait': {
     given: observed(
-      members(outdated('a'), upToDate('b', unreachable(), pending('its container is being created')), outdated('c')),
+      members(
+        outdatedVoter('a'),
+        upToDate('b', unreachable(), pending('its container is being created')),
+        outdatedVoter('c'),
+      ),
       timerRunningFor('unstarted shop-bbbbb', 19_999),
     ),
-    expected: waits('RollingOut'),
+    expected: waitVerdict('RollingOut'),
     names: ['shop-bbbbb'],
     mentions: ['1 of 3'],
   },
   'the spec is not to blame if it works on another member': {
     given: observed(
-      members(outdated('a'), upToDate('b', unreachable(), exited('etcd ended with code 1')), upToDate('c')),
+      members(outdatedVoter('a'), upToDate('b', unreachable(), exited('etcd ended with code 1')), upToDate('c')),
       timerRunningFor('unstarted shop-bbbbb', 20_000),
     ),
-    expected: waits('WaitingForVoters'),
+    expected: waitVerdict('WaitingForVoters'),
     names: ['shop-bbbbb'],
     mentions: ['2 of 3', 'etcd ended with code 1'],
   },
   'a member that does not work restarts first: perhaps the new spec repairs it': {
     given: observed(
       members(
-        outdated('a'),
-        outdated('b'),
-        outdated('c', running({ linearizable: false, linearizableError: 'it hangs' })),
+        outdatedVoter('a'),
+        outdatedVoter('b'),
+        outdatedVoter('c', running({ linearizable: false, linearizableError: 'it hangs' })),
       ),
       timerRunningFor('unwell c1', 30_000),
     ),
@@ -221,59 +225,59 @@ testRuleTable(rolloutRule, {
   'no early restart during an election': {
     given: observed(
       members(
-        outdated('a'),
-        outdated('b'),
-        outdated('c', running({ linearizable: false, linearizableError: 'it hangs' })),
+        outdatedVoter('a'),
+        outdatedVoter('b'),
+        outdatedVoter('c', running({ linearizable: false, linearizableError: 'it hangs' })),
       ),
       timerRunningFor('unwell c1', 29_999),
     ),
-    expected: waits('WaitingForVoters'),
+    expected: waitVerdict('WaitingForVoters'),
     printed: true,
   },
   'no restart while a member joins': {
-    given: observed(members(outdated('a'), outdated('b'), outdated('c'), member('d', learner()))),
-    expected: waits('WaitingToRestart'),
+    given: observed(members(outdatedVoter('a'), outdatedVoter('b'), outdatedVoter('c'), member('d', learner()))),
+    expected: waitVerdict('WaitingToRestart'),
     names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
   },
   'no restart while the operator prepares a new member': {
-    given: observed(members(outdated('a'), outdated('b'), outdated('c'), member('d', awaitingTicket()))),
-    expected: waits('WaitingToRestart'),
+    given: observed(members(outdatedVoter('a'), outdatedVoter('b'), outdatedVoter('c'), member('d', awaitingTicket()))),
+    expected: waitVerdict('WaitingToRestart'),
   },
   'no restart while a member is about to leave': {
-    given: observed(members(outdated('a'), outdated('b'), voterOnDeletedClaim('c', outdatedPod))),
-    expected: waits('WaitingToRestart'),
+    given: observed(members(outdatedVoter('a'), outdatedVoter('b'), voterOnDeletedClaim('c', outdatedPod))),
+    expected: waitVerdict('WaitingToRestart'),
   },
   'no restart while the cluster grows': {
     given: observed(withSpec({ size: 5 }), allOutdated),
-    expected: waits('WaitingToRestart'),
+    expected: waitVerdict('WaitingToRestart'),
   },
   'no restart while the rollout is paused': {
     given: observed(withSpec({ rollout: { paused: true } }), allOutdated),
-    expected: waits('RolloutPaused'),
+    expected: waitVerdict('RolloutPaused'),
     names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
   },
   'no restart while the budget allows no eviction': {
     given: observed(allOutdated, budgetAllows(0)),
-    expected: waits('WaitingForBudget'),
+    expected: waitVerdict('WaitingForBudget'),
     printed: true,
   },
   'no restart before Kubernetes has applied a changed budget': {
     given: observed(allOutdated, budgetCounted(2, 1)),
-    expected: waits('WaitingForBudget'),
+    expected: waitVerdict('WaitingForBudget'),
     printed: true,
   },
   'a restart after Kubernetes has applied the budget': {
     given: observed(allOutdated, budgetCounted(2, 2)),
-    expected: restarts('shop-bbbbb'),
+    expected: restartVerdict('shop-bbbbb'),
   },
   'a restart when the budget allows it': {
     given: observed(allOutdated, budgetAllows(1)),
-    expected: restarts('shop-bbbbb'),
+    expected: restartVerdict('shop-bbbbb'),
   },
   'the only voter is replaced, not restarted': {
     given: observed(withSpec({ size: 1 }), members(member('a', voter(), outdatedPod))),
   },
   'no restart during the replacement of the only voter': {
-    given: observed(withSpec({ size: 1 }), members(outdated('a'), outdated('b'))),
+    given: observed(withSpec({ size: 1 }), members(outdatedVoter('a'), outdatedVoter('b'))),
   },
 });

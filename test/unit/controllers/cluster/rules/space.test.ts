@@ -5,7 +5,7 @@ import type { Observed } from '../../../../../src/controllers/cluster/observed/o
 import {
   withOperation,
   filled,
-  gibi,
+  GiB,
   noSpaceAlarms,
   withWithdrawn,
 } from '../../../../support/builders/full-databases.ts';
@@ -163,7 +163,7 @@ testRuleTable(spaceRule, {
   'a larger quota is on its way': {
     given: observed(
       withSpec({ storage: { size: '24Gi' } }),
-      three(crowded(compacted), crowded(compacted), filled(0.95, 0.95, { alarms, quota: 10 * gibi })),
+      three(crowded(compacted), crowded(compacted), filled(0.95, 0.95, { alarms, quota: 10 * GiB })),
     ),
     expected: { kind: 'wait', reason: 'FreeingSpace', holds: [] },
     printed: true,

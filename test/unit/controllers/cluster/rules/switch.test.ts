@@ -7,10 +7,10 @@ import { attemptAlarmID } from '../../../../../src/etcd/fence-alarms.ts';
 import { nameOf, observed, pod, withSpec, withStatus, type Modifier } from '../../../../support/builders/observed.ts';
 import { testRuleTable } from '../../../../support/rule-table.ts';
 import {
-  after,
+  afterSeconds,
   switchRequested,
   eachMember,
-  feederSays,
+  withFeederState,
   inPhase,
   serviceMoved,
   noFeeder,
@@ -20,7 +20,7 @@ import {
   withSourcePods,
   withSourceService,
   readyStandby,
-  sourceIs,
+  withSourceState,
   statefulSet,
   takenOver,
   withMetadata,
@@ -60,7 +60,7 @@ describe('the beginning', () => {
       expected: removes,
     },
     'an operation for another cluster ID': { given: readyStandby(switchRequested('beef')) },
-    'an operation that has waited for a minute': { given: readyStandby(switchRequested(), after(60)) },
+    'an operation that has waited for a minute': { given: readyStandby(switchRequested(), afterSeconds(60)) },
     'an operation that was taken back': { given: readyStandby(switchRequested(), guarded, failed), expected: removes },
   });
 });
@@ -69,7 +69,7 @@ describe('while the source is fenced', () => {
   const back = acts('TakingBack', 'SetPhase TakingBack', 'RecordSwitch go', 'OrderFeeder TakeBack');
   const failure = { cause: 'UsersDiffer', message: 'The users differ.' } as const;
   const reasons: Readonly<Record<string, Modifier>> = {
-    '10 s have passed': after(10),
+    '10 s have passed': afterSeconds(10),
     'the operation is deleted': (o) => ({ ...o, tasks: [] }),
     'the operation is applied again in the second of its creation': withStatus({
       switch: { ...switchStatus, operationUID: 'deleted' },
@@ -80,7 +80,7 @@ describe('while the source is fenced', () => {
     'a Service is deleted': withSourceObjects(() => ({ services: [] })),
     'the source is no longer paused': sourceIsEtcdCluster({ isPaused: false }),
     'the members are not ready': eachMember(pod({ containersReady: false })),
-    'the source has accepted another write': sourceIs({ revision: '71' }),
+    'the source has accepted another write': withSourceState({ revision: '71' }),
     'somebody has ended the alarm': inPhase('Fencing', { phase: 'Equal', revision: '70', raisedAgain: 1 }),
     'the feeder gives up': inPhase('Fencing', { phase: 'Failed', failure }),
   };
@@ -95,7 +95,7 @@ describe('while the source is fenced', () => {
       expected: acts('Fencing', 'OrderFeeder Fence'),
     },
     'no feeder answers for 10 s': {
-      given: readyStandby(inPhase('Fencing'), noFeeder, after(10)),
+      given: readyStandby(inPhase('Fencing'), noFeeder, afterSeconds(10)),
       expected: acts('TakingBack', 'SetPhase TakingBack', 'RecordSwitch go'),
     },
     ...Object.fromEntries(
@@ -122,7 +122,7 @@ describe('the takeover', () => {
       expected: acts('TakingOver', ...first, 'NoteReplaced old', ...both),
     },
     'there is only forward, also late, paused, and without the operation': {
-      given: readyStandby(takingOver(), after(600), withSpec({ paused: true }), (o) => ({ ...o, tasks: [] })),
+      given: readyStandby(takingOver(), afterSeconds(600), withSpec({ paused: true }), (o) => ({ ...o, tasks: [] })),
       expected: acts('TakingOver', ...promotion, ...both),
     },
     'no gate opens without a feeder': { given: readyStandby(takingOver(), noFeeder), expected: waits('TakingOver') },
@@ -133,7 +133,7 @@ describe('the takeover', () => {
     'a feeder that has given up says why': {
       given: readyStandby(
         takingOver({ phase: 'TakingOver' }),
-        feederSays(() => ({ halt: { cause: 'CopyDiffers', message: 'A member lacks entries.' } })),
+        withFeederState(() => ({ halt: { cause: 'CopyDiffers', message: 'A member lacks entries.' } })),
       ),
       expected: waits('TakingOver'),
       mentions: ['A member lacks entries.'],
@@ -160,7 +160,7 @@ describe('the way back', () => {
       expected: waits('TakingBack'),
     },
     'without a feeder, a person gets the commands': {
-      given: readyStandby(inPhase('TakingBack'), noFeeder, deleted, after(20)),
+      given: readyStandby(inPhase('TakingBack'), noFeeder, deleted, afterSeconds(20)),
       expected: { kind: 'stalled', reason: 'TakingBack', holds },
       commands: endFenceCommands,
     },
@@ -175,20 +175,25 @@ describe('a fence that arrives after the take-back', () => {
   const takenBack = withStatus({ switch: { ...switchStatus, cause: 'No.', completionTime: switchStatus.startTime } });
   const alarm = attemptAlarmID('c1', 'earlier');
   const ends = acts('TakingBack', 'OrderFeeder EndFence');
-  const fenced = sourceIs({ corruptAlarms: ['c1', 'beef', alarm] });
+  const fenced = withSourceState({ corruptAlarms: ['c1', 'beef', alarm] });
   testRuleTable(switchRule, {
     'its alarms': { given: readyStandby(takenBack, fenced), expected: ends, commands: endFenceCommands },
     'only its role': {
-      given: readyStandby(takenBack, sourceIs({ corruptAlarms: [], fencedFor: ['c1'] })),
+      given: readyStandby(takenBack, withSourceState({ corruptAlarms: [], fencedFor: ['c1'] })),
       expected: ends,
       commands: endFenceCommands,
     },
     'alarms of others stay': {
-      given: readyStandby(takenBack, sourceIs({ corruptAlarms: ['0', 'beef', attemptAlarmID('beef', 'earlier')] })),
+      given: readyStandby(
+        takenBack,
+        withSourceState({ corruptAlarms: ['0', 'beef', attemptAlarmID('beef', 'earlier')] }),
+      ),
     },
-    'a feeder of an earlier release gets no order': { given: readyStandby(takenBack, sourceIs({ fencedFor: ['c1'] })) },
+    'a feeder of an earlier release gets no order': {
+      given: readyStandby(takenBack, withSourceState({ fencedFor: ['c1'] })),
+    },
     'nor one that has lost the source': {
-      given: readyStandby(takenBack, fenced, sourceIs({ time: '2020-01-01T00:00:00Z' })),
+      given: readyStandby(takenBack, fenced, withSourceState({ time: '2020-01-01T00:00:00Z' })),
     },
     'the fence of a takeover stays': {
       given: readyStandby(
@@ -219,7 +224,7 @@ describe('until the source is silent', () => {
       commands: ['kubectl -n prod delete pod old-1 --grace-period=1'],
     },
     'old Pods that the operator could not delete': {
-      given: readyStandby(takenOver(), after(20)),
+      given: readyStandby(takenOver(), afterSeconds(20)),
       expected,
       commands: ['kubectl -n prod delete pod old-0 old-1 --grace-period=1'],
     },
@@ -239,7 +244,7 @@ describe('until the source is silent', () => {
     'a fence that the feeder cannot keep': {
       given: readyStandby(
         ...outside,
-        feederSays((state) => (state.switch ? { switch: { ...state.switch, failure } } : {})),
+        withFeederState((state) => (state.switch ? { switch: { ...state.switch, failure } } : {})),
       ),
       expected,
       mentions: [failure.message],
@@ -267,7 +272,7 @@ describe('until the source is silent', () => {
     'a deletion does not keep the switch from its end': {
       given: readyStandby(
         ...outside,
-        feederSays(() => ({ answering: [] })),
+        withFeederState(() => ({ answering: [] })),
         deleted,
       ),
       expected: waits('WaitingForOldMembers'),

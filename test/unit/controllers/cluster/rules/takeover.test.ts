@@ -3,7 +3,7 @@ import { takeoverRule } from '../../../../../src/controllers/cluster/rules/objec
 import { observed, withStatus, type Modifier } from '../../../../support/builders/observed.ts';
 import { testRuleTable } from '../../../../support/rule-table.ts';
 import {
-  feederSays,
+  withFeederState,
   inPhase,
   serviceMoved,
   noFeeder,
@@ -22,7 +22,7 @@ const moves = acts('MovingClients', 'MoveService old');
 const stopsOne = acts('StoppingSource', 'DeleteOldPod old-0');
 const stopsBoth = acts('StoppingSource', 'DeleteOldPod old-0', 'DeleteOldPod old-1');
 const completes = acts('FinishingSwitch', 'RecordSwitch go');
-const silent = feederSays(() => ({ answering: [] }));
+const silent = withFeederState(() => ({ answering: [] }));
 const gone = withSourceObjects(() => ({ pods: [] }));
 const over = takenOver({ completionTime: switchStatus.startTime });
 const refused: Modifier = (o) => ({ ...o, refused: { plan: 'MovingClients', message: 'a policy' } });
