@@ -27,7 +27,7 @@ import { stepTargetOf, type Step } from './steps/step.ts';
 import { WatchedUsers } from './users-watch.ts';
 import { learnerLagOf } from './assess/down.ts';
 
-/** What is remembered of one cluster. */
+/** The operator's in-memory state of one EtcdCluster between reconciles. */
 interface ClusterEntry {
   reads?: KubeReads | undefined;
   /** When an observation last read all objects. */
@@ -69,12 +69,12 @@ interface LeadershipMoves {
   readonly at: number;
 }
 
-/** Kubernetes has refused to create the Pods that check new images. `at`: when. */
+/** The record that Kubernetes has refused to create the Pods that check new images. `at`: when. */
 interface RefusedImagePods extends NonNullable<EarlierObservation['imagePodsRefused']> {
   readonly at: number;
 }
 
-/** Why an act failed, and the reason of its plan. */
+/** The remembered failure of a reconcile's steps: why they failed, and the reason of their plan. */
 export interface RecordedFailure extends ReportedFailure {
   readonly plan: string;
   /** Kubernetes does not accept the object. */
@@ -329,7 +329,10 @@ export class ClusterMemory {
   }
 }
 
-/** Whether the next act can meet the same refusal: another rule finishes a half-done act. Refused image checks are skipped instead. */
+/**
+ * Whether a recorded refusal by Kubernetes carries over to the next plan, which can meet it too: another rule finishes a half-done act.
+ * Refused image checks are skipped instead.
+ */
 const passesToNextAct = ({ isRefused, plan }: RecordedFailure): boolean =>
   isRefused === true && plan !== 'PullingImages';
 
@@ -339,7 +342,7 @@ const hostsOf = (asked: readonly MemberTarget[]): readonly string[] => asked.map
 /** How long leadership transfers are remembered. Afterwards a transfer is tried again. */
 const leadershipMovesTtlMs = 600_000;
 
-/** After this time the operator tries again to check images in Pods. */
+/** How long a refusal of image check Pods is remembered. Afterwards the operator tries to create them again. */
 const imagePodRefusalTtlMs = 300_000;
 
 /** The leadership transfers and refusals that have not expired, for the next observation. */
@@ -357,7 +360,7 @@ function recentAttempts(
   };
 }
 
-/** The window in which repeats of the same steps are counted. */
+/** The time window in which repeats of the same reconcile steps are counted. */
 const repeatWindowMs = 60_000;
 
 /**
@@ -372,10 +375,10 @@ const hasStaleReads = ({ reads, readAt = 0 }: ClusterEntry, now: number): boolea
 /** How long reads are cached if they include objects without a watch: volumes, StorageClasses and admission policies. */
 const unwatchedReadsTtlMs = 60_000;
 
-/** Bounds the list of recent acts. More than any cluster needs in a minute. */
+/** The most recently executed acts that are remembered for a cluster. More than any cluster needs in a minute. */
 const maxRecordedActs = 300;
 
-/** After a longer break between two observations every timer begins again. */
+/** The longest gap between two observations of a cluster over which its timers keep running. After a longer one, every timer restarts. */
 const maxObservationGapMs = 60_000;
 
 /** Timers restart if the clock goes back by this much. Time synchronization sets clocks back by less. */
@@ -392,7 +395,7 @@ function toEarlierObservation(o: Observed): EarlierObservation {
   return { now: o.now, learners, raftSnapshots, numbersAt: o.earlier?.numbersAt ?? 0, since: timerStarts(o) };
 }
 
-/** Updates `numbersAt`. The status that was just written has the sizes of this observation, if they were due. */
+/** Sets `numbersAt`, the time of the last update of database sizes in the status, after a status write in which they were due. */
 const withSizesWritten = (observation: EarlierObservation): EarlierObservation =>
   observation.now - observation.numbersAt >= sizeUpdateIntervalMs
     ? { ...observation, numbersAt: observation.now }

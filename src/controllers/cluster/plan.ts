@@ -80,7 +80,7 @@ export function planBackgroundAct(o: Observed, plan: Plan): Act | undefined {
   return rule && evaluateRules([rule], o, evaluateRules(rules, o, [], () => false).held).act;
 }
 
-/** The act that goes before one that was refused. An act that yields waits as long as anything is refused. */
+/** Finds the act of another rule to execute ahead of one that Kubernetes or etcd has refused. An act that yields waits as long as anything is refused. */
 function actBeforeRefused(
   { act, held, rest }: RuleEvaluation & { readonly act: Act },
   o: Observed,
@@ -139,7 +139,7 @@ function planWithoutAct(o: Observed, held: readonly Held[]): Plan {
   return { ...headline, held: unsettled.filter((h) => h !== headline) };
 }
 
-/** `wanted`: a state that the spec asks for, such as hibernation. */
+/** Builds the plan of a cluster that needs no change. `wanted`: a state that the spec asks for, such as hibernation. */
 function settledPlan({ cluster: { spec } }: Observed, wanted: Held | undefined): Settled {
   if (wanted !== undefined) return { kind: 'settled', reason: wanted.reason, message: wanted.message };
   const size = String(spec.size);

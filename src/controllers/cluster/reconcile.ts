@@ -174,7 +174,7 @@ async function observeForReconcile(ports: Ports, key: string): Promise<ObserveRe
   }
 }
 
-/** The cluster was deleted and created again between two reconciles. Timers and refusals of the deleted one have gone into this observation. */
+/** Whether the EtcdCluster was deleted and created again between two reconciles. Timers and refusals of the deleted one have gone into this observation. */
 function isRecreated(remembered: Observed | undefined, observation: ObserveResult): boolean {
   const { last } = asLastObservation(observation);
   return remembered !== undefined && last !== undefined && clusterName(remembered).uid !== clusterName(last).uid;

@@ -41,7 +41,7 @@ export function baseSteps(o: ObservedHistory): readonly BaseStep[] {
   return snapshot === undefined ? [] : [{ kind: 'DeleteBase', snapshot }];
 }
 
-/** Whether its deletion began in the last 30 s. A store that refuses one deletion holds up the others only for that long. */
+/** Whether the deletion of this EtcdSnapshot began in the last 30 s. A store that refuses one deletion holds up the others only for that long. */
 const hasRecentDeletion = ({ metadata }: EtcdSnapshot, now: number): boolean =>
   now - parseTimeMs(metadata?.deletionTimestamp ?? '') < 30_000;
 
@@ -50,7 +50,7 @@ const isNotBeingDeleted = ({ metadata }: EtcdSnapshot): boolean => metadata?.del
 const isOpen = (snapshot: EtcdSnapshot): boolean =>
   isNotBeingDeleted(snapshot) && snapshot.status?.result === undefined;
 
-/** The base that the operator takes now. */
+/** The base snapshot of a history (continuous backup) that is being taken now, if any. */
 export const baseInProgress = ({ bases }: ObservedHistory): EtcdSnapshot | undefined =>
   bases.find((snapshot) => isOpen(snapshot) && !isMarkedForRediscovery(snapshot));
 
@@ -67,7 +67,7 @@ export function isBaseDue(o: ObservedHistory): boolean {
   return needsOf(o).some((need) => need.since <= o.now && !isMet(o, need));
 }
 
-/** A snapshot of a schedule or of a person, which will probably be a base. */
+/** Whether this running snapshot of a schedule or of a person will probably serve as a base snapshot of the history (continuous backup). */
 function isUpcomingBase({ cluster }: ObservedHistory, snapshot: EtcdSnapshot): boolean {
   const { incompleteLocation: place, lastFailure } = snapshot.status ?? {};
   const isRunning = isOpen(snapshot) && lastFailure === undefined;
@@ -114,7 +114,10 @@ function recorderNeedsBaseSince(o: ObservedHistory): readonly string[] {
 /** The time rounded down to seconds, as in the status of an EtcdSnapshot. */
 const wholeSeconds = (time: string): number => Math.floor(parseTimeMs(time) / 1000) * 1000;
 
-/** Whether a snapshot meets the need. If the recorder does not find it, another one follows, after a back-off that doubles up to 5 hours. */
+/**
+ * Whether an existing snapshot meets this need for a new base snapshot.
+ * If the recorder does not find it, another one follows, after a back-off that doubles up to 5 hours.
+ */
 function isMet(o: ObservedHistory, { since, isOfRecorder }: BaseNeed): boolean {
   const known = isOfRecorder && stateForCurrentCluster(o)?.newestBase?.manifest;
   const ends = [...o.bases, ...o.others]
@@ -130,7 +133,10 @@ function isMet(o: ObservedHistory, { since, isOfRecorder }: BaseNeed): boolean {
 /** The back-off between base snapshots that the recorder does not find in the store. */
 const backOff = { firstMs: 300_000, maxMs: 64 * 300_000 };
 
-/** The next base. Without an owner: the history outlives its cluster. The name follows from the other bases, so two operators create the same one. */
+/**
+ * Builds the EtcdSnapshot that is the next base of a history (continuous backup).
+ * Without an owner: the history outlives its cluster. The name follows from the other bases, so two operators create the same one.
+ */
 function buildBaseSnapshot({ cluster, bases }: ObservedHistory): EtcdSnapshot {
   const { namespace = '', name = '', uid } = cluster.metadata ?? {};
   const suffix = hash([uid, bases.map(({ metadata }) => metadata?.uid ?? '').toSorted()]).slice(0, 7);

@@ -21,12 +21,13 @@ export interface HistoryOptions extends ControllerOptions {
   readonly agents: AgentImageSource;
 }
 
-/** An EtcdCluster, a recorder or a note. */
+/** An object that the history controller watches: an EtcdCluster, a recorder Pod, or the ConfigMap with the history's status. */
 type WatchedObject = KubeObject & {
   readonly spec?: { readonly backup?: { readonly history?: object } };
   readonly status?: { readonly clusterID?: string };
 };
 
+/** Starts the controller for continuous backup (`backup.history`), which runs recorder Pods, base snapshots and restore tests. */
 export function startHistoryController(options: HistoryOptions): Controller {
   const { kube, agents, metrics, budgets } = options;
   const seen = new Map<string, string>();
@@ -69,7 +70,10 @@ export function startHistoryController(options: HistoryOptions): Controller {
   return loop;
 }
 
-/** The watches in one scope. Trials, schedules and snapshots start no reconcile: their watches only say that the next one must read them. */
+/**
+ * The watches of the history controller in one namespace, or in all.
+ * Restore tests, schedules and snapshots start no reconcile: their watches only say that the next one must read them.
+ */
 const watchesIn = (scope: Scope): readonly WatchTarget[] => [
   { kind: etcdClusters, scope },
   ...[podKind, configMapKind].map((kind) => ({ kind, scope: { ...scope, labels: { [labels.name]: historyAppName } } })),
@@ -78,6 +82,9 @@ const watchesIn = (scope: Scope): readonly WatchTarget[] => [
   { kind: etcdSnapshotSchedules, scope, optional: true },
 ];
 
-/** The fields whose change starts a reconcile at once. Other changes wait at most 5 s. Undefined for a cluster without a history, which gets none. */
+/**
+ * The fields of an EtcdCluster whose change starts a reconcile of its history at once, as one string.
+ * Other changes wait at most 5 s. Undefined for a cluster without a history, which gets none.
+ */
 const clusterFingerprint = ({ metadata, spec, status }: WatchedObject): string | undefined =>
   spec?.backup?.history && JSON.stringify([metadata?.uid, metadata?.generation, status?.clusterID]);

@@ -8,7 +8,7 @@ import type { ObservedHistory } from './observed.ts';
 export const lastReportedBackup = (o: ObservedHistory): BackupStatus =>
   parseHistoryNote(o.published)?.backup ?? o.cluster.status?.backup ?? {};
 
-/** What `replaced.json` says. Until a recorder has read the store, the last note counts. */
+/** Which cluster has replaced this one, according to `replaced.json` in the backup store. Until a recorder has read the store, the last note counts. */
 export function storedReplacement({ report, published }: ObservedHistory): string | undefined {
   const { completeTime, replacedBy } = report?.state ?? {};
   if (report !== undefined && replacedBy !== undefined) return replacementNote(report.clusterID, replacedBy);

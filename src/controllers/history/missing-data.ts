@@ -29,7 +29,7 @@ export function markDataSteps(o: ObservedHistory): readonly MarkDataStep[] {
     .map((snapshot) => ({ kind: 'MarkData', snapshot, missingSince: isDataMissing(snapshot) ? null : rfc3339(o.now) }));
 }
 
-/** Whether all marks agree with the store. Then nothing is left to mark until the snapshots there change. */
+/** Whether the missing-data annotations of all EtcdSnapshots agree with the backup store. Then nothing is left to mark until the snapshots there change. */
 export const isMarkingDone = (o: ObservedHistory): boolean => wronglyMarked(o).length === 0;
 
 /** The EtcdSnapshots whose missing-data annotation disagrees with the recorder's listing of the store. */

@@ -30,7 +30,7 @@ export interface HistoryPorts extends ReconcilePorts<HistorySources> {
   readonly onFigures: (key: string, figures: HistoryMetricValues | undefined) => void;
 }
 
-/** Time between two reconciles: as often as the recorder writes a line. */
+/** Time between two reconciles of a history (continuous backup): as often as the recorder writes a log line. */
 const requeueMs = 5_000;
 
 /** Reconciles the history of the cluster `namespace/name`. A throw makes the queue back off. */
@@ -68,7 +68,10 @@ async function observeFreshIfActing(
   return observeHistory(sources, where);
 }
 
-/** Executes the steps, and returns Kubernetes' refusals. A refused step holds up no other one, and the next reconcile tries it again. */
+/**
+ * Executes the steps of a history's reconcile, and returns Kubernetes' refusals.
+ * A refused step holds up no other one, and the next reconcile tries it again.
+ */
 async function act({ kube, mayWrite }: HistoryPorts, namespace: string, steps: readonly Step[]): Promise<StepRefusals> {
   const refused: Partial<Record<Step['kind'], string>> = {};
   for (const step of steps) {

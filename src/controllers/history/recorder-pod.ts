@@ -90,7 +90,7 @@ export function recorderPods(input: RecorderInput): PodVariants {
   return podVariantsOf(spec, podThat);
 }
 
-/** The Pod has other settings than this one, or another task. */
+/** Whether the live Pod of a recorder (continuous backup agent) has other settings or another task than the wanted one. */
 export const isRecorderOutdated = (live: Pod, wanted: Pod): boolean =>
   [annotations.podHash, annotations.settingsHash].some(
     (name) => live.metadata?.annotations?.[name] !== wanted.metadata?.annotations?.[name],
@@ -111,6 +111,7 @@ export function historyObjectMetadata({ metadata }: EtcdCluster, name: string): 
 const usesPasswordLogin = ({ spec, status }: EtcdCluster): boolean =>
   spec.tls?.client.requireCertificate === false && status?.auth?.enabled === true;
 
+/** Builds the Pod spec of the recorder, the agent that continuously stores a cluster's writes in the backup store. */
 function recorderPodSpec({ cluster, task, program }: RecorderInput): Raw<V1PodSpec> {
   const mounted = [...storeMountsOf(task.destination), ...operatorCredentialMounts(cluster)];
   const mounts = mounted.map(({ mount }) => mount);

@@ -61,6 +61,7 @@ function isDueForSuccessor(o: ObservedHistory, pod: Pod): boolean {
   return stopped === undefined ? isEvicted(o, pod) : o.now - parseTimeMs(stopped) >= outOfMemoryBackOffMs;
 }
 
+/** The step that deletes a Pod of the recorder (continuous backup agent). */
 const deleteRecorderStep = (pod: Pod): RecorderStep => ({ kind: 'DeleteRecorder', pod });
 
 /** Whether the cluster should have a recorder Pod now. */

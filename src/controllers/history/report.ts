@@ -144,6 +144,7 @@ function lossEvents(o: ObservedHistory, backup: BackupStatus): readonly EventCon
   return [{ type: 'Warning', reason: 'HistoryShortened', message }];
 }
 
+/** The earliest time that the history can restore, including the times that need a newer etcd version. */
 const oldestRestorableTime = ({ from, newerVersions }: BackupStatus): string | undefined =>
   newerVersions?.[0]?.from ?? from;
 
@@ -167,6 +168,7 @@ function recordingEvents(o: ObservedHistory, { backup, verdict }: HistoryNote): 
 /** The condition reasons that are normal for a new history, so that their Events are no Warnings. */
 const startupReasons = ['NoHealthyMember', 'AgentNotStarted', 'NoBase', 'Hibernated', 'Standby'];
 
+/** The Kubernetes Event that continuous backup has stopped, because `backup.history` was removed. */
 export const historyStoppedEvent: EventContent = {
   type: 'Normal',
   reason: 'HistoryStopped',
@@ -174,6 +176,7 @@ export const historyStoppedEvent: EventContent = {
     'The operator no longer records writes, because backup.history is removed. The stored writes and their snapshots stay until you delete them.',
 };
 
+/** The metric values of a cluster's continuous backup, such as its lag, recovery window, gaps and stored bytes. */
 export function historyMetricsOf(o: ObservedHistory): HistoryMetricValues {
   const state = trustedState(o);
   const { from, until, interruptions = [] } = state ?? lastReportedBackup(o);

@@ -19,13 +19,13 @@ import { buildAgentPod, podVariantsOf, type PodVariants } from '../agent-pod/pod
 import type { HealthyMember } from '../shared/healthy-members.ts';
 import { objectIdentityOf, historyObjectMetadata } from './recorder-pod.ts';
 
-/** The labels of a trial's Pod. Without the label `records`, so it is no recorder. Its owner tells its cluster. */
+/** The labels of a restore test's Pod. Without the label `records`, so it is no recorder. Its owner tells its cluster. */
 export const restoreTestLabels = { [labels.name]: 'etcd-trial' };
 
-/** The containers that run one after another. */
+/** The names of the containers of a restore test's Pod, which run one after another. */
 export const restoreTestContainers = ['fetch', 'prepare', agentContainer] as const;
 
-/** How much of the history a trial replays. The recorder stores a hash each hour, so this time has some. */
+/** How much of the history a restore test replays. The recorder stores a hash each hour, so this time has some. */
 const replayWindowMs = 3 * 3_600_000;
 
 /** What the Pod of a restore test is built from. */

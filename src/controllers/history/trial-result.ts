@@ -12,6 +12,7 @@ import { observeAgentPod, type ObservedAgent } from '../agent-pod/observed.ts';
 import { isStartOverdue, describeWaitProblem } from '../agent-pod/state.ts';
 import { restoreTestContainers } from './trial-pod.ts';
 
+/** The result, reason and message of a restore test, without its times. */
 export type RestoreTestOutcome = Omit<TrialStatus, 'time' | 'lastSuccessTime'>;
 
 /** The outcome of a failed restore test, with its message cut to size. */
@@ -32,7 +33,7 @@ export const missingKeyOutcome = (schedule: EtcdSnapshotSchedule): RestoreTestOu
     `The history is encrypted. Set ${fieldOf(schedule, 'decryptionSecret')} to a Secret with the private key.`,
   );
 
-/** The result in the Pod of a trial. Undefined while the trial goes on. */
+/** Reads the outcome of a restore test from its Pod. Undefined while the test goes on. */
 export function trialOutcomeOf(pod: Pod, schedule: EtcdSnapshotSchedule, now: number): RestoreTestOutcome | undefined {
   const agent = observeAgentPod(pod, '', restoreTestContainers);
   const { answer, endsAt, createdAt } = agent;
@@ -86,7 +87,7 @@ function succeededOutcome(
   });
 }
 
-/** The Event for a new result of a trial. None for a failure that repeats. */
+/** The Event for a new result of a restore test. None for a failure that repeats. */
 export function trialEvents(before: TrialStatus | undefined, trial: TrialStatus | undefined): readonly EventContent[] {
   if (trial === undefined || trial.time === before?.time) return [];
   const { result, reason, message } = trial;

@@ -41,7 +41,8 @@ function wantedPods(o: ObservedHistory): PodVariants | undefined {
 }
 
 /**
- * The name of the next trial's Pod. It follows from the last result, so two operators create the same Pod, and one whose result is in the note has an old name.
+ * The name of the next restore test's Pod.
+ * It follows from the last result, so two operators create the same Pod, and one whose result is in the note has an old name.
  */
 function trialPodName(o: ObservedHistory): string {
   const { name, uid } = objectIdentityOf(o.cluster);
@@ -55,6 +56,7 @@ const runningTrial = (o: ObservedHistory): Pod | undefined =>
 /** Whether the schedule's template names a decryption Secret. */
 const hasKey = ({ spec }: EtcdSnapshotSchedule): boolean => spec.template.spec.decryptionSecret !== undefined;
 
+/** Whether the cluster's backups are encrypted, and the schedule names no decryption Secret for a restore test. */
 const lacksDecryptionKey = ({ cluster }: ObservedHistory, schedule: EtcdSnapshotSchedule): boolean =>
   (cluster.spec.backup?.encryption?.recipients ?? []).length > 0 && !hasKey(schedule);
 
@@ -63,7 +65,7 @@ function usableSchedules({ schedules = [] }: ObservedHistory): readonly EtcdSnap
   return schedules.some(hasKey) ? schedules.filter(hasKey) : schedules;
 }
 
-/** The schedule that asks for a trial now. */
+/** The EtcdSnapshotSchedule that asks for a restore test now, if any. */
 export function scheduleDueForTrial(o: ObservedHistory): EtcdSnapshotSchedule | undefined {
   const { from, trial } = lastReportedBackup(o);
   if (from === undefined || o.cluster.spec.size === 0 || runningTrial(o) !== undefined) return undefined;
@@ -72,14 +74,17 @@ export function scheduleDueForTrial(o: ObservedHistory): EtcdSnapshotSchedule | 
   return usableSchedules(o).find((each) => !each.spec.suspend && isDue(each));
 }
 
-/** Whether a run after `since` has ended. The trial follows its snapshot, because both need the room of a member. One that fails holds up no trial. */
+/**
+ * Whether a run of the schedule after `since` has ended.
+ * The restore test follows its snapshot, because both need the room of a member. A failed run holds up no test.
+ */
 function hasRunSince({ status }: EtcdSnapshotSchedule, since: number): boolean {
   const { lastScheduleTime = '', lastSuccessfulTime = '', conditions = [] } = status ?? {};
   const fails = conditions.some(({ type, status: is }) => type === 'Ready' && is === 'False');
   return parseTimeMs(lastScheduleTime) > since && (fails || parseTimeMs(lastSuccessfulTime) > since);
 }
 
-/** When a failed trial is repeated, by the reason. Wrong data stays wrong, and what fails before the download costs little. */
+/** The delay before a failed restore test is repeated, by the reason. Wrong data stays wrong, and what fails before the download costs little. */
 const retryDelaysMs: Readonly<Partial<Record<string, number>>> = {
   VerificationFailed: Infinity,
   SnapshotDamaged: Infinity,
@@ -95,7 +100,10 @@ function isRetryDue(o: ObservedHistory, schedule: EtcdSnapshotSchedule, trial: T
   return o.now - parseTimeMs(trial.time) >= (retryDelaysMs[trial.reason] ?? 600_000);
 }
 
-/** The trial's part of the status. `refusal`: why Kubernetes has not created the Pod. None without a schedule that asks: an old failure would stay for ever. */
+/**
+ * The next status of the restore test, in `status.backup.trial`.
+ * `refusal`: why Kubernetes has not created the Pod. None without a schedule that asks: an old failure would stay for ever.
+ */
 export function nextTrialStatus(o: ObservedHistory, refusal: string | undefined): TrialStatus | undefined {
   if (o.schedules?.length === 0) return undefined;
   const last = lastReportedBackup(o).trial;

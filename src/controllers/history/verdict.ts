@@ -28,7 +28,10 @@ import {
 /** Kubernetes' error messages, by the kind of step that it has refused. */
 export type StepRefusals = Readonly<Partial<Record<'CreateRecorder' | 'CreateBase' | 'CreateTrial', string>>>;
 
-/** How far the store lags behind the cluster. Undefined: no recorder has said. A line is some seconds old when it is read, and that is no lag. */
+/**
+ * How far the continuous backup in the store lags behind the cluster.
+ * Undefined: no recorder has said. A line is some seconds old when it is read, and that is no lag.
+ */
 export function historyLagMs(o: ObservedHistory): number | undefined {
   const { now, report, cluster } = o;
   // With a clock that is ahead, the store can lag that much unnoticed.
@@ -150,7 +153,7 @@ function whyNoPod(o: ObservedHistory, { CreateRecorder: refusal }: StepRefusals)
   );
 }
 
-/** `Pod NAME`, for a message. */
+/** Formats a Pod as `Pod NAME`, for a message. */
 const nameOf = ({ metadata }: Pod): string => `Pod ${metadata?.name ?? ''}`;
 
 /** The cause for a recorder that does not run because it lacks memory. */

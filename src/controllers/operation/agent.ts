@@ -27,6 +27,7 @@ export function operationPodMetadata({ metadata }: EtcdOperation, pod: string, a
 
 /** The terminated state of an operation's agent container. Undefined until it has ended. */
 export const agentTerminationOf = (pod: Pod) => currentContainer(pod, steps)?.state?.terminated;
+/** The result that an EtcdOperation's agent has reported in its termination message. Undefined without one. */
 export const operationAgentAnswerOf = (pod: Pod): AgentAnswer | undefined =>
   parseAgentAnswer(agentTerminationOf(pod)?.message);
 

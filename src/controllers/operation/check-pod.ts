@@ -53,7 +53,7 @@ export function checkPods(operation: EtcdOperation, cluster: EtcdCluster, progra
     : variants;
 }
 
-/** If possible, the agent takes no CPU from a member. */
+/** The preferred anti-affinity that keeps a performance test's Pod off the members' nodes, so that it takes no CPU from them. */
 function memberAntiAffinity({ metadata }: EtcdCluster): Raw<V1Affinity> {
   const labelSelector = { matchLabels: { [labels.name]: 'etcd', [labels.cluster]: metadata?.name ?? '' } };
   const podAffinityTerm = { topologyKey: 'kubernetes.io/hostname', labelSelector };

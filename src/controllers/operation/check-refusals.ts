@@ -22,10 +22,13 @@ export function whyNoCheck(o: ObservedOperation, cluster: EtcdCluster): Obstacle
     : obstacle;
 }
 
-/** How long a test waits for the cluster, for the start of the agent, and for reading the writes back. A fault must not come as a surprise hours later. */
+/**
+ * How long a performance test waits for the cluster, for the start of the agent, and for reading the writes back.
+ * A fault must not come as a surprise hours later.
+ */
 export const checkTimeoutMs = 600_000;
 
-/** Whether the test has waited past its timeout. The wait for an earlier test does not count: that ends by itself. */
+/** Whether a performance test has waited past its timeout. The wait for an earlier test does not count: that ends by itself. */
 const hasWaitedTooLong = ({ now, operation: { metadata } }: ObservedOperation, obstacle: Obstacle): boolean =>
   obstacle?.kind === 'waiting' &&
   obstacle.reason !== 'WaitingForCheck' &&
@@ -89,7 +92,7 @@ function whyNotComplete({ status }: EtcdCluster): Obstacle {
   return isNew ? waitingProgress('NotBootstrapped', 'the cluster does not have all its voters yet') : undefined;
 }
 
-/** What a write of 1 KiB needs in the database. */
+/** The database space that one write of 1 KiB in a performance test needs. */
 const bytesPerWrite = 1.36 * 1024;
 
 /** Refuses a performance test whose writes could fill the database beyond 80 % of its quota. */

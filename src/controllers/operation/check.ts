@@ -50,7 +50,7 @@ function progressBeforeNote(o: ObservedOperation, cluster: EtcdCluster): Operati
     : startingProgress;
 }
 
-/** The result of the test. Undefined while the agent has yet to answer. */
+/** The result of a performance test. Undefined while the agent has yet to answer. */
 function resultOf(o: ObservedOperation, { faults = [], ending }: Partial<CheckNote> = {}): CheckStatus | undefined {
   const { agents: [pod] = [] } = o;
   const why = whyNoAnswer(o, pod);

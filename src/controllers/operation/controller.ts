@@ -20,6 +20,7 @@ import { planOperation, type OperationPlan } from './plan.ts';
 import type { OperationProgress } from './progress.ts';
 import { reportOperation } from './report.ts';
 
+/** The definition of the EtcdOperation controller: how it observes, plans, reports and acts. */
 export const operationController: ControllerDefinition<
   'operation',
   ObservedOperation,

@@ -22,7 +22,7 @@ import { buildAgentPod, podVariantsOf, withRoomForSnapshot, type PodVariants } f
 import { earlierClusterIDs } from '../shared/bases.ts';
 import { operationPodMetadata } from './agent.ts';
 
-/** The revision after which keys stay as they are. Undefined while the operation only reads. */
+/** The revision of a RestoreKeys' preview: keys that were written after it stay as they are. Undefined while the operation only reads. */
 const previewRevisionOf = ({ spec: { restoreKeys }, status }: EtcdOperation): number | undefined =>
   restoreKeys?.dryRun === true ? undefined : (restoreKeys?.previewRevision ?? status?.preview?.comparedRevision);
 
@@ -87,7 +87,7 @@ function clusterAccessOf(cluster: EtcdCluster) {
   };
 }
 
-/** Whether the operation reads or writes now. The preview and the writes have an agent each. */
+/** The phase of a RestoreKeys or ListChanges: `read` or `write`. The preview and the writes have an agent each. */
 export const keysPhaseOf = (operation: EtcdOperation): string =>
   previewRevisionOf(operation) === undefined ? 'read' : 'write';
 
@@ -129,6 +129,7 @@ export const isOfCurrentPhase = ({ metadata }: Pod, operation: EtcdOperation): b
 /** Whether the Pod is the agent of a RestoreKeys that writes keys, and not that of its preview. */
 export const isWritingAgent = ({ metadata }: Pod): boolean => metadata?.annotations?.[annotations.podHash] === 'write';
 
+/** The name of the Secret with which a RestoreKeys or ListChanges decrypts the history. */
 export const decryptionSecretOf = ({ spec }: EtcdOperation): string | undefined =>
   (spec.restoreKeys ?? spec.listChanges)?.decryptionSecret;
 

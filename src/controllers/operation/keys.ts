@@ -59,7 +59,7 @@ const endedAt = (pod: Pod): number =>
 /** Whether a RestoreKeys is past its preview, in the phase that writes keys. */
 const isWriting = ({ operation }: ObservedOperation): boolean => keysPhaseOf(operation) === 'write';
 
-/** An agent has possibly written keys, so no message can say that nothing has changed. */
+/** Whether an agent of a RestoreKeys has possibly written keys. Then no message can say that nothing has changed. */
 const hasPossiblyWritten = (o: ObservedOperation): boolean =>
   isWriting(o) && o.operation.status?.startTime !== undefined;
 
@@ -104,8 +104,8 @@ const restoringProgress = inProgress(
 );
 
 /**
- * Whether to give up: no further agent would have another answer. Or nobody has corrected the cause: people leave a failed operation behind, and create
- * another.
+ * Whether a failed RestoreKeys or ListChanges gives up: no further agent would have another answer, or nobody has corrected the cause for 10 minutes.
+ * People leave a failed operation behind, and create another.
  */
 const isFinalFailure = ({ now, operation }: ObservedOperation, reason: string): boolean =>
   ['MomentNotCovered', 'SnapshotUnclear'].includes(reason) ||
@@ -136,12 +136,16 @@ function progressAfterFailure(
   return { kind, reason, message: `${message} The operator tries again.`, ...(isDue ? { ends: [pod] } : {}) };
 }
 
-/** Grows with the time that earlier agents have taken: each one downloads the base snapshot again, and makes etcd send all writes since the preview. */
+/**
+ * The back-off before a failed RestoreKeys or ListChanges agent is replaced.
+ * It grows with the time that earlier agents have taken: each one downloads the base snapshot again, and makes etcd send all writes since the preview.
+ */
 function retryBackOffMs({ operation }: ObservedOperation, pod: Pod): number {
   const earlierMs = parseTimeMs(pod.metadata?.creationTimestamp ?? '') - parseTimeMs(operation.status?.startTime ?? '');
   return Math.min(earlierMs / 4 || 0, maxRetryDelayMs);
 }
 
+/** The longest back-off before a failed RestoreKeys or ListChanges agent is replaced. */
 const maxRetryDelayMs = 300_000;
 
 /** The least delay before a failed RestoreKeys or ListChanges agent is replaced, by the kind of progress. */
@@ -189,7 +193,10 @@ function waitForFormerAgents({ now, operation, formerAgents = [] }: ObservedOper
   return { ...inProgress('ReadingHistory', message), ends };
 }
 
-/** Why no agent can run now. A pause also stops an agent that writes. A preview needs members, and a list needs only the store. */
+/**
+ * Why no agent of a RestoreKeys or ListChanges can run now.
+ * A pause also stops an agent that writes. A preview needs members, and a list needs only the store.
+ */
 function whyNoAgent(o: ObservedOperation, cluster: EtcdCluster, pod?: Pod): OperationProgress | undefined {
   if (o.operation.spec.type === 'ListChanges')
     return cluster.status?.clusterID === undefined
@@ -205,8 +212,8 @@ function whyNoAgent(o: ObservedOperation, cluster: EtcdCluster, pod?: Pod): Oper
 const quorumGraceMs = 300_000;
 
 /**
- * Why the cluster cannot serve an agent. One that exists stays through a short outage, because its successor would begin with the download again. Not while a
- * restore is about to replace the data.
+ * Why the cluster cannot serve a RestoreKeys agent.
+ * An existing agent stays through a short outage, because its successor would begin with the download again. Not while a restore is about to replace the data.
  */
 function whyUnavailableFor({ now }: ObservedOperation, cluster: EtcdCluster, pod?: Pod): OperationProgress | undefined {
   const obstacle = whyClusterUnavailable(cluster);

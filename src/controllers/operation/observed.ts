@@ -29,6 +29,7 @@ export interface ObservedOperation {
   readonly lastLine?: string;
 }
 
+/** The state of a member's Pod as an EtcdOperation sees it: creation time, deletion and readiness. */
 export interface MemberPodState {
   /** Milliseconds since the epoch. */
   readonly createdAt: number;

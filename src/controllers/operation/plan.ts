@@ -48,7 +48,7 @@ export type OperationPlan =
 /** Computes the progress of an operation whose cluster exists. */
 type ProgressFunction = (o: ObservedOperation, cluster: EtcdCluster) => OperationProgress;
 
-/** How each type reports its progress. */
+/** For each type of EtcdOperation, the function that computes its progress. */
 const operationTypes: Readonly<Record<OperationType, ProgressFunction>> = {
   CheckIntegrity: checkIntegrityProgress,
   CheckPerformance: checkProgress,
@@ -66,6 +66,7 @@ const operationTypes: Readonly<Record<OperationType, ProgressFunction>> = {
 /** `operationTypes`, typed for a lookup by any string: a newer CRD can have types that this operator does not know. */
 const progressByType: Readonly<Partial<Record<string, ProgressFunction>>> = operationTypes;
 
+/** Decides what a reconcile does for an EtcdOperation: computes its progress, or keeps or deletes a finished one. */
 export function planOperation(o: ObservedOperation): OperationPlan {
   const { metadata, status } = o.operation;
   if (metadata?.deletionTimestamp !== undefined) return { kind: 'over' };
@@ -90,6 +91,7 @@ function progressOfType(o: ObservedOperation): OperationProgress {
   );
 }
 
+/** The message that refuses an EtcdOperation other than Switch on a standby cluster. */
 const standbyRefusalMessage =
   'the cluster is a standby (spec.standby), and accepts only the type Switch. Create the operation again after the takeover';
 
@@ -146,6 +148,7 @@ function formatComparison({ status }: EtcdCluster, compared: Compared): string {
 
 // Defragment. The rules `defragmentation` and `space` do the work. They note on the PVC of each member when it was defragmented.
 
+/** Computes the progress of an EtcdOperation of type Defragment. */
 function defragmentProgress(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
   const { member } = o.operation.spec;
   const members = (cluster.status?.members ?? []).filter(
@@ -174,6 +177,7 @@ const awaitsAlarmDisarm = ({ operation: { spec } }: ObservedOperation, { status 
 
 // MoveLeader. The rule `leadership` does the work.
 
+/** Computes the progress of an EtcdOperation of type MoveLeader. */
 function moveLeaderProgress(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
   const { member = '' } = o.operation.spec;
   const members = cluster.status?.members ?? [];
@@ -195,10 +199,12 @@ function isTooLate({ now, operation: { metadata, status } }: ObservedOperation, 
   return now - parseTimeMs(since ?? '') >= moveLeaderTimeoutMs;
 }
 
+/** How long an EtcdOperation of type MoveLeader may take before it times out. */
 const moveLeaderTimeoutMs = 60_000;
 
 // ReplaceMember. The rules `scale` and `departures` do the work. Complete when the member has left, and the cluster has all its voters.
 
+/** Computes the progress of an EtcdOperation of type ReplaceMember. */
 function replaceMemberProgress(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
   const { spec } = o.operation;
   const { member = '' } = spec;
@@ -230,6 +236,7 @@ function whyNoReplacement(o: ObservedOperation, cluster: EtcdCluster, member: st
 
 // Restart. The rule `rollout` replaces the Pods. Complete when the Pod of each voter is younger than the operation, and ready.
 
+/** Computes the progress of an EtcdOperation of type Restart: a rolling restart of all voters. */
 function restartProgress(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
   const name = `EtcdCluster ${cluster.metadata?.name ?? ''}`;
   if (cluster.metadata?.deletionTimestamp !== undefined)
@@ -265,6 +272,7 @@ function countPods({ operation, pods }: ObservedOperation, members: Members) {
 
 // Restore. The rule `restore-in-place` does the work. The operation names the etcd cluster that it replaces, so it never does this twice.
 
+/** Computes the progress of an EtcdOperation of type Restore, which replaces the cluster's data in place. */
 function restoreProgress(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
   const done = ownRecovery(o, cluster);
   if (done === undefined)
@@ -315,7 +323,10 @@ function restorePreparationProgress(o: ObservedOperation, { spec, status }: Etcd
   };
 }
 
-/** Whether a person must act. Not yet for a missing EtcdSnapshot, which can be created a moment after the operation. */
+/**
+ * Whether a Restore operation that waits for this reason needs a person to act.
+ * Not yet for a missing EtcdSnapshot, which can be created a moment after the operation.
+ */
 const needsPerson = ({ operation: { metadata }, now }: ObservedOperation, reason: string): boolean =>
   natureOf(reason) === 'person' && !(reason === 'SnapshotNotFound' && isJustCreated(metadata?.creationTimestamp, now));
 

@@ -23,7 +23,7 @@ export interface OperationProgress {
   readonly ends?: readonly Pod[];
 }
 
-/** Adds what the cluster does or waits for now. */
+/** Builds the progress of a running EtcdOperation, with what its cluster does or waits for now (`status.plan`) in the message. */
 export function progressWithClusterPlan({ status }: EtcdCluster, reason: string, progress: string): OperationProgress {
   const plan = status?.plan;
   if (plan === undefined || plan.kind === 'Settled') return inProgress(reason, progress);
@@ -39,7 +39,10 @@ export const waitingProgress = (reason: string, why: string): OperationProgress 
   message: `The operation begins as soon as it can: ${why}.`,
 });
 
-/** Ends the operation for good. Only where no wait helps, or where the operation would act in an outage that nobody has asked about. */
+/**
+ * The progress that ends an EtcdOperation for good, with nothing changed.
+ * Only where no wait helps, or where the operation would act in an outage that nobody has asked about.
+ */
 export const refusedProgress = (reason: string, why: string): OperationProgress => ({
   kind: 'refused',
   reason,

@@ -32,7 +32,7 @@ const alreadyReplaced = ({ operation }: ObservedOperation, { clusterID, operatio
     ? `a deleted operation with the same name has already replaced the etcd cluster ${clusterID}. status.bootstrap of the cluster says which data it has now`
     : `another operation has already replaced the etcd cluster ${clusterID}`;
 
-/** The note that this very operation has replaced the data. Undefined before that. */
+/** The entry in `status.recoveries` which says that this very operation has replaced the cluster's data. Undefined before that. */
 export const ownRecovery = ({ operation }: ObservedOperation, { status }: EtcdCluster): RecoveryStatus | undefined =>
   status?.recoveries?.find(
     (each) => each.clusterID === operation.spec.clusterID && isOwnRecovery(each, operationIdentityOf(operation)),
@@ -57,7 +57,7 @@ export function whyRestricted({ operation }: ObservedOperation, cluster: EtcdClu
 /** The message for an operation whose EtcdCluster was deleted and created again meanwhile. */
 const recreatedMessage = 'The EtcdCluster was deleted and created again before this operation was complete.';
 
-/** The result of a task that has given the cluster other data. Undefined until the cluster has it. */
+/** The result of a Restore or RecoverQuorum operation that has given the cluster other data. Undefined until the cluster has it. */
 export function progressAfterDataReplaced(
   { status }: EtcdCluster,
   data: string,

@@ -7,6 +7,7 @@ import { parseTimeMs } from '../../values/time.ts';
 import type { ObservedOperation } from './observed.ts';
 import { inProgress, progressWithClusterPlan, type OperationProgress } from './progress.ts';
 
+/** Computes the progress of an EtcdOperation of type RotateCertificates. */
 export function rotateCertificatesProgress(
   { operation, trustingSince }: ObservedOperation,
   cluster: EtcdCluster,
@@ -32,7 +33,7 @@ function openRotationProgress(cluster: EtcdCluster): OperationProgress {
   return cluster.status?.rollout === undefined ? own : { ...withPlan, reason: own.reason };
 }
 
-/** What applications must do now, as the status of the cluster says. */
+/** The progress of a RotateCertificates, with what applications must do now according to the status of the cluster. */
 function noticeProgress({ status }: EtcdCluster): OperationProgress {
   const notice = status?.plan?.also?.find(({ reason }) => isRotationReason(reason));
   return notice === undefined

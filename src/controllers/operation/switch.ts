@@ -17,6 +17,7 @@ export function switchProgress(o: ObservedOperation, cluster: EtcdCluster): Oper
   return whyOtherCluster(o, cluster) ?? permanentRefusal(cluster, asking) ?? progressBeforeBegin(o, cluster);
 }
 
+/** The progress of a Switch operation whose cutover to the standby has begun: in progress, or succeeded. */
 function cutoverProgress(cluster: EtcdCluster, note: SwitchStatus): OperationProgress {
   if (note.takeoverTime === undefined) return progressWithClusterPlan(cluster, 'Switching', 'The switch has begun.');
   const done = `This cluster has taken over at revision ${String(note.revision)}.`;
@@ -24,6 +25,7 @@ function cutoverProgress(cluster: EtcdCluster, note: SwitchStatus): OperationPro
   return { kind: 'succeeded', reason: 'Succeeded', message: `${done} ${lateWritesMessage(note) ?? ''}`.trimEnd() };
 }
 
+/** The progress of a Switch operation whose cutover has failed: being rolled back, and then refused. */
 function rollbackProgress(cluster: EtcdCluster, { completionTime }: SwitchStatus, cause: string): OperationProgress {
   if (completionTime === undefined) return progressWithClusterPlan(cluster, 'TakingBack', cause);
   const message = `The switch has failed, and the operator has taken it back. ${cause} To try again, create another operation.`;

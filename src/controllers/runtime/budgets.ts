@@ -13,6 +13,7 @@ export interface NamespaceBudgets {
   readonly sizes: WatchedSizes;
 }
 
+/** Creates the per-namespace memory accounting that all controllers share, with these limits. */
 export const createNamespaceBudgets = (limits: NamespaceLimits = unlimited): NamespaceBudgets => ({
   limits,
   caches: new CacheBudget(limits.cacheBytes),

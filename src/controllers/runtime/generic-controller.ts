@@ -26,7 +26,7 @@ type Subject = LoopOptions['subject'];
 /** A Kubernetes object whose status can have conditions. */
 type WithConditions = KubeObject & { readonly status?: { readonly conditions?: readonly Condition[] } | undefined };
 
-/** What a controller reads from. */
+/** What every controller reads from in a reconcile: the Kubernetes client and the clock. */
 export interface ReconcileSources {
   readonly kube: Kube;
   /** Milliseconds since the epoch. */
@@ -185,7 +185,7 @@ async function writeReport<K extends Subject, O extends Record<K, WithConditions
   return { ...o, [subject]: written };
 }
 
-/** The CRDs of earlier releases lack these fields. */
+/** The status without the fields that the CRDs of earlier releases lack: `progress` and `earlierClusterID`. */
 function withoutNewerFields<S>(status: S): S {
   const { progress: _, earlierClusterID: __, ...older } = Object(status);
   return older;

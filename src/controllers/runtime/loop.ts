@@ -61,7 +61,7 @@ export interface ControllerLoop extends Controller {
   readonly size: () => number;
 }
 
-/** Without progress for this long, a reconcile is stuck. Twice the longest fixed deadline of one call. */
+/** How long a reconcile may make no progress before it counts as stuck. Twice the longest fixed deadline of one call. */
 const stuckAfterMs = 120_000;
 
 /** By key: the request counts of each running reconcile. */
@@ -116,6 +116,7 @@ async function whereToReconcile(
   }
 }
 
+/** The priority in the work queue for controllers that set none: `usual`. */
 const defaultPriority = (): Priority => 'usual';
 
 /** Creates a controller's work queue, which runs a reconcile only where this replica is in charge of the namespace. */

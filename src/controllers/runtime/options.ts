@@ -7,7 +7,7 @@ import type { Logger } from '../../process/log.ts';
 import type { OperatorMetrics } from '../../process/metrics.ts';
 import type { NamespaceBudgets } from './budgets.ts';
 
-/** What every controller works with. */
+/** The clients and settings that every controller of the operator is started with. */
 export interface ControllerOptions {
   /** For reads and watches. With a `pressure`, fewer reconciles run while the API server is slow. */
   readonly kube: Kube & { readonly pressure?: Backpressure };

@@ -48,8 +48,8 @@ function basesSinceOldest(bases: readonly EtcdSnapshot[], { from, oldestBase }: 
 }
 
 /**
- * The oldest one, and the fewest others that leave a base for each day and no replay that is too long. The operator has taken none of its
- * own for these times. Without them, no old write could ever be deleted.
+ * Chooses the base snapshots to keep: the oldest one, and the fewest others that leave a base for each day and no replay that is too long.
+ * The operator has taken none of its own for these times. Without them, no old write could ever be deleted.
  */
 function minimalChain(cluster: EtcdCluster, bases: readonly EtcdSnapshot[]): readonly EtcdSnapshot[] {
   const chain: EtcdSnapshot[] = [];
@@ -71,16 +71,17 @@ function isWithinBaseInterval(cluster: EtcdCluster, from: EtcdSnapshot, to: Etcd
   );
 }
 
+/** The etcd revision of an EtcdSnapshot. Zero if its status has none. */
 const revisionOf = ({ status }: EtcdSnapshot): number => Number(status?.revision ?? 0);
 
-/** Slack for comparing times: the status is up to a minute old, and clocks differ. */
+/** The tolerance for comparing the times of snapshots with the recovery window: the status is up to a minute old, and clocks differ. */
 const marginMs = 300_000;
 
 /** The bases up to where the recovery window should begin. The recorder moves on to the next base by itself, and possibly has done so. */
 const basesAroundWindowStart = (bases: readonly EtcdSnapshot[], { until = '' }: BackupStatus, keepMs: number) =>
   bases.filter((each) => snapshotTakenAt(each) <= parseTimeMs(until) - keepMs + marginMs);
 
-/** The snapshots that possibly end an interruption. */
+/** The base snapshots from which the recovery window possibly continues after a gap in the history. */
 const basesAfterInterruptions = (bases: readonly EtcdSnapshot[], { interruptions = [] }: BackupStatus) =>
   interruptions.flatMap(({ from, until }) => {
     const since = bases.filter((each) => snapshotTakenAt(each) >= parseTimeMs(from) - marginMs);

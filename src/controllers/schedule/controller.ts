@@ -24,6 +24,7 @@ import { reportSchedule } from './report.ts';
 import { IdleSchedules } from './idle.ts';
 import { buildScheduledSnapshot } from './snapshot-of.ts';
 
+/** The definition of the EtcdSnapshotSchedule controller: how it observes, plans, reports and acts. */
 export const scheduleController: ControllerDefinition<'schedule', ObservedSchedule, SchedulePlan> = {
   subject: 'schedule',
   kind: etcdSnapshotSchedules,
@@ -94,6 +95,7 @@ async function actOnSchedule(
   await executeScheduleStep(kube, schedule, step);
 }
 
+/** Executes one write for an EtcdSnapshotSchedule: creates, corrects or deletes an EtcdSnapshot. */
 async function executeScheduleStep(kube: Kube, schedule: EtcdSnapshotSchedule, step: ScheduleStep): Promise<void> {
   if (step.kind === 'create') return createOnce(kube, buildScheduledSnapshot(schedule, step.due));
   const { namespace = '', name = '', uid = '', resourceVersion = '' } = step.snapshot.metadata ?? {};

@@ -9,7 +9,7 @@ import { objectKeyOf } from '../runtime/loop.ts';
 import type { ObservedSchedule } from './observed.ts';
 import type { SchedulePlan } from './plan.ts';
 
-/** Milliseconds since the epoch. */
+/** The period in which an EtcdSnapshotSchedule needs no reconcile, in milliseconds since the epoch. */
 interface IdlePeriod {
   readonly from: number;
   readonly until: number;

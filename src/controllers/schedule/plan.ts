@@ -40,6 +40,7 @@ export interface SchedulePlan {
   readonly refusal?: KubeError;
 }
 
+/** Decides what a reconcile does for an EtcdSnapshotSchedule: its state, its next run, and at most one write. */
 export function planSchedule(o: ObservedSchedule): SchedulePlan {
   const { spec } = o.schedule;
   if (o.isNamespaceEnding === true) return { state: 'ready', ...withStandardMessage('NamespaceDeleting') };
@@ -78,7 +79,7 @@ function whyNoData(
   return isStandbyBeforeTakeover(cluster) ? { reason: 'Following', message } : undefined;
 }
 
-/** What admission has let through but is invalid: a day that never comes, and time zones that this operator does not know. */
+/** Why a schedule's spec is invalid although admission has let it through: a day that never comes, or a time zone that this operator does not know. */
 function specProblemOf({ schedule: { spec } }: ObservedSchedule): string | undefined {
   if (!isValidSchedule(spec.schedule)) return messages.scheduleForm;
   return isKnownTimeZone(spec.timeZone) ? undefined : messages.scheduleTimeZone;
@@ -107,8 +108,8 @@ function nextStep(o: ObservedSchedule, due: number | undefined): ScheduleStep | 
 }
 
 /**
- * Whether a recent deletion still runs. A Pod deletes the data of each snapshot, so there is one at a time. If a store refuses that, the others do not wait for
- * long.
+ * Whether a recent deletion of one of the schedule's snapshots still runs.
+ * A Pod deletes the data of each snapshot, so there is one at a time. If a store refuses that, the others do not wait for long.
  */
 const isDeleting = ({ now, deletingSince }: ObservedSchedule): boolean =>
   deletingSince !== undefined && now - deletingSince < deletionWaitMs;
@@ -140,7 +141,10 @@ function immediateRun(o: ObservedSchedule): number | undefined {
   return isNew ? restoredAt : undefined;
 }
 
-/** The first minute from `due` on whose name is free. A deleted schedule with the same name can have used it, for a snapshot with another spec. */
+/**
+ * The first minute from `due` on whose name for a scheduled snapshot is free.
+ * A deleted schedule with the same name can have used it, for a snapshot with another spec.
+ */
 function firstFreeRun(o: ObservedSchedule, due: number): number {
   const isOlder = ({ metadata }: EtcdSnapshot): boolean =>
     isCreatedAfter(createdAt(o), parseTimeMs(metadata?.creationTimestamp ?? ''));
@@ -154,7 +158,7 @@ const minuteMs = 60_000;
 const createdAt = ({ schedule: { metadata } }: ObservedSchedule): number =>
   parseTimeMs(metadata?.creationTimestamp ?? '');
 
-/** The time of the last run, unless it is in the future: a clock that was wrong for a while must not stop the schedule until that time comes. */
+/** The time of a schedule's last run, unless it is in the future: a clock that was wrong for a while must not stop the schedule until that time comes. */
 function lastRun({ now, schedule: { status } }: ObservedSchedule): number | undefined {
   const last = parseTimeMs(status?.lastScheduleTime ?? '');
   return last <= now ? last : undefined;

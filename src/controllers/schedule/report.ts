@@ -27,6 +27,7 @@ export function reportSchedule(o: ObservedSchedule, plan: SchedulePlan): EtcdSna
   });
 }
 
+/** `status.lastScheduleTime` of a schedule: when the run was due that this plan creates, or else the earlier value. */
 const lastScheduleTime = ({ schedule }: ObservedSchedule, { step, refusal }: SchedulePlan): string | undefined =>
   step?.kind === 'create' && refusal === undefined ? rfc3339(step.due) : schedule.status?.lastScheduleTime;
 

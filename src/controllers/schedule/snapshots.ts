@@ -29,7 +29,7 @@ const newestFirst = (snapshots: readonly EtcdSnapshot[]): readonly EtcdSnapshot[
 const countedRuns = (o: ObservedSchedule): readonly EtcdSnapshot[] =>
   o.snapshots.filter((snapshot) => isComplete(snapshot) || !needsRediscovery(snapshot, o));
 
-/** Snapshots that are not over, the newest first. */
+/** The unfinished EtcdSnapshots of a schedule, the newest first. */
 export const activeSnapshots = (o: ObservedSchedule): readonly EtcdSnapshot[] =>
   newestFirst(countedRuns(o).filter((snapshot) => !isComplete(snapshot) && !isFailed(snapshot)));
 
@@ -37,7 +37,7 @@ export const activeSnapshots = (o: ObservedSchedule): readonly EtcdSnapshot[] =>
 const conditionOf = ({ status }: EtcdSnapshot, wanted: string) =>
   status?.conditions?.find(({ type }) => type === wanted);
 
-/** An attempt has failed, or a person must act. */
+/** Whether an attempt of the EtcdSnapshot has failed, or it is stalled until a person acts. */
 const isFailing = (snapshot: EtcdSnapshot): boolean =>
   snapshot.status?.lastFailure !== undefined || conditionOf(snapshot, 'Stalled')?.status === 'True';
 
@@ -60,11 +60,14 @@ export function findOutdatedSnapshot(o: ObservedSchedule): EtcdSnapshot | undefi
   return activeSnapshots(o).find((snapshot) => !deepEqual(snapshot.spec, spec));
 }
 
-/** The newest snapshot that is over. */
+/** The newest EtcdSnapshot of a schedule that has succeeded or failed. */
 export const lastFinishedSnapshot = (o: ObservedSchedule): EtcdSnapshot | undefined =>
   newestFirst(countedRuns(o).filter((snapshot) => isComplete(snapshot) || isFailed(snapshot)))[0];
 
-/** Whether a history took it as a base. It takes one each day, and deletes it soon. Counting those would hide a schedule that fails. */
+/**
+ * Whether a history (continuous backup) took the EtcdSnapshot as its base.
+ * A history takes one each day, and deletes it soon. Counting those would hide a schedule that fails.
+ */
 const isHistoryBase = ({ metadata }: EtcdSnapshot): boolean => metadata?.labels?.[labels.baseOf] !== undefined;
 
 /** The newest good snapshot of this very cluster, and the newest verified one. A deleted cluster with the same name had other data. */

@@ -24,7 +24,7 @@ export function isBase(cluster: EtcdCluster, { status }: EtcdSnapshot): boolean 
   );
 }
 
-/** A base that the status can offer: the store has its data, and the keys of the history open it. */
+/** Whether the EtcdSnapshot is a base of the history that the status can offer: the store has its data, and the keys of the history open it. */
 export const isUsableBaseSnapshot = (cluster: EtcdCluster, snapshot: EtcdSnapshot): boolean =>
   isBase(cluster, snapshot) && !isDataMissing(snapshot) && hasKeysOfHistory(cluster, snapshot);
 
@@ -58,7 +58,7 @@ export const baseIntervalMs = 24 * 3_600_000;
 export const databaseGigabytes = ({ status }: EtcdCluster): number =>
   Math.max(0, ...(status?.members ?? []).map(({ dbSize = '' }) => wholeQuantity(dbSize) ?? 0)) / 1e9;
 
-/** The writes after a base. */
+/** The amount of recorded writes that a point-in-time recovery replays after a base snapshot: transactions, bytes and time span. */
 interface Replay {
   readonly transactions: number;
   /** Compressed. */
@@ -67,11 +67,14 @@ interface Replay {
   readonly spanMs: number;
 }
 
-/** The lowest measured speeds of a replay. Each encrypted segment needs a key exchange. */
+/** The lowest measured speed at which recorded writes are replayed, in transactions per millisecond. */
 const transactionsPerMs = 6.4;
+/** The lowest measured speed at which recorded writes are replayed, in compressed bytes per millisecond. */
 const bytesPerMs = 10_000;
+/** The extra time that a replay needs for each encrypted segment of the history, because of its key exchange. */
 const encryptedSegmentMs = 4;
 
+/** The longest replay of recorded writes, for each GB of the database, before another base snapshot is justified. */
 const maxReplayMsPerGigabyte = 300_000;
 
 /**

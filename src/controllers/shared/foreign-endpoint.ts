@@ -6,7 +6,7 @@ import type { Condition } from '../../crd/schema/status.ts';
 import type { EventContent } from '../../kube/events.ts';
 import { restrictionsOf } from '../../crd/helpers/destination-policy.ts';
 
-/** Type and reason of the condition. The condition exists only while it is True. */
+/** The type and reason of the condition that warns of an unknown store endpoint. The condition exists only while it is True. */
 export const foreignEndpointReason = 'ForeignEndpoint';
 
 /** The ForeignEndpoint condition, or an empty record if there is no cause. `destinations`: those that the author of the object has chosen. */
@@ -22,7 +22,7 @@ export function foreignEndpointWarning(
   return { [foreignEndpointReason]: { status: 'True', reason: foreignEndpointReason, message } };
 }
 
-/** The warning for schedules and operations. They start no agent without their cluster, and none for an endpoint that it restricts. */
+/** The ForeignEndpoint condition for schedules and operations. They start no agent without their cluster, and none for an endpoint that it restricts. */
 export const foreignEndpointWarningIfUnrestricted = (
   destination: Destination | undefined,
   cluster: EtcdCluster | undefined,
@@ -32,7 +32,7 @@ export const foreignEndpointWarningIfUnrestricted = (
 /** The custom endpoint of a destination. GCS has no field for one, and a volume needs no credentials. */
 const endpointOf = ({ s3, azure }: Destination): string | undefined => s3?.endpoint ?? azure?.serviceURL;
 
-/** The parsed endpoint. The libraries of the stores use the same parser. */
+/** The custom endpoint of a backup destination as a URL. The libraries of the stores use the same parser. */
 const urlOf = (destination: Destination): URL | undefined => URL.parse(endpointOf(destination) ?? '') ?? undefined;
 
 /** Whether a destination's custom endpoint is neither the cluster's own backup endpoint nor an official HTTPS host of S3 or Azure. */
@@ -60,7 +60,7 @@ type Reported = { readonly conditions?: readonly Condition[] | undefined } | und
 export const findForeignEndpointCondition = (status: Reported): Condition | undefined =>
   status?.conditions?.find(({ type }) => type === foreignEndpointReason);
 
-/** One Event when the warning appears, and one for each other endpoint. */
+/** The Warning Event about an unknown store endpoint: one when the condition ForeignEndpoint appears, and one for each other endpoint. */
 export function foreignEndpointEvent(before: Reported, after: Reported): EventContent | undefined {
   const warning = findForeignEndpointCondition(after);
   if (warning === undefined || warning.message === findForeignEndpointCondition(before)?.message) return undefined;

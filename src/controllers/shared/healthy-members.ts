@@ -55,6 +55,7 @@ function toHealthyMember(
   };
 }
 
+/** Whether the member's Pod has client TLS turned on, by its annotation. */
 const acceptsOnlyTLS = ({ metadata }: Pod): boolean =>
   (metadata?.annotations?.[annotations.clientTLS] ?? 'Off') !== 'Off';
 
@@ -64,7 +65,7 @@ const etcdImageOf = ({ spec }: Pod): string => spec?.containers.find(({ name }) 
 const clientServiceName = ({ metadata }: Pod): string =>
   `${metadata?.labels?.[labels.cluster] ?? ''}-client.${metadata?.namespace ?? ''}.svc`;
 
-/** The DNS name, as Kubernetes makes it. */
+/** The DNS name of a Pod under its headless Service: `hostname.subdomain.namespace.svc`. */
 function podDnsName({ metadata, spec }: Pod): string {
   const { hostname = '', subdomain = '' } = spec ?? {};
   return `${hostname}.${subdomain}.${metadata?.namespace ?? ''}.svc`;

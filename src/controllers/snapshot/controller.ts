@@ -19,6 +19,7 @@ import type { SnapshotPlan } from './progress.ts';
 import { reportSnapshot } from './report.ts';
 import { planAfterRefusedPod } from './rules/attempt.ts';
 
+/** The definition of the EtcdSnapshot controller: how it observes, plans, reports and acts. */
 export const snapshotController: ControllerDefinition<'snapshot', ObservedSnapshot, SnapshotPlan, SnapshotSources> = {
   subject: 'snapshot',
   kind: etcdSnapshots,

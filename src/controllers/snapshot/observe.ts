@@ -100,7 +100,7 @@ async function observeForWork(
   });
 }
 
-/** With this many agents in a namespace, no further Pod starts to find or delete data. */
+/** The number of snapshot agent Pods in a namespace from which no further one starts to find or delete data. */
 const maxAgentsPerNamespace = 8;
 
 /** Whether an agent that finds or deletes snapshot data must wait for the namespace's concurrency limit. */
@@ -127,7 +127,10 @@ async function readSettings(kube: Kube, snapshot: EtcdSnapshot): Promise<WithSet
   return withoutUndefined<WithSettings>({ cluster, keptSettings, restrictions });
 }
 
-/** The settings, for a finished snapshot: a deletion needs the kept settings, and a deletion or a restore uses an edited destination. */
+/**
+ * Reads the agent settings for a finished snapshot, only if they are still needed: a deletion needs the kept settings, and a deletion or a restore uses an
+ * edited destination.
+ */
 const settingsIfStillNeeded = async (kube: Kube, snapshot: EtcdSnapshot): Promise<WithSettings> =>
   keepsSettingsWhenFinished(snapshot) || hasUnobservedEdit(snapshot) ? readSettings(kube, snapshot) : {};
 

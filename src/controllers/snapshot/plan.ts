@@ -18,6 +18,7 @@ import {
 import { withKeptSettings } from './rules/settings.ts';
 import { planTakeSnapshot } from './rules/taking.ts';
 
+/** Decides what a reconcile does for an EtcdSnapshot: its progress, its writes, and when to reconcile again. */
 export function planSnapshot(o: ObservedSnapshot): SnapshotPlan {
   if (o.isNamespaceEnding === true) return waitingPlan('NamespaceDeleting', reasons.NamespaceDeleting.meaning);
   return withOriginNote(
@@ -48,7 +49,10 @@ function planCleanup({ snapshot, agents }: ObservedSnapshot): SnapshotPlan {
   return data === undefined ? { steps } : { steps, data };
 }
 
-/** Adds the step that copies the status into the origin annotation. But one that came back is the only trace of the data, until that is found. */
+/**
+ * Adds the step that copies an EtcdSnapshot's status into its origin annotation.
+ * An annotation that came back from a backup stays until the data is found: it is the only trace of that data.
+ */
 function withOriginNote({ snapshot, isSought }: ObservedSnapshot, plan: SnapshotPlan): SnapshotPlan {
   const { stored, incomplete } = plan.progress ?? {};
   const isKept =

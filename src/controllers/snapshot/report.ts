@@ -99,7 +99,7 @@ function withLastError(snapshot: EtcdSnapshot, progress: SnapshotProgress, now: 
   return isOfThisWork ? `${message} Attempt ${String(last.attempt)} failed: ${last.message}` : message;
 }
 
-/** Keeps the result Failed during a deletion: only an edit begins a failed snapshot again. */
+/** The status fields that keep an EtcdSnapshot's result Failed during its deletion: only an edit begins a failed snapshot again. */
 function earlierFailureFields(snapshot: EtcdSnapshot): StatusFields {
   const { result, completionTime } = snapshot.status ?? {};
   return result === 'Failed' && isSnapshotBeingDeleted(snapshot) ? { result, completionTime } : {};

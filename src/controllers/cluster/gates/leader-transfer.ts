@@ -8,8 +8,8 @@ import { stayingVoters } from './leaving.ts';
 import { act, type Act } from './rule.ts';
 
 /**
- * The members that can become leader, best first: healthy voters that stay and have caught up. Those on uncordoned nodes come first, then those with the
- * smallest lag.
+ * The members that can become leader, best first: healthy voters that are not to be removed and have caught up.
+ * Those on uncordoned nodes come first, then those with the smallest lag.
  */
 export function leaderCandidates(o: Observed, leader: ObservedMember): readonly ObservedMember[] {
   const lag = (m: ObservedMember): number => lagOf(o, m) ?? Infinity;

@@ -33,6 +33,7 @@ export const unschedulableMembers = (o: Observed): readonly ObservedMember[] =>
 const isPodUnplaceable = (o: Observed, m: ObservedMember): boolean =>
   m.pod === undefined ? isPodCreationRefused(o, m) : m.pod.unschedulableSince !== undefined && !m.pod.deleting;
 
+/** Whether Kubernetes has refused to create member Pods, and this member is supposed to have one. */
 const isPodCreationRefused = (o: Observed, m: ObservedMember): boolean =>
   o.refused?.plan === 'CreatingPods' && mayHavePod(o, m);
 

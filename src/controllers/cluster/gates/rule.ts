@@ -108,7 +108,7 @@ export const withLowPriority = (act: Act | undefined): Act | undefined =>
 
 // Needs are the preconditions of rules. A verdict names the unmet ones, and the rules that have them are skipped for this observation.
 
-/** Each need, and the state in which it is met. */
+/** The preconditions that rules can require, each with the description of the state in which it is met. */
 export const needs = {
   names: 'no other object has a name that the cluster needs',
   'valid spec': 'the spec is valid',
@@ -135,5 +135,5 @@ export const needs = {
 /** The name of a precondition of rules. */
 export type Need = keyof typeof needs;
 
-/** The needs that a verdict reports as unmet. `everything`: all later rules are skipped, whatever they need. */
+/** The preconditions of rules that a verdict reports as unmet. `everything`: all later rules are skipped, whatever they need. */
 export type UnmetNeeds = readonly Need[] | 'everything';

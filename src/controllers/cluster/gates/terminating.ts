@@ -8,12 +8,15 @@ import { wait, type Held, type UnmetNeeds } from './rule.ts';
 // Deleted Pods that stay, because their node does not answer. The operator never force-deletes them: two processes could then run as one
 // member.
 
-/** A member, or the Pod that restores a snapshot. */
+/** Anything that can have a Pod on a node: an etcd member, or the restore of a snapshot. */
 interface PodHolder {
   readonly pod?: { readonly node?: string } | undefined;
 }
 
-/** For a verdict: why these Pods stay, and how the user frees them. Nothing where the nodes work, or are deleted: Kubernetes removes the Pods. */
+/**
+ * The status texts on terminating Pods on unresponsive nodes: why they stay, and how the user frees them.
+ * Empty where the nodes work, or are deleted: Kubernetes removes the Pods.
+ */
 export function explainStuckPods(o: Observed, members: readonly PodHolder[]): { next?: string; action?: string } {
   const nodes = [...new Set(members.flatMap(({ pod }) => pod?.node ?? []))].filter((node) =>
     isNodeUnresponsive(o, node),

@@ -50,7 +50,7 @@ export const versionAllowedNow = (o: Observed, m: ObservedMember): string | unde
   return path === undefined || isVersionHeld(o) ? m.latch.version : path.path[0];
 };
 
-/** Whether the version gate or the snapshot gate keeps all members at their version. */
+/** Whether an unmet precondition of a version change, or the snapshot before it, keeps all members at their etcd version. */
 export const isVersionHeld = (o: Observed): boolean => versionGate(o) !== undefined || snapshotGate(o) !== undefined;
 
 /** What the operator must do or wait for before a member changes its version. Undefined: nothing, or no member changes its version. */
@@ -171,6 +171,7 @@ export function cancelDowngrade(
   return reporter && act('CancellingDowngrade', message, [{ kind: 'CancelDowngrade', member: reporter.name }], details);
 }
 
+/** Whether etcd has a downgrade enabled to the minor of this version. */
 const isDowngradeEnabledTo = (o: Observed, to: string): boolean => downgradeTo(o) === minorOrVersion(to);
 
 /** The etcd version that the member reports, or else the one in its latch. */
@@ -194,8 +195,8 @@ const formatStorageVersion = ([m]: readonly ObservedMember[]): string =>
   (m === undefined ? undefined : reachableAnswerOf(m)?.storageVersion) ?? 'an unknown version';
 
 /**
- * Each voter must have written a raft snapshot under the current cluster version. The log after that snapshot has
- * nothing of an earlier minor. `next`: X.Y.
+ * Holds back a version change until each voter has written a raft snapshot under the current cluster version.
+ * The log after that snapshot has nothing of an earlier minor. `next`: X.Y.
  */
 function ensureRaftSnapshots(o: Observed, path: UpgradePath, next: string): RuleVerdict | undefined {
   const isBelow = (m: ObservedMember) => minorOrVersion(m.latch.version ?? '') !== next;
@@ -294,7 +295,7 @@ function wantsVersionSnapshot({ cluster: { spec } }: Observed): boolean {
 const hasVersionChangeBegun = (o: Observed): boolean =>
   downgradeTo(o) !== undefined || new Set(voters(o).flatMap(versionsOf)).size > 1;
 
-/** Whether the snapshot has failed for good, or is older than a day, for example because the rollout was paused after it. */
+/** Whether the EtcdSnapshot before a version change has failed for good, or is older than a day, for example because the rollout was paused after it. */
 const needsNewSnapshot = ({ now }: Observed, { state, completedAt = now }: VersionSnapshot): boolean =>
   state === 'over' || now - completedAt > dayMs;
 
@@ -326,7 +327,7 @@ function waitForSnapshot(o: Observed, { from, path }: UpgradePath, { name, troub
     : wait('WaitingForBackup', message, { next, action });
 }
 
-/** A name for the snapshot that is derived from the change, so that a restarted operator creates the same one. */
+/** The name of the EtcdSnapshot before a version change. It is derived from the change, so that a restarted operator creates the same one. */
 const versionSnapshotName = ({ name, uid }: ClusterName, change: readonly unknown[]): string =>
   `${versionSnapshotPrefix(name)}${hash([uid, ...change]).slice(0, 5)}`;
 

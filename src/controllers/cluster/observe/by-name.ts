@@ -47,7 +47,7 @@ import { NodeCache } from './node-cache.ts';
 import { querySnapshots } from './restore/snapshot-lists.ts';
 import { withUsableLocation } from './restore/snapshot-access.ts';
 
-/** Objects that the cluster depends on, and that do not have its labels. */
+/** Kubernetes objects, such as volumes and nodes, that the cluster depends on, and that do not have its labels. */
 export interface RelatedObjects {
   /** PersistentVolumes by name. Without those that the operator is not allowed to read. */
   readonly volumes: Readonly<Record<string, VolumeLookup>>;
@@ -59,19 +59,19 @@ export interface RelatedObjects {
   readonly schedules?: readonly ScheduleFacts[];
 }
 
-/** By name: what a GET found of PVCs that are not in the list of labelled PVCs. */
+/** The results of GETs by name for member PVCs that are not in the list of labelled PVCs: the PVC, or `gone`. */
 export type FoundClaims = Readonly<Record<string, Claim | 'gone'>>;
 
-/** By name: what a GET found of Pods of members that have no PVC. */
+/** The results of GETs by name for the Pods of members that have no PVC: the Pod, or `gone`. */
 export type FoundPods = Readonly<Record<string, Pod | 'gone'>>;
 
-/** An image Pod, and the containers whose logs are needed. */
+/** A Pod that checks etcd images, and those of its containers whose logs the operator must read. */
 export interface LogsToRead {
   readonly pod: Pod;
   readonly containers: readonly string[];
 }
 
-/** The names of the related objects that an observation needs. */
+/** The names of the volumes, nodes, StorageClasses and other related objects that an observation needs. */
 export interface RelatedToRead {
   readonly volumes: readonly string[];
   readonly nodes: readonly string[];
@@ -176,6 +176,7 @@ export async function readLogs(kube: Kube, all: readonly LogsToRead[]): Promise<
   return Object.fromEntries(await Promise.all(logs));
 }
 
+/** Reads the log of one container. Returns the reason instead if Kubernetes answers with an error. */
 async function readContainerLog(kube: Kube, at: Name, container: string): Promise<LogsOfPod[string]> {
   try {
     return { text: await kube.log(at, container) };
@@ -199,7 +200,7 @@ async function observeDeletionProtection(kube: Kube): Promise<NonNullable<Observ
 const getIfAllowed = <T extends KubeObject>(kube: Kube, kind: Kind<T>, at: Name): Promise<T | 'gone' | undefined> =>
   ifAllowed(orGone(kube.get(kind, at)));
 
-/** Undefined: the operator is not allowed to read this. */
+/** Awaits a Kubernetes read, and resolves to undefined if it is Forbidden. */
 async function ifAllowed<T>(answer: Promise<T>): Promise<T | undefined> {
   try {
     return await answer;

@@ -32,7 +32,7 @@ export async function compareData(
   return { since: last !== undefined && before === now ? last.since : o.now, at: o.now, reasons, hashes: found };
 }
 
-/** The deadline of one hash. Generous: etcd hashes on after a timeout, and the next attempt would block the member again. */
+/** The deadline of one HashKV call. Generous: etcd hashes on after a timeout, and the next attempt would block the member again. */
 const hashDeadlineMs = (o: Observed): number => 60_000 + 2 * readAllowanceMs(o);
 
 /**

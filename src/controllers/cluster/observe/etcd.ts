@@ -73,8 +73,8 @@ async function fetchSilenceCause(etcd: Etcd, asked: MemberTarget, answer: Unreac
 }
 
 /**
- * Adds `hasEmptyLog` to the answers. For first members that run for long and stay silent. Such a member never answers, but its metrics say whether it has
- * any data.
+ * Adds `hasEmptyLog`, from the metrics, to the answers of first members that run for long and stay silent.
+ * Such a member never answers, but its metrics say whether it has any data.
  */
 export async function withEmptyLogs(etcd: Etcd, asked: readonly MemberTarget[], reads: EtcdReads): Promise<EtcdReads> {
   const answers = await Promise.all(
@@ -150,7 +150,7 @@ async function queryLearner(etcd: Etcd, asked: MemberTarget): Promise<MemberRepl
     : queryAsUser(etcd, asked);
 }
 
-/** The answer for a learner that receives the data of the leader. Bytes over IPv6 are not counted. */
+/** The "unreachable" query result for a learner that still receives the leader's data, with the bytes so far. Bytes over IPv6 are not counted. */
 const copyingAnswer = ({ host }: MemberTarget, { receivedBytes }: JoinProgress): MemberAnswer => ({
   reachable: false,
   why: 'it copies the data of the leader',
@@ -196,7 +196,7 @@ async function queryAsUser(etcd: Etcd, asked: MemberTarget, milliseconds?: numbe
  */
 const noQuorumTimeoutMs = 500;
 
-/** This read is linearizable, so an answer proves that the member is connected to a quorum. */
+/** Reads etcd's membership list from one member. The read is linearizable, so an answer proves that the member is connected to a quorum. */
 async function fetchMemberList(
   etcd: Etcd,
   at: Endpoint,
@@ -211,7 +211,7 @@ async function fetchMemberList(
 
 // The membership list on which most voters agree, and the voters that have another list.
 
-/** The list of one voter, from a linearizable read. */
+/** The etcd membership list as one voter has reported it in a linearizable read. */
 export interface VoterMemberList {
   /** Name of the voter. */
   readonly from: string;
@@ -220,7 +220,7 @@ export interface VoterMemberList {
   readonly members: readonly ListedMember[];
 }
 
-/** The list that most voters have; the leader breaks a tie. `why`: for the case that no voter has sent a list. */
+/** The etcd membership list that most voters have; the leader breaks a tie. `why`: for the case that no voter has sent a list. */
 export function majorityMembership(lists: readonly VoterMemberList[], why: string): ObservedMembership {
   const [most] = [...lists].sort(
     (a, b) => countAgreeing(lists, b) - countAgreeing(lists, a) || Number(b.leads) - Number(a.leads),
@@ -240,8 +240,8 @@ const countAgreeing = (lists: readonly VoterMemberList[], list: VoterMemberList)
   lists.filter((other) => isSameMemberList(other, list)).length;
 
 /**
- * The IDs and roles in a list, as a string to compare. Without names and client URLs: members publish them later, and not all voters learn them at the
- * same time.
+ * The IDs and roles in an etcd membership list, as a string to compare.
+ * Without names and client URLs: members publish them later, and not all voters learn them at the same time.
  */
 const fingerprint = ({ members }: VoterMemberList): string =>
   members
@@ -254,6 +254,7 @@ const isSameMemberList = (a: VoterMemberList, b: VoterMemberList): boolean => fi
 const formatMemberList = ({ from, members }: VoterMemberList): string =>
   `${from} lists ${members.length === 0 ? 'no member' : formatList(members.map(formatListedMember).sort())}`;
 
+/** Formats an entry of etcd's membership list for a message: its name or ID, and whether it is a learner. */
 function formatListedMember({ id, name, isLearner }: ListedMember): string {
   const notes = [...(name === '' ? [] : [id]), ...(isLearner ? ['learner'] : [])];
   return `${name === '' ? id : name}${notes.length === 0 ? '' : ` (${notes.join(', ')})`}`;

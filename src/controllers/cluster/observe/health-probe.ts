@@ -8,7 +8,7 @@ import { isWithinFivePercent } from '../assess/space.ts';
 import { answerOfStatus, toListedMember } from '../observed/answer.ts';
 import type { Observed } from '../observed/observed.ts';
 
-/** The input of one health probe. */
+/** The input of the cheap health check of an idle cluster: its last observation, the members to ask, and a counter of probes. */
 export interface HealthProbe {
   /** The last observation, and the members that it has asked. */
   readonly observed: Observed;
@@ -17,7 +17,7 @@ export interface HealthProbe {
   readonly turn: number;
 }
 
-/** Short, because a full observation follows a failure, and gives the member the normal timeout. */
+/** The timeout of the health probe of an idle cluster. Short, because a full observation follows a failure, and gives the member the normal timeout. */
 const probeTimeoutMs = 1_000;
 
 /** Probes the members: true if all answers match the last observation. Resolves to false at the first answer that differs or fails. */

@@ -104,7 +104,7 @@ function withQuota(answer: MemberAnswer | undefined, pod: Pod | undefined): Memb
   return quota === undefined ? answer : { ...answer, quota: Number(quota) };
 }
 
-/** Sets `unlabelled` if a member label is missing or wrong. */
+/** Sets `unlabelled` if a Kubernetes object of a member lacks one of the member's labels, or has a wrong value. */
 const labelFacts = (cluster: ClusterName, name: string, object: KubeObject): { unlabelled?: true } =>
   hasLabels(object, memberLabels(cluster, name)) ? {} : { unlabelled: true };
 
@@ -114,13 +114,19 @@ const claimLabelFacts = (cluster: ClusterName, name: string, claim: Claim): { un
     ? labelFacts(cluster, name, claim)
     : {};
 
-/** The volume that the status names, if the PVC no longer does. Without the permission to read volumes, the volume counts as left. */
+/**
+ * The member's PersistentVolume according to the status, if its PVC no longer names it and it is not gone.
+ * Without the permission to read volumes, it counts as existing.
+ */
 function volumeLeftOf({ cluster, volumes }: KubeReads, { name, claim }: MemberObjects): string | undefined {
   const noted = cluster.status?.members?.find((m) => m.name === name)?.volume;
   return claim?.spec?.volumeName === noted || volumes[noted ?? ''] === 'gone' ? undefined : noted;
 }
 
-/** Reports `awaitsTicket` before the kubelet does, if the image is on the node. The operator can then write the ticket at once. */
+/**
+ * Marks the etcd container as waiting for its ticket (startup ConfigMap) before the kubelet reports that, if the image is on the node.
+ * The operator can then write the ticket at once.
+ */
 function earlyTicketFacts({ pod, ticket }: MemberObjects, { nodes }: KubeReads): Partial<Pick<PodFacts, 'container'>> {
   const image = pod && imageToStart(pod);
   const isThere = image !== undefined && nodes[pod?.spec?.nodeName ?? '']?.images?.includes(image) === true;
@@ -175,13 +181,13 @@ export function joinSuccessor(cluster: ClusterName, reads: KubeReads): ObservedM
 export const findMemberClaim = (reads: LabelledObjects, name: string): Claim | undefined =>
   reads.claims.find(({ metadata }) => metadata?.name === name);
 
-/** A PVC without its labels still belongs to its member. */
+/** The member's PVC as a GET by name has found it. A PVC without its labels still belongs to its member. */
 function claimFoundByName({ found }: KubeReads, name: string): Claim | undefined {
   const claim = found[name];
   return claim === 'gone' ? undefined : claim;
 }
 
-/** A Pod without its labels belongs to the cluster that owns it. */
+/** The member's Pod as a GET by name has found it, if this cluster owns it. A Pod without its labels still belongs to its owner. */
 function podFoundByName(cluster: ClusterName, { foundPods }: KubeReads, name: string): Pod | undefined {
   const pod = foundPods[name];
   return pod === undefined || pod === 'gone' || !isOwned(cluster, pod) ? undefined : pod;
@@ -209,7 +215,7 @@ export const foreignMembers = (
 export const memberNameFromPeerURLs = (cluster: ClusterName, m: ListedMember): string | undefined =>
   m.peerURLs.map((url) => memberOfPeerURL(cluster, url)).find((name) => name !== undefined);
 
-/** Objects of others with names that the cluster needs. */
+/** The foreign Kubernetes objects that have a name which the cluster needs, each with its owner. */
 export function takenNames(
   cluster: ClusterName,
   reads: KubeReads,
@@ -239,7 +245,7 @@ export const isForeign = (cluster: ClusterName, object: KubeObject): boolean =>
 export const isOwned = (cluster: ClusterName, { metadata }: KubeObject): boolean =>
   metadata?.ownerReferences?.some((owner) => owner.uid === cluster.uid) === true;
 
-/** An earlier cluster with this name was deleted with cascade=orphan, and this object waits for a new owner. */
+/** Whether the object is an orphan of an earlier cluster with this name, which was deleted with cascade=orphan. It waits for a new owner. */
 const isLeftByOldCluster = (cluster: ClusterName, object: KubeObject): boolean =>
   hasNoOwner(object) &&
   object.metadata?.labels?.[labels.managedBy] === 'etcd-operator' &&

@@ -102,6 +102,7 @@ export async function observeLabelled(
 const isImagePod = ({ metadata }: Pod): boolean => metadata?.labels?.[labels.imagesFor] !== undefined;
 /** Whether this Pod is the feeder (replication agent) of a standby. */
 const isFeeder = ({ metadata }: Pod): boolean => metadata?.labels?.[labels.feeds] !== undefined;
+/** Whether this Pod restores data to a member's PVC, by its label. */
 const isRestorePod = ({ metadata }: Pod): boolean => metadata?.labels?.[labels.restores] !== undefined;
 
 /** The EtcdCluster with all defaults filled into its spec. */

@@ -106,7 +106,7 @@ export async function observeCluster(
   }
 }
 
-/** All rules see the size that the volumes have grown to as that of the spec. */
+/** The EtcdCluster with the size that its volumes have grown to as the storage size in its spec, so that all rules see that size. */
 function withEffectiveSize({ cluster, claims }: LabelledObjects): EtcdCluster {
   const members = claims
     .filter(hasClusterUID(clusterNameOf(cluster, '')))
@@ -114,13 +114,16 @@ function withEffectiveSize({ cluster, claims }: LabelledObjects): EtcdCluster {
   return { ...cluster, spec: withGrownSize(cluster.spec, grownSizeOf({ cluster, members })) };
 }
 
-/** An unchanged spec stays the same object. So the operator computes nothing about it again, for example hashes. */
+/**
+ * The EtcdCluster with the spec object of the last observation, if the spec is unchanged.
+ * So the operator computes nothing about it again, for example hashes.
+ */
 function withKnownSpec(cluster: EtcdCluster, last: Observed | undefined): EtcdCluster {
   const known = last?.cluster.spec;
   return known !== undefined && deepEqual(known, cluster.spec) ? { ...cluster, spec: known } : cluster;
 }
 
-/** Two rounds of parallel reads. The second reads what the answers of the first make necessary. */
+/** Reads the rest of a cluster's state from Kubernetes and etcd, in two parallel rounds. The second reads what the answers of the first make necessary. */
 async function observeAll(sources: Sources, labelled: LabelledObjects, remembered: ObservationContext) {
   const { kube, etcd, settings, agents, now } = sources;
   const cluster = clusterNameOf(labelled.cluster, settings.clusterDomain);
@@ -258,7 +261,7 @@ function restartOf({ tasks }: LabelledObjects): Pick<Observed, 'restart'> {
   return restart === undefined ? {} : { restart };
 }
 
-/** The open operations other than Restart and Restore. */
+/** The open EtcdOperations other than Restart and Restore, as a field of the observation. */
 function otherTasks({ tasks }: LabelledObjects): Pick<Observed, 'tasks'> {
   const others = tasks.filter(({ spec }) => spec.type !== 'Restart' && spec.type !== 'Restore');
   return others.length === 0 ? {} : { tasks: others };
@@ -276,6 +279,7 @@ function withFailedRestore(m: ObservedMember, last: Observed | undefined): Obser
   return failed === undefined ? m : { ...m, failedRestore: failed };
 }
 
+/** Whether a member's restore Pod has failed, and is not being deleted. */
 const isFailedPod = (pod: ObservedMember['restorePod']): boolean => pod?.state === 'failed' && !pod.deleting;
 
 /** Carries over the cluster IP of a deleted Service. */

@@ -120,8 +120,8 @@ const isShuttingDown = ({ metadata }: Pod, now: number): boolean =>
 const terminationSlackMs = 3_000;
 
 /**
- * Volumes that are possibly lost, the nodes of their Pods, the classes of volumes that can grow, the policy if the spec relies on it, and the
- * schedules if there are any. `isScheduled`: a watch has seen a schedule of the cluster.
+ * Chooses the related objects that an observation reads: volumes that are possibly lost, the nodes of their Pods, the classes of volumes that can grow, the
+ * policy if the spec relies on it, and the schedules if there are any. `isScheduled`: a watch has seen a schedule of the cluster.
  */
 export function relatedToRead(cluster: ClusterName, reads: LabelledObjects, isScheduled = false): RelatedToRead {
   const pods = reads.pods.filter(hasClusterUID(cluster));
@@ -160,7 +160,7 @@ const volumesWithoutClaim = (reads: LabelledObjects): readonly (string | undefin
 const wasScheduled = ({ status }: EtcdCluster): boolean =>
   status?.conditions?.some(({ type }) => type === 'BackedUp') === true;
 
-/** Logs of image Pods that no earlier observation has read. */
+/** The containers of image check Pods whose logs no earlier observation has read. */
 export const logsToRead = (reads: KubeReads, last: Observed | undefined): readonly LogsToRead[] =>
   reads.imagePods.map((pod) => {
     const known = last?.members.find(({ imagePod }) => imagePod?.uid === pod.metadata?.uid)?.imagePod;

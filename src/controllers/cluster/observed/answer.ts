@@ -129,7 +129,7 @@ export const answerOfStatus = (s: EtcdStatus): StatusFields => ({
   ...(s.dbSizeQuota === undefined || s.dbSizeQuota === 0n ? {} : { quota: Number(s.dbSizeQuota) }),
 });
 
-/** What a failed call says about its member. */
+/** Converts the error of a call to an etcd member to an "unreachable" answer with its cause. */
 export const answerOfFailure = (error: unknown): UnreachableAnswer => ({
   reachable: false,
   why: errorMessage(error),

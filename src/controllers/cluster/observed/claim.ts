@@ -96,6 +96,7 @@ function volumeExpansionFacts(claim: Claim): VolumeExpansionFacts | undefined {
   return Object.keys(facts).length === 0 ? undefined : facts;
 }
 
+/** The first condition of a PVC that is True, and whose type matches the predicate. */
 const findTrueCondition = ({ status }: Claim, is: (type: string) => boolean) =>
   status?.conditions?.find((each) => is(each.type) && each.status === 'True');
 /** Whether the storage driver has reported the expansion of the PVC as infeasible. */

@@ -33,6 +33,7 @@ export const containerStatuses = ({ status }: Pod) => [
   ...(status?.containerStatuses ?? []),
 ];
 
+/** The state of a container in a Pod's status: waiting, running or terminated. */
 type ContainerState = NonNullable<NonNullable<NonNullable<Pod['status']>['containerStatuses']>[number]['state']>;
 
 /** Converts the kubelet's state of the etcd container to pending, awaiting its ticket, running or exited, with a message. */
@@ -92,6 +93,7 @@ export const lacksImage = (pod: Pod, container: string): boolean =>
     containerStateByName(pod, container).waiting?.reason ?? '',
   );
 
+/** The image of the named container of a Pod, for a message. */
 const imageOf = (pod: Pod, container: string): string =>
   containersOf(pod).find((c) => c.name === container)?.image ?? 'of the container';
 
@@ -169,6 +171,7 @@ function creationWaitMessage(pod: Pod): string {
 /** Cuts the part about preemption from the scheduler's message. It says nothing new, and the message of a plan has no room for it. */
 const withoutPreemption = (message = ''): string => message.replace(/\.? preemption: .*$/s, '');
 
+/** The name of the Kubernetes scheduler that is responsible for the Pod. */
 const schedulerOf = ({ spec }: Pod): string => spec?.schedulerName ?? 'default-scheduler';
 
 /** The reasons of a waiting container that are part of a normal start. */
@@ -251,6 +254,7 @@ function lastRelevantLine(lines: readonly string[]): string {
   return (usage > 0 ? lines[usage - 1] : lines.at(-1)) ?? '';
 }
 
+/** Parses JSON, and returns the fallback if the text is invalid or no object. */
 function parseJsonObjectOr<T>(text: string, otherwise: T): T {
   try {
     const parsed: T | null = JSON.parse(text);

@@ -3,12 +3,16 @@ import type { EtcdCluster } from '../../../crd/schema/etcdcluster.ts';
 import { formatExactBytes, wholeQuantity } from '../../../values/quantity.ts';
 import type { ObservedMember } from './member.ts';
 
+/** What decides the size that a cluster's volumes have automatically grown to: the EtcdCluster, and the members' PVCs and latches. */
 interface GrowthInputs {
   readonly cluster: EtcdCluster;
   readonly members: readonly Pick<ObservedMember, 'latch' | 'claim'>[];
 }
 
-/** Undefined if nothing has grown. A lower `maxSize` takes back only the growth that no volume has got. Without a bound PVC, the status remembers. */
+/**
+ * The size that the members' volumes have automatically grown to.
+ * Undefined if nothing has grown. A lower `maxSize` takes back only the growth that no volume has got. Without a bound PVC, the status remembers.
+ */
 export function grownSizeOf({ cluster: { spec, status }, members }: GrowthInputs): string | undefined {
   const limit = bytesOf(spec.storage.maxSize);
   const { grownSize, clusterID, recoveries = [] } = { ...status };
@@ -22,5 +26,5 @@ export function grownSizeOf({ cluster: { spec, status }, members }: GrowthInputs
   return bytes > 0 ? formatExactBytes(bytes) : undefined;
 }
 
-/** Zero for a quantity that is absent or invalid. */
+/** Parses a Kubernetes quantity to bytes. Zero if it is absent or invalid. */
 export const bytesOf = (quantity = ''): number => wholeQuantity(quantity) ?? 0;

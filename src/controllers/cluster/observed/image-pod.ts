@@ -34,8 +34,8 @@ export function imagePodFacts(pod: Pod, beside: Pod | undefined, logs: ImagePodL
 }
 
 /**
- * The hash that the Pod was made from. Empty for a Pod of operator 0.1.0 with the container `check-v2`, which can block the others for ever: so it is
- * replaced.
+ * The hash of the settings that an image check Pod was made from.
+ * Empty for a Pod of operator 0.1.0 with the container `check-v2`, which can block the others for ever: so it is replaced.
  */
 const imagePodHash = (pod: Pod): string =>
   writtenImage(pod, 'check-v2') === undefined ? (pod.metadata?.annotations?.[annotations.podHash] ?? '') : '';
@@ -96,7 +96,7 @@ function failureOf(pod: Pod): Pick<ImagePodFacts, 'failed' | 'hasNoRoom' | 'isUn
   return status.reason.startsWith('OutOf') ? { failed, hasNoRoom: true } : { failed };
 }
 
-/** `output`: of `etcd --version`. */
+/** Extracts the version from the output of `etcd --version`. Empty if it has none. */
 const parseEtcdVersion = (output: string): string => /^etcd Version: (\S+)\n/m.exec(output)?.[1] ?? '';
 
 /** Containers whose log can have a version that the operator does not know yet. */

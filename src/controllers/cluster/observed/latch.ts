@@ -62,10 +62,10 @@ export type RemovalReason = (typeof removalReasons)[number];
 /** Whether the member was removed as corrupt or superseded. Only a person deletes such a PVC, and no cluster uses it again. */
 export const isQuarantined = ({ removed }: Latch): boolean => removed === 'Corrupt' || removed === 'Superseded';
 
-/** Other members have, or possibly have, other data. */
+/** Whether the member's latch says that its data differs, or possibly differs, from that of other members. */
 export const hasSuspectData = ({ data }: Latch): boolean => data === 'Differs';
 
-/** The operator removes a voter with such a note. Until etcd has done that, the member still votes. */
+/** Whether this removal reason is one with which the operator removes a voter. Until etcd has done that, the member still votes. */
 export const isVoterRemoval = (removed: RemovalReason | undefined): boolean =>
   removed === 'Scaled' || removed === 'Replaced' || removed === 'Corrupt';
 
@@ -103,7 +103,7 @@ export function latchOf(object: Claim | Pod | undefined): Latch {
   return { ...latch, ...(removed === undefined ? {} : { removed }), ...(standby === undefined ? {} : { standby }) };
 }
 
-/** The annotations for this latch. */
+/** Converts a latch, the durable facts about a member, to annotations for its PVC or Pod. */
 export function latchAnnotations(latch: Latch): Record<string, string> {
   const written: Record<string, string> = {};
   for (const key of latchKeys) {

@@ -54,7 +54,7 @@ function usableImagesOf({ status }: NodeObject, { images = [] }: NodeFieldsToRea
   return found.length === 0 ? {} : { images: found };
 }
 
-/** From 1.35 on, a Pod needs its own credentials for a private image that another Pod has pulled. */
+/** Whether a kubelet of this version (from 1.35 on) requires a Pod's own credentials for a private image that another Pod has pulled. */
 const verifiesPullCredentials = (kubeletVersion = ''): boolean => Number(kubeletVersion.split('.')[1]) >= 35;
 
 /** Whether the image is from the public etcd repository, and so needs no pull credentials. */

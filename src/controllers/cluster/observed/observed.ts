@@ -104,7 +104,7 @@ export interface Observed {
   readonly refused?: { readonly plan: string; readonly message: string };
 }
 
-/** What the last observation saw. */
+/** What the previous observation of a cluster passes on to the next: learner lag, raft snapshot counts, timers and recent refusals. */
 export interface EarlierObservation {
   readonly now: number;
   /** When the status got new sizes; milliseconds since the epoch. */
@@ -137,7 +137,7 @@ export type Timers = {
 /** The key of a timer. */
 export type Timer = keyof Timers;
 
-/** The states that the operator times. */
+/** The states of members whose duration the operator measures, such as down or stuck. */
 export type TimerKind =
   | 'down' // A voter is down.
   | 'unwell' // A voter answers, but serves no clients.

@@ -102,16 +102,19 @@ export function podFacts(pod: Pod): PodFacts {
 /** The reason of a readiness gate that is closed for a defragmentation. */
 export const withdrawalReason = 'Defragmenting';
 
+/** When the Pod's readiness gate was closed for a defragmentation, in milliseconds since the epoch. Undefined if it is not closed for that. */
 function withdrawnAt(pod: Pod): number | undefined {
   const { reason, lastTransitionTime: since } = findPodCondition(pod, inQuorumGate) ?? {};
   return reason === withdrawalReason && since !== undefined ? parseTimeMs(since) : undefined;
 }
 
+/** True if the etcd container of the Pod has started and is not ready, else undefined. */
 function failsReadiness({ status }: Pod): true | undefined {
   const etcd = status?.containerStatuses?.find(({ name }) => name === etcdContainerName);
   return etcd?.started === true && !etcd.ready ? true : undefined;
 }
 
+/** Whether the member's Pod keeps its data on a PVC (Disk) or in an emptyDir (Memory). */
 function storageMediumOf({ spec }: Pod): PodFacts['medium'] {
   const data = spec?.volumes?.find(({ name }) => name === dataVolumeName);
   if (data?.persistentVolumeClaim !== undefined) return 'Disk';
@@ -125,7 +128,7 @@ function needsProbes({ metadata, spec }: Pod): true | undefined {
   return hasOthers || metadata?.annotations?.[annotations.formerContainer] !== undefined ? true : undefined;
 }
 
-/** The facts in the labels and annotations of the operator. */
+/** Extracts what the operator's own labels and annotations say about a member's Pod, such as its role, hashes and TLS settings. */
 function operatorMetadataFacts(pod: Pod) {
   const { labels: own, annotations: notes } = pod.metadata ?? {};
   const touched = notes?.[annotations.touched];
@@ -162,6 +165,7 @@ function containerIdentityFacts(pod: Pod) {
   };
 }
 
+/** Since when the scheduler reports the Pod as unschedulable, in milliseconds since the epoch. Undefined if it does not. */
 function unschedulableSince(pod: Pod): number | undefined {
   const { reason, lastTransitionTime: since } = findPodCondition(pod, 'PodScheduled') ?? {};
   return reason === 'Unschedulable' && since !== undefined ? parseTimeMs(since) : undefined;

@@ -12,6 +12,7 @@ import { clientServiceName } from '../desired/names.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { Warning } from './warning.ts';
 
+/** The status fields that say how clients outside Kubernetes reach the cluster: `externalEndpoints` and `nodePort`. */
 type ExternalAddresses = Pick<EtcdClusterStatus, 'externalEndpoints' | 'nodePort'>;
 
 /** `status.externalEndpoints` and `status.nodePort`. `scheme`: that of `status.endpoint`. */
@@ -47,6 +48,7 @@ function isInternalName(o: Observed, host: string): boolean {
   );
 }
 
+/** Warns of advertised client URLs whose scheme, http or https, the members do not serve. */
 function unservedSchemeWarning(o: Observed): Warning | undefined {
   const { client } = targetTLS(o);
   const served = client === 'Off' ? 'http' : 'https';
@@ -59,6 +61,7 @@ function unservedSchemeWarning(o: Observed): Warning | undefined {
   };
 }
 
+/** Warns of external addresses that the members' server certificate does not cover. */
 function missingNameWarning(o: Observed): Warning | undefined {
   const missing = missingNames(o);
   if (missing.length === 0) return undefined;
@@ -72,7 +75,10 @@ function missingNameWarning(o: Observed): Warning | undefined {
   };
 }
 
-/** What the server certificate lacks. The operator does not know how clients name the nodes, so any external name is enough for a node port. */
+/**
+ * The external host names and addresses that the members' server certificate lacks.
+ * The operator does not know how clients name the nodes, so any external name is enough for a node port.
+ */
 function missingNames(o: Observed): readonly string[] {
   const names = o.certificates?.serverNames;
   if (names === undefined) return [];

@@ -6,7 +6,11 @@ import { startsEmpty } from '../gates/new-members.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { Warning } from './warning.ts';
 
-/** From the recorder, which lists often, or else from the newest snapshot of a schedule. Everybody with `edit` rights can write the recorder's note. */
+/**
+ * Warns that the cluster has started empty, although its store has backups of an earlier etcd cluster.
+ * That ID comes from the recorder, which lists often, or else from the newest snapshot of a schedule.
+ * Everybody with `edit` rights can write the recorder's note.
+ */
 export function startedEmptyWarning(o: Observed): Warning | undefined {
   const { bootstrap, restore } = { ...o.cluster.status };
   if (bootstrap === undefined || !startsEmpty(bootstrap) || restore !== undefined) return undefined;
@@ -18,6 +22,7 @@ export function startedEmptyWarning(o: Observed): Warning | undefined {
     : { reason: 'EarlierBackups', ...earlierBackupsWarning(clusterName(o), clusterID) };
 }
 
+/** Warns that the cluster can start empty after a disaster: its backups are on a PVC, and the `fromBackup` policy IfPresent accepts an empty one. */
 export function backupVolumeWarning({ cluster: { spec } }: Observed): Warning | undefined {
   if (fromBackupPolicy(spec) !== 'IfPresent' || spec.backup?.destination?.type !== 'VolumeClaim') return undefined;
   return {
@@ -28,7 +33,7 @@ export function backupVolumeWarning({ cluster: { spec } }: Observed): Warning | 
   };
 }
 
-/** For a cluster that runs: what in its manifest would keep `fromBackup` from restoring it. */
+/** Warns of what in the manifest of a running cluster would keep `bootstrap.fromBackup` from restoring it after a disaster. */
 export function fromBackupBlockedWarning({ cluster: { spec, status } }: Observed): Warning | undefined {
   const { fromBackup } = { ...spec.bootstrap };
   if (fromBackup === undefined || fromBackup.policy === 'Never' || status?.clusterID === undefined) return undefined;
@@ -43,8 +48,10 @@ export function fromBackupBlockedWarning({ cluster: { spec, status } }: Observed
   );
 }
 
+/** The cause and the advice for a `bootstrap.fromBackup` without a policy, which restores nothing. */
 const missingPolicy = { why: 'the default policy is Never', action: 'Set spec.bootstrap.fromBackup.policy.' };
 
+/** The cause and the advice if `spec.standby` or `bootstrap.restore` takes precedence over `bootstrap.fromBackup`. */
 function otherSourceObstacle({ standby, bootstrap }: EtcdClusterSpec) {
   if (standby !== undefined)
     return { why: 'spec.standby goes first', action: 'Remove spec.standby after the cutover.' };
@@ -56,6 +63,7 @@ function otherSourceObstacle({ standby, bootstrap }: EtcdClusterSpec) {
   );
 }
 
+/** The cause and the advice if backups are encrypted, and `bootstrap.fromBackup` names no decryption Secret. */
 const decryptionObstacle = ({ backup, bootstrap }: EtcdClusterSpec) =>
   (backup?.encryption?.recipients ?? []).length === 0 || bootstrap?.fromBackup?.decryptionSecret !== undefined
     ? undefined

@@ -7,6 +7,7 @@ import { bytesOf } from '../observed/grown-size.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { Warning } from './warning.ts';
 
+/** Warns that the database can become full, because the automatic growth of its volumes or its quota is blocked. */
 export function growthWarning(o: Observed): Warning | undefined {
   if (o.cluster.spec.storage.maxSize === undefined) return undefined;
   const cause = classCause(o) ?? rolloutCause(o) ?? limitCause(o);
@@ -19,7 +20,7 @@ export function growthWarning(o: Observed): Warning | undefined {
   );
 }
 
-/** Also long before the data needs the room. */
+/** The cause and the advice if the StorageClass blocks the automatic growth of volumes. Reported also long before the data needs the room. */
 function classCause(o: Observed) {
   const obstacle = nextVolumeSize(o.cluster.spec) && growthObstacle(o);
   if (obstacle === undefined) return undefined;
@@ -29,6 +30,7 @@ function classCause(o: Observed) {
   };
 }
 
+/** The cause and the advice if a larger backend quota waits for a paused rollout or a maintenance window. */
 function rolloutCause(o: Observed) {
   const { spec } = o.cluster;
   if (!o.members.some((m) => (reachableAnswerOf(m)?.quota ?? Infinity) < (quotaOf(spec) ?? 0))) return undefined;
@@ -45,6 +47,7 @@ function rolloutCause(o: Observed) {
   );
 }
 
+/** The cause and the advice if the data fills half of the quota, and the volumes or the quota have reached their maximum. */
 function limitCause(o: Observed) {
   const { spec } = o.cluster;
   if (!isHalfFull(o, quotaOf(spec)) || nextVolumeSize(spec) !== undefined) return undefined;

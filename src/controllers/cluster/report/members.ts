@@ -16,7 +16,7 @@ import type { Observed } from '../observed/observed.ts';
 export const memberStatuses = (o: Observed): MemberStatus[] =>
   o.members.filter((m) => !hasLeft(o, m)).map((m) => memberStatus(o, m));
 
-/** Whether it is no member any more: only the kept PVC of a removed member exists, or only a ticket. */
+/** Whether a member is gone from the cluster: only the kept PVC of a removed member exists, or only a ticket. */
 const hasLeft = (o: Observed, m: ObservedMember): boolean =>
   m.pod === undefined &&
   ((isFormerMember(o, m) && m.latch.removed !== undefined) ||

@@ -60,7 +60,7 @@ const standbyPhasePredicates: PhasePredicates = {
   Waiting: (_, plan) => plan.kind === 'wait' && !isIntendedWait(plan),
 };
 
-/** Whether the plan's reason is one that the user has asked for. */
+/** Whether the plan waits because the user has asked for that, as with a pause. */
 const isIntendedWait = ({ reason }: Plan): boolean => natureOf(reason) === 'purpose';
 
 /** Whether any member or volume does not have the current spec yet. */
@@ -94,6 +94,7 @@ export function rolloutStatus(o: Observed, snapshot?: string): EtcdClusterStatus
   });
 }
 
+/** Whether the member is restarting as part of a rolling update, or is still awaited after that restart. */
 const isRestartingForRollout = (o: Observed, m: ObservedMember): boolean =>
   m.pod?.changing === true ||
   isAwaitedAfterRollout(o, m) ||

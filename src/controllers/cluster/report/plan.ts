@@ -53,7 +53,7 @@ const outageMessages: Readonly<Partial<Record<string, string>>> = {
   WaitingForQuorum: 'The cluster accepts no writes.',
 };
 
-/** The acts of the rule `pods`. They end the evaluation before the rule `quorum` can report. */
+/** The plan reasons with which the rule `pods` creates or replaces member Pods. They end the evaluation before the rule `quorum` can report. */
 const podRepairs = new Set(['CreatingPods', 'DeletingEndedPod', 'MakingRoom', 'RecreatingPods']);
 
 /** Puts the outage first in the message of a plan that comes before the rule `quorum`, and would hide it. */
@@ -95,7 +95,10 @@ const alsoStatus = ({ reason, message, action }: Held | Warning, progress: Progr
     progress,
   });
 
-/** The text `next` after a failure. One that ends by itself is in no condition, so its message stays whole here. */
+/**
+ * The text for `status.plan.next` after a failed step: its error, and that the operator retries.
+ * A failure that ends by itself is in no condition, so its message stays whole here.
+ */
 const retryMessage = ({ message, degrades }: ReportedFailure): string =>
   shortenMessage(retryingMessage(message), degrades ? maxPlanMessageLength : maxSchemaMessageLength);
 

@@ -24,7 +24,7 @@ export function idleUntil(observation: Observation): number | undefined {
   return until > o.now && staysIdleUntil(o, until) ? until : undefined;
 }
 
-/** The operator has nothing to do, and waits for nothing but what the spec asks for. */
+/** Whether the operator has nothing to do for a cluster, and waits for nothing but what the spec asks for. */
 function hasNothingToDo(o: Observed): boolean {
   const { decided, backgroundAct } = decide(o);
   const isOnPurpose = [decided, ...decided.held].every(
@@ -72,14 +72,17 @@ const isFullyWatched = ({ observed: o, reads }: Observation): boolean =>
   o.services.length === reads.services.length &&
   Object.values(reads.foundPods).every((pod) => pod === 'gone');
 
-/** All members with a Pod are healthy voters, the state of authentication is known where it matters, and no timer runs. */
+/** Whether all members with a Pod are healthy voters, the state of authentication is known where it matters, and no timer runs. */
 function isSteadilyHealthy({ observed: o, asked }: Observation): boolean {
   const running = o.members.filter(({ pod }) => pod !== undefined);
   const lacksAuth = o.auth === undefined && asked.some(({ tls }) => tls !== undefined || hasUsers(o));
   return running.every(isProbeableVoter) && !lacksAuth && runningTimers(o).length === 0;
 }
 
-/** A healthy voter that the health probe fully covers. With `activePeers`, a decision depends on its connections, which the probe does not see. */
+/**
+ * Whether the member is a healthy voter that the health probe fully covers.
+ * With `activePeers`, a decision depends on its connections, which the probe does not see.
+ */
 function isProbeableVoter(m: ObservedMember): boolean {
   const answer = reachableAnswerOf(m);
   if (answer === undefined || !isVoter(m)) return false;

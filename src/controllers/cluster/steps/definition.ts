@@ -39,7 +39,7 @@ export const withUID = <T extends KubeObject>(object: T, uid: string): T => ({
   metadata: { ...object.metadata, uid },
 });
 
-/** `: a=1 b=2`, without the prefix `etcdoperator.dev/`. Empty without entries. */
+/** Formats labels or annotations for a step's description as `: a=1 b=2`, without the prefix `etcdoperator.dev/`. Empty without entries. */
 export function formatKeyValues(all: Readonly<Record<string, unknown>>): string {
   const pairs = Object.entries(all).map(([key, value]) => `${key.replace('etcdoperator.dev/', '')}=${String(value)}`);
   return pairs.length === 0 ? '' : `: ${pairs.join(' ')}`;

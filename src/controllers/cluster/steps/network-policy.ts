@@ -53,6 +53,7 @@ export const networkPolicySteps: StepDefinitions<NetworkPolicyStep> = {
   },
 };
 
+/** The step that creates the cluster's NetworkPolicy, or updates the live one. */
 export function applyNetworkPolicyStep(o: Observed): NetworkPolicyStep {
   const step = { kind: 'ApplyNetworkPolicy', policy: wantedPolicy(o) } as const;
   const live = o.networkPolicy?.live;

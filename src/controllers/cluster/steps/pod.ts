@@ -108,7 +108,10 @@ export const podSteps: StepDefinitions<PodStep> = {
   },
 };
 
-/** Refusals that can depend on other Pods. A webhook can count them as a quota does, and its answer does not show whether it has. */
+/**
+ * Matches the refusals of a new Pod that can depend on other Pods: an exceeded quota, or a denial by a webhook.
+ * A webhook can count them as a quota does, and its answer does not show whether it has.
+ */
 const countingRefusal = /exceeded quota|admission webhook "[^"]*" denied the request/;
 
 /** Rethrows, unless the old Pod can explain the error: it still has the name, and counts against limits. The canary then tries the new Pod. */

@@ -17,7 +17,10 @@ export const restrictionViolationOf = (
   request: DestinationRequest,
 ): Violation | undefined => violationOf(cluster === undefined ? restrictions : restrictionsOf(cluster), request);
 
-/** The destinations in the spec, and in the annotation of an object that came back from a backup. Without those that a restriction forbids. */
+/**
+ * The backup destinations in an EtcdSnapshot's spec, and in the annotation of an object that came back from a backup.
+ * Without those that a restriction forbids.
+ */
 export function chosenDestinations(o: ObservedSnapshot): readonly Destination[] {
   const { snapshot, cluster, isSought } = o;
   const stored = possibleDataLocationOf(snapshot)?.destination;

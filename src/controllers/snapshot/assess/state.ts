@@ -17,11 +17,11 @@ export const hasSnapshotFinalizer = ({ metadata }: EtcdSnapshot): boolean =>
 
 export const isSnapshotComplete = ({ status }: EtcdSnapshot): boolean => status?.result === 'Succeeded';
 
-/** Where the data is. Undefined if nothing is stored, or if an edit begins a failed snapshot again. */
+/** Where an EtcdSnapshot's data is in the backup store. Undefined if nothing is stored, or if an edit begins a failed snapshot again. */
 export const storedLocationOf = ({ metadata, status }: EtcdSnapshot): EtcdSnapshotStatus['location'] =>
   status?.result === 'Failed' && metadata?.deletionTimestamp === undefined ? undefined : status?.location;
 
-/** Where the store has data, or possibly has what an attempt has left. */
+/** Where the backup store has an EtcdSnapshot's data, or possibly has what an incomplete attempt has left. */
 export const possibleDataLocationOf = ({ status }: EtcdSnapshot): EtcdSnapshotStatus['location'] =>
   status?.location ?? status?.incompleteLocation;
 
@@ -29,13 +29,13 @@ export const possibleDataLocationOf = ({ status }: EtcdSnapshot): EtcdSnapshotSt
 export const hasUnobservedEdit = ({ metadata, status }: EtcdSnapshot): boolean =>
   metadata?.generation !== undefined && metadata.generation !== status?.observedGeneration;
 
-/** Nothing is left to do but to clear up: complete, or failed with this spec, or deleted without our finalizer. */
+/** Whether only cleanup is left for an EtcdSnapshot: it is complete, or failed with this spec, or deleted without our finalizer. */
 export function isSnapshotFinished(snapshot: EtcdSnapshot): boolean {
   if (isSnapshotBeingDeleted(snapshot)) return !hasSnapshotFinalizer(snapshot);
   return isSnapshotComplete(snapshot) || (snapshot.status?.result === 'Failed' && !hasUnobservedEdit(snapshot));
 }
 
-/** The data in the store is deleted now, if nothing speaks against it. */
+/** Whether the EtcdSnapshot is being deleted with the policy Delete, so that its data in the store goes too, unless something protects it. */
 export const deletesData = (snapshot: EtcdSnapshot): boolean =>
   isSnapshotBeingDeleted(snapshot) &&
   hasSnapshotFinalizer(snapshot) &&
@@ -49,7 +49,7 @@ export const deletesData = (snapshot: EtcdSnapshot): boolean =>
 export const hasDeletionBegun = ({ status }: EtcdSnapshot): boolean =>
   status?.conditions?.some(({ type, reason }) => type === 'Complete' && reason === 'DeletingSnapshot') === true;
 
-/** An EtcdSnapshot with another UID has stored the data. That one can still exist, also in another Kubernetes cluster. */
+/** Whether an EtcdSnapshot with another UID has stored this one's data. That one can still exist, also in another Kubernetes cluster. */
 export function isCloneOfOtherSnapshot(snapshot: EtcdSnapshot): boolean {
   const own = snapshotPrefixOf(possibleDataLocationOf(snapshot)?.manifest ?? '');
   return own !== undefined && !own.endsWith(`_${(snapshot.metadata?.uid ?? '').slice(0, 8)}_`);
@@ -62,10 +62,10 @@ export function isCloneOfOtherSnapshot(snapshot: EtcdSnapshot): boolean {
 export const keepsSettingsWhenFinished = ({ metadata, spec }: EtcdSnapshot): boolean =>
   spec.deletionPolicy === 'Delete' && metadata?.labels?.[labels.schedule] === undefined;
 
-/** For how long a Pod that finds or deletes data can exist. */
+/** The longest lifetime of an agent Pod that finds or deletes snapshot data. */
 export const agentTimeoutMinutes = 15;
 
-/** The next attempt, from 1. */
+/** The number of an EtcdSnapshot's next attempt, from 1. */
 export const nextAttemptNumber = ({ status }: EtcdSnapshot): number => (status?.lastFailure?.attempt ?? 0) + 1;
 
 /** When the snapshot's timeout began, in milliseconds since the epoch. An edit begins it again, until the data is stored. */
@@ -89,6 +89,6 @@ export function isNewestGoodSnapshot(snapshot: EtcdSnapshot, all: readonly EtcdS
   return result === 'Succeeded' && better.every((other) => recencyKey(other) <= recencyKey(snapshot));
 }
 
-/** A sort key: the completion time. The name decides between two of the same second. */
+/** The key that sorts EtcdSnapshots by age: the completion time. The name decides between two of the same second. */
 const recencyKey = ({ metadata, status }: EtcdSnapshot): string =>
   `${status?.completionTime ?? ''} ${metadata?.name ?? ''}`;

@@ -24,7 +24,10 @@ export interface SnapshotAgentInput {
   readonly serviceAccountName?: string | undefined;
 }
 
-/** The Pod name of one attempt. Each has its own, so the same attempt never has two Pods, and a Pod on a dead node does not block the next attempt. */
+/**
+ * The Pod name of one attempt of an EtcdSnapshot's agent.
+ * Each attempt has its own, so the same attempt never has two Pods, and a Pod on a dead node does not block the next attempt.
+ */
 export const snapshotAgentName = ({ metadata }: EtcdSnapshot, kind: AgentTask['kind'], attempt: number): string =>
   `${metadata?.name ?? ''}-${hash([metadata?.uid, kind, attempt]).slice(0, 8)}`;
 
@@ -56,9 +59,10 @@ function podMetadata({ snapshot, name, content, task }: SnapshotAgentInput): Obj
 /** The value of `app.kubernetes.io/name` on the Pods of snapshot agents. */
 export const snapshotAppName = 'etcd-snapshot';
 
-/** The containers that run one after another. Only a verification has the first two. */
+/** The names of the containers of a snapshot agent's Pod, which run one after another. Only a verification has the first two. */
 export const snapshotAgentSteps = ['fetch', 'restore', agentContainer] as const;
 
+/** Builds the Pod spec of the agent that takes, finds or deletes a snapshot in the backup store. */
 export function snapshotAgentPodSpec({ spec, program, task, serviceAccountName }: SnapshotAgentInput): Raw<V1PodSpec> {
   const ofMember = task.kind === 'Snapshot' ? task.member.tls : undefined;
   const mounted = [

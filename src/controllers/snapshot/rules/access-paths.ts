@@ -23,6 +23,7 @@ export function chooseAccessPath<T>(
   return { way: others[index - 1] ?? first, hasOtherStore };
 }
 
+/** The failure reasons of a snapshot agent that point to the backup store: it refuses, is unreachable, or lacks the snapshot. */
 const storeFailureReasons: ReadonlySet<string> = new Set(['StoreRefused', 'StoreUnreachable', 'SnapshotNotFound']);
 
 /** Appends advice to a failure of the store. Its message names a Secret or an address that possibly no spec has any more. */

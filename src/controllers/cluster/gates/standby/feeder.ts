@@ -91,7 +91,7 @@ function reconcileFeederSecret(o: Observed, { secret }: StandbyFacts): RuleVerdi
   });
 }
 
-/** The variants of the feeder Pod with this number. Undefined without the operator's image or the source's endpoints. */
+/** The variants of the Pod of the feeder (replication agent) with this sequence number. Undefined without the operator's image or the source's endpoints. */
 function desiredFeederPods(o: Observed, { program, secret }: StandbyFacts, number: number): PodVariants | undefined {
   const { spec } = o.cluster;
   const endpoints = spec.standby?.endpoints;
@@ -115,7 +115,7 @@ const sourceSizeOf = ({ standby, cluster }: Observed): number =>
   standby?.state?.source?.size ??
   Math.max(0, ...(cluster.status?.members ?? []).map(({ dbSize = 0 }) => wholeQuantity(dbSize) ?? 0));
 
-/** Whether this is the first feeder, which was created before the size of the source was known, and has begun no work. */
+/** Whether this is a standby's first feeder Pod, which was created before the size of the source was known, and has begun no work. */
 function isFirstAndIdle(o: Observed, { number }: FeederPod): boolean {
   const state = o.standby?.state;
   return number === 1 && state !== undefined && (state.base ?? state.copy) === undefined;
@@ -124,7 +124,7 @@ function isFirstAndIdle(o: Observed, { number }: FeederPod): boolean {
 /** The minimum time between two Pods of a feeder that fails at once. */
 const feederRestartDelayMs = 10_000;
 
-/** The highest feeder number so far, from both the status and the Pod: the Pod can be deleted, and the status can be lost. */
+/** The highest sequence number of a standby's feeder Pods so far, from both the status and the Pod: the Pod can be deleted, and the status can be lost. */
 const lastFeederNumber = ({ cluster }: Observed, pod: FeederPod | undefined): number =>
   Math.max(cluster.status?.standby?.feeder ?? 0, pod?.number ?? 0);
 
@@ -161,6 +161,7 @@ function stallOnOutOfMemory(o: Observed, pod: FeederPod | undefined, wanted: Pod
   });
 }
 
+/** Whether a Switch (cutover) of the standby is in progress, or is recorded without a completion time. */
 const hasOpenSwitch = (o: Observed): boolean => isSwitching(o) || isSwitchUnfinished(o.cluster.status?.switch);
 
 /** Delays the successor of a feeder that ended soon after its creation, except during a switch. */
@@ -195,8 +196,8 @@ function outdatedFeederCause(o: Observed, pod: FeederPod, wanted: PodVariants): 
 }
 
 /**
- * The feeder works, and has what its successor would lack: the snapshot that the members are restored from, the writes since, or the connection to a fenced
- * source. So another image, as after an upgrade of the operator, waits.
+ * Whether the feeder (replication agent) works, and has what its successor would lack: the snapshot that the members are restored from, the writes since, or
+ * the connection to a fenced source. So another image, as after an upgrade of the operator, waits.
  */
 function isFeederIrreplaceable(o: Observed): boolean {
   const state = o.standby?.state;
@@ -213,7 +214,10 @@ function hasUnreplicatedData({ base, trouble }: FeederState, delayMs = Infinity)
   return [undefined, 'SourceBusy'].includes(trouble?.cause) && delayMs > maxCaughtUpLagMs;
 }
 
-/** With more lag than this, the source has possibly compacted the missing writes, so only the spool of this feeder has them. */
+/**
+ * The most replication lag with which a standby counts as caught up.
+ * With more, the source has possibly compacted the missing writes, so only the spool of this feeder has them.
+ */
 const maxCaughtUpLagMs = 10_000;
 
 /** Whether the source has a version that panics on AuthStatus. A feeder of an earlier release crashes it as soon as its owner upgrades one member to 3.5. */
@@ -243,6 +247,7 @@ const busyFeederTimeoutMs = 600_000;
 const isFeederOnlyBusy = (o: Observed): boolean =>
   o.standby?.isBusy === true && !isSwitching(o) && o.now - feederSilentSince(o) < busyFeederTimeoutMs;
 
+/** The advice text for a feeder (replication agent) that answers too slowly: request more CPU. */
 const busyFeederAdvice = 'If this stays, request more CPU in spec.backup.agent.resources.';
 
 /** Since when the feeder has not answered, according to the status. One late answer needs no person. */

@@ -11,8 +11,8 @@ import { actIfAny, withLowPriority, type RuleVerdict } from '../rule.ts';
 import { endFenceCommands } from './switch-waits.ts';
 
 /**
- * Orders the feeder to lift a late fence, only while no switch is open. The order names the alarms that were observed then, so it cannot lift the fence
- * of a later attempt.
+ * Orders the feeder to lift a write fence that the source has after a cutover was rolled back, only while no switch is open.
+ * The order names the alarms that were observed then, so it cannot lift the fence of a later attempt.
  */
 export function endLateFence(o: Observed): RuleVerdict | undefined {
   const clusterID = latchedClusterID(o);

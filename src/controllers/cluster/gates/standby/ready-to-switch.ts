@@ -35,7 +35,7 @@ import {
 import { raiseQuotaAdvice } from './source.ts';
 import { strandedClientNotes } from './stranded-clients.ts';
 
-/** All that prevents a switch now. What the user must change comes first, and what ends by itself last. */
+/** All that prevents the cutover to a standby now. What the user must change comes first, and what ends by itself last. */
 export function switchObstaclesOf(o: Observed): readonly ReadyToSwitchObstacle[] {
   const { state } = o.standby ?? {};
   const source = state?.source;
@@ -106,7 +106,7 @@ function urlSchemeObstacles(o: Observed): readonly ReadyToSwitchObstacle[] {
       );
 }
 
-/** What the feeder's checks of the source have found. */
+/** Converts the problems that the feeder's checks of the source etcd have found to obstacles to a cutover. */
 const sourceFindingObstacles = ({ findings: all = [] }: SourceState): readonly ReadyToSwitchObstacle[] =>
   all.map(({ cause, message }) => ({
     reason: cause,
@@ -311,7 +311,7 @@ function openPeerPortNotes({ cluster: { spec }, standby }: Observed): readonly s
   ];
 }
 
-/** Notes on what blocks no switch, but is left to the user. */
+/** Notes on what the user must do by hand around a cutover, such as stopping source Pods without a PVC. None of it blocks the switch. */
 export function manualSwitchTasks(o: Observed): readonly string[] {
   const kept = answeringSourcePods(o).filter(({ hasPVC }) => !hasPVC);
   const elsewhere = externalSourceAddresses(o);

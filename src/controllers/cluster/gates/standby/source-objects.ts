@@ -70,7 +70,7 @@ export function unmovableServiceObstacle(
   );
 }
 
-/** The Pods behind a Service that `status.switch` does not record as those of the source. */
+/** The Pods that a Service selects, and that `status.switch` does not record as those of the source. */
 const unrecordedPodsBehind = ({ old, cluster }: Observed, service: string): readonly SourcePod[] =>
   (old?.pods ?? []).filter(
     ({ uid, behind }) =>
@@ -99,7 +99,10 @@ export function unknownPodObstacles(o: Observed): readonly ReadyToSwitchObstacle
   });
 }
 
-/** A note on preStop hooks. The operator cannot delete a Pod without its hook, and the fence does not stop the removal of a member. */
+/**
+ * A note before a cutover on source Pods with preStop hooks.
+ * The operator cannot delete a Pod without its hook, and the fence does not stop the removal of a member.
+ */
 export function preStopHookNotes(o: Observed): readonly string[] {
   const pods = answeringSourcePods(o).filter(({ hasPreStopHook }) => hasPreStopHook === true);
   if (pods.length === 0) return [];

@@ -65,7 +65,7 @@ const transientErrors: readonly FeederErrorCause[] = [
 /** How long replication may be interrupted before the plan stalls. A start and a hash of etcd read its whole database. */
 const transientErrorTimeoutMs = (o: Observed): number => 300_000 + sourceReadAllowanceMs(o);
 
-/** How much longer work can take that reads all data of the source. */
+/** The extra time allowed for work that reads all data of a standby's source, by its database size. */
 export const sourceReadAllowanceMs = ({ standby }: Observed): number =>
   databaseReadAllowanceMs(standby?.state?.source?.size ?? 0);
 
@@ -94,7 +94,10 @@ export const waitForReplication = (o: Observed, message: string, details: Pick<H
     ? wait('CopyInterrupted', message, details)
     : stalled('CannotFollow', message, details);
 
-/** The latest of: when the standby was last current, when it was bootstrapped, and when its feeder was created. */
+/**
+ * The time from which interrupted replication is measured, which is the latest of: when the standby was last current, when it was bootstrapped, and when its
+ * feeder was created.
+ */
 function lastGoodAt({ cluster: { status }, standby }: Observed): number {
   const times = [status?.standby?.currentTime, status?.bootstrap?.startTime].flatMap((time) => time ?? []);
   return Math.max(standby?.pods[0]?.createdAt ?? 0, ...times.map(parseTimeMs));

@@ -3,6 +3,7 @@ import { formatShortList, quoteIfUnusual, withFullStop } from '../../../../value
 import type { Observed } from '../../observed/observed.ts';
 import { isPodName } from '../../observed/standby/pod-names.ts';
 
+/** All notes on clients that a cutover would cut off or leave at the source: by Pod DNS names, certificate names, Services or tenancy. */
 export const strandedClientNotes = (o: Observed): readonly string[] => [
   ...podNameNotes(o),
   ...certificateNameNotes(o),
@@ -10,9 +11,10 @@ export const strandedClientNotes = (o: Observed): readonly string[] => [
   ...tenantNotes(o),
 ];
 
-/** How many names a note lists. */
+/** The most names that a note about clients left behind by a cutover lists. */
 const maxListed = 8;
 
+/** Notes on clients that use the DNS names of the source's Pods, which a cutover cuts off, or on a failed search for them. */
 function podNameNotes({ old }: Observed): readonly string[] {
   const { users = [], services = [], failure } = old?.podNames ?? {};
   return [
@@ -29,7 +31,10 @@ function podNameNotes({ old }: Observed): readonly string[] {
   ];
 }
 
-/** Leaves out the names and addresses of the old Pods: no certificate would help their clients. */
+/**
+ * A note on names in the source's server certificate that the standby's lacks.
+ * Leaves out the names and addresses of the old Pods: no certificate would help their clients.
+ */
 function certificateNameNotes({ old, standby }: Observed): readonly string[] {
   const { pods = [], podNames } = old ?? {};
   const ofPods = pods.flatMap(({ name, addresses, hasNodeAddress }) => [name, ...(hasNodeAddress ? [] : addresses)]);
@@ -53,7 +58,7 @@ const serviceNotes = ({ old }: Observed): readonly string[] => [
     .map(({ name }) => `If you have made EndpointSlices for Service ${name}, delete them right after the takeover.`),
 ];
 
-/** After the takeover, an EtcdUser of another namespace keeps only what this cluster delegates to it. */
+/** A note that a cutover can cut off EtcdUsers of other namespaces: after the takeover, they keep only what this cluster delegates to them. */
 function tenantNotes({ old, cluster, standby }: Observed): readonly string[] {
   const source = old?.cluster;
   if (source === undefined) return [];

@@ -33,7 +33,10 @@ export function handleTakeoverLosses(o: Observed, note: SwitchStatus): RuleVerdi
 const feederAwaitsLostMember = ({ standby }: Observed, lost: readonly string[]): boolean =>
   (standby?.state?.copy?.members ?? []).some(({ name }) => lost.includes(name));
 
-/** Whether clients can have reached the members. The operator opens a readiness gate and moves a Service only after a member has led. */
+/**
+ * Whether clients can have reached the members of a standby during its takeover.
+ * The operator opens a readiness gate and moves a Service only after a member has led.
+ */
 const hasClients = (o: Observed): boolean =>
   standbyMembers(o).some(({ pod }) => pod?.inQuorum === true) ||
   (o.old?.services ?? []).some(({ selector }) => selector[labels.cluster] === clusterName(o).name);

@@ -54,7 +54,10 @@ export async function observeGrants(
   return withAccounts(sources, asked, { ...o, grants: facts }, last);
 }
 
-/** Adds the seed, the accounts in etcd, and the users in terminating namespaces. Adds nothing if etcd cannot be queried. */
+/**
+ * Adds to the facts about EtcdUsers the password seed, their accounts in etcd, and the users in terminating namespaces.
+ * Adds nothing if etcd cannot be queried.
+ */
 async function withAccounts(
   sources: Sources,
   asked: readonly MemberTarget[],
@@ -100,7 +103,7 @@ function undefinedOnApiError(error: unknown): undefined {
   throw error;
 }
 
-/** After a takeover, the UIDs of the accounts that this cluster has not created. */
+/** After a cutover, the UIDs of the EtcdUsers whose etcd accounts this cluster has not created. */
 function migratedUIDs(o: AccountInputs, notes: GrantFacts['notes']): ReadonlySet<string> {
   if (o.cluster.status?.switch?.takeoverTime === undefined) return new Set();
   const noted = new Set(notes?.grants.map(({ uid }) => uid));

@@ -6,7 +6,7 @@ import type { Observed } from '../../observed/observed.ts';
 import { runningRestoreStep } from '../../observed/restore/restore.ts';
 import type { Sources } from '../sources.ts';
 
-/** The least time between two reads of the logs. */
+/** The least time between two reads of the logs of restore Pods. */
 const readIntervalMs = 2_000;
 
 /** The progress of the running restore Pods. A kubelet that does not answer delays the reconcile, so a slow read is repeated rarely. */

@@ -57,7 +57,7 @@ async function editedLocationOf(
     : { edited: [], restricted: violation.cause };
 }
 
-/** The first location whose Secrets exist, else the first one. */
+/** The first snapshot location whose Secrets exist, else the first one. */
 async function firstWithSecrets(kube: Kube, { metadata }: EtcdCluster, locations: readonly SnapshotLocation[]) {
   if (locations.length === 1) return locations[0];
   const lacks = await Promise.all(locations.map((way) => lacksSecret(kube, metadata?.namespace ?? '', way)));

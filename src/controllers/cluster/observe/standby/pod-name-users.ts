@@ -7,13 +7,19 @@ import type { Observed } from '../../observed/observed.ts';
 import { mentionsPodName, type PodNames } from '../../observed/standby/pod-names.ts';
 import { selects, type PodNameSearch, type SourceService } from '../../observed/standby/source-objects.ts';
 
-/** How long a result is reused. A standby is reconciled every few seconds for days, and ConfigMaps can be large. */
+/**
+ * How long the result of the search for clients of the source's Pod DNS names is reused.
+ * A standby is reconciled every few seconds for days, and ConfigMaps can be large.
+ */
 const searchIntervalMs = 60_000;
 
-/** Bounds the memory of a result. */
+/** The most clients of the source's Pod DNS names that a search records. Bounds the memory of its result. */
 const maxUsers = 100;
 
-/** `pods`: of the source. `services`: of the namespace. Undefined if no headless one selects these Pods. */
+/**
+ * Finds out who uses the DNS names of the source's Pods, which a cutover cannot move.
+ * `pods`: of the source. `services`: of the namespace. Undefined if no headless one selects these Pods.
+ */
 export async function observePodNames(
   kube: Kube,
   { pods, services }: { readonly pods: readonly Pod[]; readonly services: readonly SourceService[] },
@@ -35,7 +41,10 @@ export async function observePodNames(
   return { ...names, searchedAt: now, ...(await findPodNameUsers(kube, names, headless)) };
 }
 
-/** Skips the objects of this operator, and those with the labels that `headless` select: they belong to the source. */
+/**
+ * Searches the namespace for objects whose settings mention the DNS names of the source's Pods.
+ * Skips the objects of this operator, and those with the labels that `headless` select: they belong to the source.
+ */
 async function findPodNameUsers(
   kube: Kube,
   names: PodNames,
@@ -66,6 +75,7 @@ async function findPodNameUsers(
   }
 }
 
+/** The commands, arguments and environment values of all containers of a Pod. */
 const settingsOf = ({ spec }: Pod): readonly string[] =>
   [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])].flatMap(({ command = [], args = [], env = [] }) => [
     ...command,

@@ -59,6 +59,7 @@ async function readRecordedPods(
 const readNamedServices = (kube: Kube, { metadata: { namespace = '' } = {}, spec }: EtcdCluster) =>
   Promise.all([...new Set(spec.standby?.services)].map((name) => orAbsent(kube.get(serviceKind, { namespace, name }))));
 
+/** Lists all Services in the cluster's namespace, without their annotations. */
 const listAllServices = async (kube: Kube, { metadata: { namespace = '' } = {} }: EtcdCluster) =>
   (await kube.list(serviceKind, { namespace, cached: true, brief: withoutAnnotations })).items;
 

@@ -49,7 +49,7 @@ export interface StoredAuthNotes extends AuthNotes {
   readonly owners: readonly string[];
 }
 
-/** etcd has refused the password in this version of the Secret: `since` for the first time, `at` for the last. */
+/** The record that etcd has refused a user's password in this version of its Secret: `since` for the first time, `at` for the last. */
 export interface RefusedPassword {
   readonly user: string;
   readonly version: string;
@@ -88,7 +88,7 @@ export const passwordVersion = (secret: Secret, key: string): string =>
     ? ''
     : `${secret.metadata?.uid ?? ''}/${secret.metadata?.resourceVersion ?? ''}`;
 
-/** The key of the notes in their ConfigMap. */
+/** The ConfigMap key of the operator's record of the etcd users, roles and passwords that it has set. */
 export const authNotesKey = 'notes';
 
 /** Reads the notes from their ConfigMap. Damaged notes count as empty. */

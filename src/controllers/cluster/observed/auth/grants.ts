@@ -66,7 +66,7 @@ export interface SeedFacts extends OwnedObject {
   readonly isUsable: boolean;
 }
 
-/** Kubernetes or etcd has refused the step with this target. */
+/** The record that Kubernetes or etcd has refused a step for an EtcdUser's account: its target, the message and the time. */
 export interface RefusedStep {
   readonly target: string;
   readonly message: string;
@@ -97,7 +97,10 @@ const ownershipOf = ({ metadata }: KubeObject): OwnedObject => ({
   owners: (metadata?.ownerReferences ?? []).map(({ uid }) => uid),
 });
 
-/** 32 bytes in base64. Anybody could guess the passwords that follow from an empty seed. */
+/**
+ * The least length of the seed from which the passwords of EtcdUsers are derived: 32 bytes in base64.
+ * Anybody could guess the passwords that follow from an empty seed.
+ */
 const minSeedLength = 44;
 
 /** The ownership of the Secret from which the passwords of EtcdUsers are derived, and whether its seed is long enough. */

@@ -8,8 +8,9 @@ import { isSameStore } from '../../../../crd/helpers/same-store.ts';
 import { parseTimeMs } from '../../../../values/time.ts';
 
 /**
- * A restore to the newest point in time of the history. A snapshot leads the agent to the history beside it. `best`: what the cluster would take without a
- * history. `own`: all good snapshots of its data, the newest first. Undefined if the history has nothing more than `best`.
+ * Builds a restore to the newest point in time of the history (continuous backup).
+ * A snapshot leads the agent to the history beside it. `best`: what the cluster would take without a history.
+ * `own`: all good snapshots of its data, the newest first. Undefined if the history has nothing more than `best`.
  */
 export function restoreToNewestPoint(
   best: EtcdSnapshot,

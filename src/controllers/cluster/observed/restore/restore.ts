@@ -41,7 +41,7 @@ import { restoreToNewestPoint, repeatInitialRestore } from './last-recovery-targ
 import type { OpenOperationTask } from '../operation.ts';
 import { snapshotProblemOf, type SnapshotProblem } from '../snapshots.ts';
 
-/** What the operator needs to create the restore Pod. Only until the first member starts. */
+/** The agent's image and the snapshot's location, from which the operator creates a restore Pod. Only until the first member starts. */
 export interface RestoreSource {
   /** Absent if the operator does not know its own image. */
   readonly program?: AgentProgram;
@@ -76,7 +76,7 @@ export interface RestoreRequest extends OperationIdentity {
   readonly restore: Restore;
 }
 
-/** The oldest open operation for this very etcd cluster, with a destination that the cluster allows. Undefined if there is none. */
+/** The oldest open Restore operation for this very etcd cluster, with a destination that the cluster allows. Undefined if there is none. */
 export function requestedRestore(
   tasks: readonly OpenOperationTask[],
   cluster: EtcdCluster,
@@ -204,7 +204,7 @@ function initialRestoreOf(good: readonly EtcdSnapshot[], { bootstrap }: DataLine
 /** The fields of the status that say where the data of the cluster comes from. */
 type DataLineage = Partial<Pick<EtcdClusterStatus, 'clusterID' | 'recoveries' | 'bootstrap' | 'backup'>>;
 
-/** This etcd cluster, and those whose data it has continued after a loss of quorum. A restore brought other data. */
+/** The IDs of this etcd cluster, and of those whose data it has continued after a loss of quorum. A restore brought other data. */
 function lineageClusterIDs({ clusterID, recoveries = [] }: DataLineage): readonly string[] {
   const lastRestore = recoveries.findLastIndex(({ survivor }) => survivor === undefined);
   const continued = recoveries.slice(lastRestore + 1).map((each) => each.clusterID);
@@ -258,13 +258,13 @@ export interface RestorePodFacts {
   readonly reached?: RestoredPoint;
 }
 
-/** Our containers that run one after another. */
+/** The names of the operator's containers in a restore Pod that run one after another. */
 const sequentialContainerNames = ({ spec }: Pod): readonly string[] =>
   spec?.containers.some(({ name }) => name === logReaderContainerName) === true
     ? [logReaderContainerName]
     : restoreContainerNames;
 
-/** The name of our container that runs now, apart from the etcd sidecar. */
+/** The name of the operator's container that runs now in a restore Pod, apart from the etcd sidecar. */
 export const runningRestoreStep = (pod: Pod): string | undefined =>
   sequentialContainerNames(pod).find((name) => containerStateByName(pod, name).running !== undefined);
 
@@ -304,7 +304,7 @@ export function restorePodFacts(pod: Pod): RestorePodFacts {
   });
 }
 
-/** A sidecar can start again, so a Pod with one never counts. */
+/** Sets `exited` if all containers of a restore Pod have terminated. A sidecar can start again, so a Pod with one never counts. */
 function exitFacts(pod: Pod): Pick<RestorePodFacts, 'exited'> {
   const { initContainers = [], containers = [] } = { ...pod.spec };
   const haveExited = [...initContainers, ...containers].every(
@@ -336,7 +336,7 @@ const hasReadLog = (pod: Pod): boolean =>
 /** The result that an agent container reports after success. */
 type SuccessfulAnswer = Extract<AgentAnswer, { readonly ok: true }>;
 
-/** Where the data comes from. */
+/** Where restored data comes from, by the agents' answers: the snapshot's manifest, the point in time reached, or a survivor's last raft entry. */
 function dataOriginOf(good: readonly SuccessfulAnswer[]) {
   const [reached] = good.flatMap((answer) => answer.reached ?? []);
   const [lastEntry] = good.flatMap((answer) => answer.lastEntry ?? []);
@@ -355,7 +355,7 @@ const podIdentityOf = ({ metadata }: Pod): Pick<RestorePodFacts, 'uid' | 'deleti
   createdAt: parseTimeMs(metadata?.creationTimestamp ?? ''),
 });
 
-/** When the last of our containers terminated; milliseconds since the epoch. */
+/** When the last of the operator's containers in a restore Pod terminated; milliseconds since the epoch. */
 function finishedAtOf(pod: Pod): number | undefined {
   const ends = ownContainerNames.flatMap((name) => containerStateByName(pod, name).terminated?.finishedAt ?? []);
   return ends.length === 0 ? undefined : Math.max(...ends.map(parseTimeMs));

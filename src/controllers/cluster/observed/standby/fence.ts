@@ -16,7 +16,10 @@ interface ReplacementInputs {
   readonly history?: HistoryNote;
 }
 
-/** The successor that the history records. It has it also after Git or a backup has brought the EtcdCluster back without its annotation. */
+/**
+ * The cluster that has replaced this one, as the history (continuous backup) records it.
+ * That record stays also after Git or a backup has brought the EtcdCluster back without its annotation.
+ */
 export const storedSuccessor = ({ cluster, history }: ReplacementInputs): Successor | undefined =>
   parseSuccessor(history?.replacedBy, cluster.status?.clusterID);
 

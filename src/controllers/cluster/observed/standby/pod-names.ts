@@ -8,7 +8,7 @@ export interface PodNames {
   readonly services: readonly string[];
 }
 
-/** Matches `SERVICE`, `POD.SERVICE` and `*.SERVICE`, alone or with this namespace. */
+/** Whether a host is a headless Service's DNS name for the source's Pods: `SERVICE`, `POD.SERVICE` or `*.SERVICE`, alone or with this namespace. */
 export const isPodName = ({ namespace, pods, services }: PodNames, host: string): boolean =>
   services
     .filter((service) => host.includes(service))
@@ -17,6 +17,6 @@ export const isPodName = ({ namespace, pods, services }: PodNames, host: string)
       (name) => host === name || host === `${name}.${namespace}` || `${host}.`.startsWith(`${name}.${namespace}.svc.`),
     );
 
-/** Whether a setting has such a name. */
+/** Whether a text, such as an argument or an environment value, contains a DNS name of the source's Pods. */
 export const mentionsPodName = (names: PodNames, text: string): boolean =>
   names.services.some((service) => text.includes(service)) && mentionsHost(text, (host) => isPodName(names, host));

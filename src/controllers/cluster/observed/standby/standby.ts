@@ -108,7 +108,10 @@ export interface ReplicatedPosition {
   readonly term: number;
 }
 
-/** The note `copyOf` of a latch. It has the revision of the base, and the last one when the replication starts over. */
+/**
+ * The note `copyOf` on a standby's PVC: which etcd cluster and base snapshot its data comes from.
+ * It has the revision of the base, and the last one when the replication starts over.
+ */
 export interface ReplicationNote extends ReplicatedPosition {
   /** The ID of the snapshot that the volume begins with. */
   readonly base: string;

@@ -201,7 +201,7 @@ const describeStandbyMemberProblem = (o: Observed, m: ObservedMember): string =>
     ? (nodeProblem(o, m) ?? 'it runs, and gets no writes from the feeder')
     : detailedMemberProblem(o, m);
 
-/** Members that have followed, and no longer do. */
+/** The members of a standby that have started, and no longer replicate. */
 export const stoppedMembers = (o: Observed): readonly ObservedMember[] =>
   isHibernated(o) || isSwitching(o)
     ? []

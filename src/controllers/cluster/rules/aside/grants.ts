@@ -46,7 +46,7 @@ export const grantsRule: Rule = {
   },
 };
 
-/** The etcd calls in one reconcile: about a second, so no repair waits for long. A password counts as twenty. */
+/** The most etcd calls for the accounts of EtcdUsers in one reconcile: about a second, so no repair waits for long. A password counts as twenty. */
 const maxCallsPerReconcile = 100;
 
 /** The account changes that fit into one reconcile, removals first. */

@@ -9,6 +9,7 @@ import { bytesOf, grownSizeOf } from '../../observed/grown-size.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { latchStep } from '../../steps/claim.ts';
 
+/** The rule that chooses a larger volume size when the data fills half of the quota or a backup needs more room, up to `storage.maxSize`. */
 export const growthRule: Rule = {
   name: 'growth',
   does: 'Chooses a larger volume size when the data fills half of the quota, up to `storage.maxSize`.',
@@ -21,12 +22,13 @@ export const growthRule: Rule = {
     ),
 };
 
+/** The next volume size, if the data needs more room now, the volumes can grow, and no defragmentation is due. */
 const dueSize = (o: Observed): string | undefined =>
   needsGrowth(o) && growthObstacle(o) === undefined && !o.members.some((m) => isDefragmentationDue(o, m))
     ? nextVolumeSize(o.cluster.spec, liveDataBytes(o))
     : undefined;
 
-/** Notes the size on each PVC that has a smaller one, so that any of them is enough to remember it. */
+/** Records the grown volume size on each PVC that has a smaller one noted, so that any of them is enough to remember it. */
 function noteSize(o: Observed, grownSize: string | undefined, why: string): Act | undefined {
   if (grownSize === undefined) return undefined;
   const behind = o.members.filter(

@@ -112,6 +112,7 @@ function describeRestartCause(o: Observed, members: readonly ObservedMember[]): 
   return `${formatMemberNames(members)} still ${members.length === 1 ? 'runs' : 'run'} the old spec.`;
 }
 
+/** Holds back a rollout while the client Service lacks the node port that members would advertise. */
 function waitForNodePort(o: Observed): RuleVerdict | undefined {
   if (!lacksAdvertisedNodePort(o)) return undefined;
   const message = 'No member restarts while the Service lacks the node port that members would advertise.';

@@ -73,7 +73,7 @@ function outlookOf(o: Observed, unhealthy: readonly ObservedMember[]): Pick<Held
   return { next: all.map(({ next }) => next).join(' '), ...(action === '' ? {} : { action }) };
 }
 
-/** One case of an unhealthy member: a predicate, and the texts on what happens next. */
+/** One kind of unhealthy member: a predicate that recognizes it, and the status texts on what happens next. */
 interface Outlook {
   readonly is: (o: Observed, m: ObservedMember) => boolean;
   readonly describe: (
@@ -82,7 +82,7 @@ interface Outlook {
   ) => { readonly next: string; readonly action?: string };
 }
 
-/** The cases of unhealthy members. The first that applies to a member counts. */
+/** The kinds of unhealthy members, each with the status texts on what happens next. The first that applies to a member counts. */
 const outlooks: readonly Outlook[] = [
   {
     is: (_, m) => exitedOnInconsistentData(m),

@@ -52,6 +52,7 @@ function reconcilePodMetadata(o: Observed) {
 const lostLabels = (o: Observed, member: string, live: { unlabelled?: true } | undefined) =>
   live?.unlabelled === true ? memberLabels(clusterName(o), member) : {};
 
+/** Updates labels and annotations of the members' tickets (startup ConfigMaps) and of the PodDisruptionBudget to the spec. */
 function reconcileTicketAndBudgetMetadata(o: Observed) {
   const fields = withInherited(clusterName(o));
   const { name } = clusterName(o);

@@ -26,6 +26,7 @@ export const networkPolicyRule: Rule = {
   },
 };
 
+/** The act that creates or updates the cluster's NetworkPolicy. Before the first Pod, all later rules wait for its creation. */
 function applyNetworkPolicy(o: Observed): Act | undefined {
   const isMissing = o.networkPolicy?.live === undefined;
   const message = `The operator ${isMissing ? 'creates' : 'updates'} the NetworkPolicy ${policyNameOf(o)}. No member restarts.`;

@@ -64,6 +64,7 @@ function clientServiceSteps(o: Observed): Step[] {
 const liveServiceOf = (o: Observed, { metadata }: Service): Service | undefined =>
   o.services.find((s) => s.metadata?.name === metadata?.name);
 
+/** The step that creates a Service, or updates the live one. */
 function applyServiceStep(service: Service, live: Service | undefined, without?: RemovedFields): Step {
   const uid = live?.metadata?.uid;
   return {

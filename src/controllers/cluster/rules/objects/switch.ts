@@ -54,7 +54,7 @@ export const switchRule: Rule = {
 /** The deadline of the phase Fencing, after which the switch is rolled back. The source accepts no writes meanwhile. */
 const maxFencingMs = 10_000;
 
-/** The steps that write the phase and the switch to the status. */
+/** The steps that write the standby's phase and the record of its cutover to the status. */
 const recordPhaseSteps = (phase: StandbyPhase, note: SwitchStatus): readonly [Step, Step] => [
   { kind: 'SetPhase', phase },
   { kind: 'RecordSwitch', note },

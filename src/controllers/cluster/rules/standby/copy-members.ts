@@ -52,7 +52,7 @@ export const standbyMembersRule: Rule = {
   },
 };
 
-/** The need that is unmet while the standby cannot go on with its members. */
+/** The precondition of rules that is unmet while a standby cannot go on with its present members. */
 const lacks = ['copy members'] as const;
 
 /** Stalls if a PVC lacks the standby note. Only that note proves that no client has ever written to a volume. */

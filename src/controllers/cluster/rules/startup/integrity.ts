@@ -46,7 +46,7 @@ function noteFailedChecks(o: Observed): RuleVerdict | undefined {
 /** The step that notes in the member's latch that its data differs, or must be compared. */
 const markDataDiffers = (m: ObservedMember) => latchStep(m, { data: 'Differs' });
 
-/** Clears members that awaited a comparison and have the data of the majority, and enables their check at boot again. */
+/** Marks members as verified that awaited a hash comparison and have the data of the majority, and enables their corruption check at boot again. */
 function acceptMatchingMembers(o: Observed): RuleVerdict | undefined {
   const equal = votersWithRightData(o).filter((m) => awaitsComparison(o, m));
   const steps = equal.flatMap((m) => [

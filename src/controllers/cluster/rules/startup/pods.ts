@@ -122,7 +122,7 @@ const isUnreadyNewMember = (o: Observed, m: ObservedMember): boolean =>
 const runsWithSameSpec = (other: ObservedMember, m: ObservedMember): boolean =>
   other.pod?.container.state === 'running' && hasSameSpec(other, m);
 
-/** Whether the Pod is pending, has exited, or waits for a ticket that does not exist, and so has never run. */
+/** Whether the member's Pod is pending, has exited, or waits for a ticket that does not exist, and so has never run. */
 const isFailing = ({ pod, ticket }: ObservedMember): boolean =>
   pod !== undefined &&
   !pod.deleting &&
