@@ -1,5 +1,6 @@
 // The options that every command with --existing shares: which images the Pods of a cluster that is not ours are to pull. Pure.
 
+/** The operator, writer and etcd images that Pods pull when a command runs on an existing Kubernetes cluster (`--existing`). */
 export interface Images {
   readonly operator: string;
   readonly writer: string;
@@ -7,7 +8,7 @@ export interface Images {
   readonly etcd?: string | undefined;
 }
 
-/** For parseArgs. */
+/** The `parseArgs` definitions of `--existing` and its image options. */
 export const existingOptions = {
   existing: { type: 'boolean' },
   'operator-image': { type: 'string' },
@@ -15,6 +16,7 @@ export const existingOptions = {
   'etcd-image': { type: 'string' },
 } as const;
 
+/** The parsed values of `--existing` and its image options. */
 interface Values {
   readonly existing?: boolean | undefined;
   readonly 'operator-image'?: string | undefined;
@@ -22,7 +24,7 @@ interface Values {
   readonly 'etcd-image'?: string | undefined;
 }
 
-/** The images named by the options. Undefined for the local cluster, which has its own. Throws if options conflict. */
+/** The images named by the options of `--existing`. Undefined for the local cluster, which has its own. Throws if options conflict. */
 export function existingImages(values: Values): Images | undefined {
   const { existing, 'operator-image': operator, 'writer-image': writer, 'etcd-image': etcd } = values;
   if (existing !== true) {

@@ -6,6 +6,7 @@ import { deployments, etcdClusters, namespaces } from '../test/support/e2e/kinds
 import { operatorNamespace } from '../test/support/e2e/operator.ts';
 import { Refusal } from './preflight/refusal.mjs';
 
+/** The API group, kind and plural of CustomResourceDefinitions, for the Kubernetes client. */
 const crdKind: Kind<KubeObject> = {
   apiVersion: 'apiextensions.k8s.io/v1',
   kind: 'CustomResourceDefinition',
@@ -13,11 +14,13 @@ const crdKind: Kind<KubeObject> = {
   namespaced: false,
 };
 
+/** The name of the CRD of one of our kinds, as `{ name }` for the Kubernetes client. */
 const crdNameOf = ({ plural }: Pick<Kind<KubeObject>, 'plural'>) => ({ name: `${plural}.etcdoperator.dev` });
 
+/** The Kubernetes API calls that are needed to check and clean up a user's existing cluster. */
 type ExistingClusterApi = Pick<Api, 'get' | 'list' | 'delete'>;
 
-/** What this run creates, and therefore removes at the end. */
+/** Whether a test or demo creates the operator's namespace and the CRDs in an existing cluster, and therefore removes them at the end. */
 export interface CreatedResources {
   readonly namespace: boolean;
   readonly definition: boolean;
@@ -41,6 +44,7 @@ export async function removeDefinitions(api: ExistingClusterApi): Promise<void> 
   for (const plural of ourPlurals) await api.delete(crdKind, crdNameOf({ plural }));
 }
 
+/** The error message for a Kubernetes cluster that already has an etcd-operator, with the commands to uninstall it. */
 export function alreadyInstalledMessage(namespace: string, name: string): string {
   return (
     `an etcd-operator is installed in this cluster already (deployment ${name} in namespace ${namespace}), and is left alone: ` +
@@ -49,6 +53,7 @@ export function alreadyInstalledMessage(namespace: string, name: string): string
   );
 }
 
+/** Whether a Kubernetes object exists. Throws on any error but 404. */
 async function exists(api: ExistingClusterApi, kind: Kind<KubeObject>, at: { name: string }): Promise<boolean> {
   try {
     await api.get(kind, at);

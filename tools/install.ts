@@ -6,10 +6,14 @@ import { buildKustomization, type InstalledObject } from '../test/support/instal
 import { checkout } from './build/catalog.mjs';
 import type { ExecOptions } from './cluster/exec.ts';
 
+/** The kubectl arguments that name the operator's Deployment. */
 const deployment = ['deployment/etcd-operator', '--namespace', 'etcd-operator-system'];
+/** The path of the operator's container within its Deployment manifest. */
 const container = ['spec', 'template', 'spec', 'containers', 0];
+/** How long to wait for the operator's rollout, or for its removal. */
 const readySeconds = 120;
 
+/** The options for installing the operator with kubectl: its images, manifests and progress output. */
 export interface Installation {
   readonly kubectl: (args: readonly string[], options?: ExecOptions) => Promise<unknown>;
   /** As a Pod names it. */
@@ -23,7 +27,7 @@ export interface Installation {
   readonly report: (line: string) => void;
 }
 
-/** Resolves when every replica is available. */
+/** Applies the operator's manifests with kubectl, and resolves when every replica is available. */
 export async function installOperator({ kubectl, report, manifests, ...images }: Installation): Promise<void> {
   report(`installing ${images.image}`);
   const input = yamlOf((await operatorObjects(manifests)).map((object) => withImages(object, images)));
@@ -39,10 +43,12 @@ export async function uninstallOperator(kubectl: Installation['kubectl']): Promi
   await kubectl(args, { input: yamlOf(own.map((object) => new Document(object))), seconds: readySeconds });
 }
 
+/** The Kubernetes objects that install the operator, built from the kustomization in manifests/. */
 export function operatorObjects(manifests: string = join(checkout, 'manifests')): Promise<InstalledObject[]> {
   return buildKustomization(manifests);
 }
 
+/** A manifest as a YAML document. In the operator's Deployment, sets the image and the flags for the etcd and agent images. */
 export function withImages(
   object: InstalledObject,
   { image, etcdRepository, agentImage }: Pick<Installation, 'image' | 'etcdRepository' | 'agentImage'>,
@@ -58,6 +64,7 @@ export function withImages(
   return document;
 }
 
+/** Joins YAML documents into one multi-document text. */
 export function yamlOf(documents: readonly Document[]): string {
   return documents.map(String).join('---\n');
 }

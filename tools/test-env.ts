@@ -14,18 +14,21 @@ import type { Images } from './existing-images.ts';
 import { checkExistingCluster, removeDefinitions } from './existing.ts';
 import { installOperator, uninstallOperator } from './install.ts';
 
+/** A test environment (Kubernetes with the operator installed) that its holder tears down by disposing of it. */
 export interface OwnedEnv extends TestEnv, AsyncDisposable {
   readonly kubeconfig: string;
 }
 
+/** A callback that prints one line of progress. */
 type Report = (line: string) => void;
 
+/** The options for a test environment on a local cluster, including whether it outlives this process. */
 export interface LocalOptions extends Omit<StartOptions, 'endWithCaller'> {
   /** It goes on after this process, and one of that name that runs already is used. */
   readonly keep?: boolean;
 }
 
-/** A local cluster with the operator of this checkout; disposing of it ends the cluster, unless it is to be kept. */
+/** Starts a local cluster and installs the operator of this checkout. Disposing of the result ends the cluster, unless it is to be kept. */
 export async function startLocalEnv({ keep = false, ...options }: LocalOptions): Promise<OwnedEnv> {
   const { name, report } = options;
   const wasRunning = isAlive((await readRun(name))?.owner);
@@ -43,11 +46,12 @@ export async function startLocalEnv({ keep = false, ...options }: LocalOptions):
   }
 }
 
+/** The path of the user's kubeconfig: $KUBECONFIG, or ~/.kube/config. */
 export function currentKubeconfig(): string {
   return process.env['KUBECONFIG'] ?? join(homedir(), '.kube/config');
 }
 
-/** The cluster of the current KUBECONFIG, with the operator installed; disposing of it removes all that was installed, unless it is to be kept. */
+/** Installs the operator into the cluster of the current KUBECONFIG. Disposing of the result removes all that was installed, unless it is to be kept. */
 export async function openExistingEnv(images: Images, report: Report, keep = false): Promise<OwnedEnv> {
   const kubeconfig = currentKubeconfig();
   const { operator: image, etcd: etcdRepository, writer: writerImage } = images;
@@ -81,7 +85,7 @@ export async function openExistingEnv(images: Images, report: Report, keep = fal
   }
 }
 
-/** Builds the image of what is in this checkout, and answers its name. */
+/** Builds the operator's or the writer's image from this checkout, loads it on every node, and resolves to its reference. */
 async function loadImage(cluster: Cluster, name: 'operator' | 'writer', report: Report): Promise<string> {
   const { archive, reference } = await ensureImage(name, report);
   report(`loading ${reference} on every node`);
@@ -96,6 +100,7 @@ async function restartOperator(cluster: Cluster): Promise<void> {
   await cluster.kubectl(['rollout', 'status', ...deployment, '--timeout=90s'], { seconds: 100 });
 }
 
+/** Wraps a running local cluster as a test environment with an API client. Disposing of it stops the cluster, unless `keep` is set. */
 async function localEnvOf(local: Cluster, writerImage: string, keep: boolean): Promise<OwnedEnv> {
   const { kubeconfig } = local;
   const api = await openApi(local.kubectlPath, kubeconfig);

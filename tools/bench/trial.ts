@@ -12,24 +12,27 @@ import { longestGap } from './gap.ts';
 import { clientURL, clusterName } from './manifests.ts';
 import type { Actor } from './probing.ts';
 
+/** A callback that prints one line of progress. */
 type Report = (line: string) => void;
 
-/** A test environment with a local cluster. Only that can run programs inside that dial Pods. */
+/** A test environment with a local Kubernetes cluster. Only there can a program run inside the cluster's network and connect to Pods. */
 export interface LocalEnv extends TestEnv {
   readonly local: Cluster;
 }
 
+/** The context of one benchmark run on a local Kubernetes cluster: the test environment and a namespace of its own. */
 export interface LocalTrial extends ScenarioRun {
   readonly local: Cluster;
 }
 
+/** The context of a benchmark run that compares the operator with a manual procedure: which of the two acts, and the background writer. */
 export interface ComparedTrial extends LocalTrial {
   readonly by: Actor;
   /** Absent: nothing writes. */
   readonly writer?: Writer;
 }
 
-/** Runs in a namespace that is deleted afterwards. After a failure, diagnostics are saved. */
+/** Runs a benchmark trial in a new namespace that is deleted afterwards. After a failure, diagnostics are saved. */
 export async function inNamespace<T>(
   env: LocalEnv,
   namespace: string,
@@ -65,13 +68,13 @@ export async function withChecks<T>(run: () => Promise<T>, checks: readonly (() 
   return result.value;
 }
 
-/** From now on, the recording writer writes 200 keys a second. */
+/** Starts a client that writes 200 keys a second and records the answers. Returns the benchmark trial with that writer. */
 export async function withWriter<T extends ComparedTrial>(run: T): Promise<T & { readonly writer: Writer }> {
   const endpoint = run.by === 'hand' ? { endpoint: clientURL(run.namespace) } : {};
   return { ...run, writer: await startWriter(run, clusterName, { rate: 200, ...endpoint }) };
 }
 
-/** Waits until nothing is left to do for the operator, or for Kubernetes where the cluster is made by hand. */
+/** Waits until the operator has settled the benchmark's etcd cluster, or until all Pods are Ready if the cluster is made by hand. */
 export async function atRest(run: ComparedTrial): Promise<void> {
   if (run.by === 'operator') {
     await waitUntilSettled(run, clusterName);
@@ -83,7 +86,7 @@ export async function atRest(run: ComparedTrial): Promise<void> {
   });
 }
 
-/** The longest time without an acknowledged write since then, in milliseconds. */
+/** The longest time without an acknowledged write between `from` and now, in milliseconds. */
 export async function gapSince(run: ScenarioRun & { readonly writer: Writer }, from: number): Promise<number> {
   const window = { from, to: Date.now() };
   // Two seconds more, so that the record also has what the last step does to clients.

@@ -5,16 +5,15 @@ import { basename, dirname, join } from 'node:path';
 import { build, type BuildOptions, type Plugin } from 'esbuild';
 import { checkout } from './catalog.mjs';
 
-/** Bundled CommonJS modules ask for Node's own modules by require, which an ES module does not have. */
+/** Code at the top of each bundle that defines `require`: bundled CommonJS modules need it for Node.js built-ins, and an ES module lacks it. */
 const requireBanner = "import { createRequire } from 'node:module'; const require = createRequire(import.meta.url);";
 
-/**
- * Modules in files of their own, because most operators need neither. The first one is loaded only where there is a kubeconfig, and the second one only to
- * issue certificates.
- */
+/** Modules that are bundled separately and loaded on demand, because most operators need neither: one for a kubeconfig, one to issue certificates. */
 const lazyModules = ['src/kube/access-kubeconfig.ts', 'src/pki/x509.ts'];
+/** The name of the .js file that a TypeScript source is bundled into. */
 const fileOf = (path: string): string => basename(path).replace(/\.ts$/, '.js');
 
+/** An esbuild plugin that keeps the dynamically imported modules out of the main bundle. */
 const externalizeLazyModules: Plugin = {
   name: 'keep-apart',
   setup: (build) =>
@@ -23,7 +22,7 @@ const externalizeLazyModules: Plugin = {
     ),
 };
 
-/** The clients of the stores are files of their own in this folder, because an agent loads only the one that it uses. */
+/** The output folder for the agent's code chunks. Each storage client is a chunk, because an agent loads only the one that it uses. */
 const agentChunksFolder = 'agent';
 
 /** Writes main.js, the lazy modules, agent.js with its parts, LICENSES.txt and packages/ into the folder. Resolves to the folders of the packages in them. */
@@ -53,8 +52,8 @@ export async function bundleOperator(
 }
 
 /**
- * Scanners find npm packages by their package.json, which a bundle lacks. These files only name the packages, and lie
- * where Node resolves no import.
+ * Writes a minimal package.json for each bundled npm package, because vulnerability scanners find packages by that file. They
+ * lie where Node.js resolves no import.
  */
 async function writePackageManifests(folder: string, packages: readonly string[]): Promise<void> {
   for (const path of packages) {
@@ -65,6 +64,7 @@ async function writePackageManifests(folder: string, packages: readonly string[]
   }
 }
 
+/** Runs esbuild to write minified ES modules for these entry points. Resolves to the paths of all input files. */
 async function bundle(files: BuildOptions): Promise<string[]> {
   const { metafile } = await build({
     ...files,
@@ -97,6 +97,7 @@ export async function licencesOf(folders: readonly string[]): Promise<string> {
   return [await readFile(join(checkout, 'LICENSE'), 'utf8'), ...parts].join(`\n${'-'.repeat(80)}\n\n`);
 }
 
+/** The name, version and licence texts of one npm package, for LICENSES.txt. */
 async function licenceOf(folder: string): Promise<string> {
   const path = join(checkout, folder);
   const { name, version, license } = await manifestOf(folder);
@@ -105,11 +106,13 @@ async function licenceOf(folder: string): Promise<string> {
   return [`${name} ${version} (${license})`, ...contents].join('\n\n');
 }
 
+/** Reads the package.json of the npm package in this folder. */
 async function manifestOf(folder: string): Promise<Manifest> {
   const manifest: Manifest = JSON.parse(await readFile(join(checkout, folder, 'package.json'), 'utf8'));
   return manifest;
 }
 
+/** The fields of a package.json that identify an npm package and its licence. */
 interface Manifest {
   readonly name: string;
   readonly version: string;

@@ -3,11 +3,12 @@
 import { readdir, rm, stat, utimes } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 
+/** How many versions of one binary, image or package folder the build cache keeps. */
 const maxEntriesPerName = 2;
 
 /**
- * Marks an entry as used and removes those of the same name used longest ago. Names end in `-<12 hex digits>`.
- * A build that still runs has another name, so it does not count.
+ * Marks a build cache entry as used, and removes the least recently used entries of the same name. Names end in `-<12 hex
+ * digits>`. A build that still runs has another name, so it does not count.
  */
 export async function touchAndPrune(used: string): Promise<void> {
   const now = new Date();
@@ -20,6 +21,7 @@ export async function touchAndPrune(used: string): Promise<void> {
   for (const { path } of byUse.slice(maxEntriesPerName - 1)) await rm(path, { recursive: true, force: true });
 }
 
+/** The name of a build cache entry without its content hash. */
 function nameOf(entry: string): string {
   return entry.replace(/-[0-9a-f]{12}(\.tar)?$/, '');
 }

@@ -2,8 +2,10 @@
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 
+/** How many of a command's last output lines go into the error when it fails. */
 const linesKeptForAnError = 30;
 
+/** The options for running a long command: its folder, its environment, and a callback for each output line. */
 export interface LongCommand {
   readonly cwd: string;
   readonly env: NodeJS.ProcessEnv;

@@ -6,16 +6,17 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { cacheFolder } from './catalog.mjs';
 
+/** `execFile` as a promise: runs a program and resolves to its output. */
 const run = promisify(execFile);
 
-/** The folder with the programs of a package. */
+/** Downloads and unpacks a Debian package into the cache if it is missing. Resolves to its usr/bin folder. */
 export async function debianPrograms(name: 'prometheus' | 'lua5.4' | 'rclone'): Promise<string> {
   const folder = join(cacheFolder(), 'deb', name);
   if (!existsSync(folder)) await unpack([name], folder);
   return join(folder, 'usr/bin');
 }
 
-/** The root folder of these packages, and of those dependencies that this machine lacks. */
+/** Unpacks these Debian packages, and the dependencies that this machine lacks, into the cache if they are missing. Resolves to the root folder. */
 export async function debianTree(names: readonly string[]): Promise<string> {
   const folder = join(cacheFolder(), 'deb', names.join('+'));
   if (existsSync(folder)) return folder;
@@ -24,12 +25,13 @@ export async function debianTree(names: readonly string[]): Promise<string> {
   return folder;
 }
 
-/** Tries again with new package lists: they can be missing, or name files that the mirror no longer has. */
+/** Runs apt-get. Retries once after `apt-get update`: package lists can be missing, or name files that the mirror no longer has. */
 async function aptGet(args: readonly string[], cwd?: string): Promise<string> {
   const attempt = async () => (await run('apt-get', ['-q', ...args], { cwd })).stdout;
   return attempt().catch(() => run('apt-get', ['-q', 'update']).then(attempt));
 }
 
+/** Downloads Debian packages and extracts them into the folder, which appears atomically. Installs nothing. */
 async function unpack(names: readonly string[], folder: string): Promise<void> {
   const unfinished = `${folder}.${process.pid}.tmp`;
   try {

@@ -16,7 +16,7 @@ export interface ImageFile {
   readonly mode?: number;
 }
 
-/** How content is named in a manifest. */
+/** An OCI descriptor: the media type, digest and size by which a manifest refers to a blob. */
 export interface Descriptor {
   readonly mediaType: string;
   readonly digest: string;
@@ -28,6 +28,7 @@ export interface Content extends Descriptor {
   readonly pieces: readonly Buffer[];
 }
 
+/** The runtime settings of a container image: entrypoint, command, environment, user and working directory. */
 export interface ImageSettings {
   readonly entrypoint?: readonly string[];
   readonly command?: readonly string[];
@@ -37,6 +38,7 @@ export interface ImageSettings {
   readonly workingDirectory?: string;
 }
 
+/** What a single-layer container image is built from: its reference, files and runtime settings. */
 export interface ImageSpec extends ImageSettings {
   readonly reference: string;
   readonly files: readonly ImageFile[];
@@ -52,21 +54,23 @@ export interface ImageConfig {
   readonly history?: readonly object[];
 }
 
+/** A container image in memory: its configuration and layers. */
 export interface Image {
   readonly config: ImageConfig;
   readonly layers: readonly Content[];
 }
 
-/** A manifest, and all content that it names. */
+/** An OCI artifact, such as an image or a Helm chart: a manifest with its config and layer blobs. */
 export interface Artifact {
   readonly manifest: Content;
   readonly config: Content;
   readonly layers: readonly Content[];
 }
 
+/** The media type of an OCI image manifest. */
 const manifestType = 'application/vnd.oci.image.manifest.v1+json';
 
-/** Without any layer, for the processor of this machine. */
+/** An empty base image without layers, for this machine's architecture. */
 const scratchImage: Image = {
   config: {
     architecture: process.arch === 'x64' ? 'amd64' : process.arch,
@@ -119,10 +123,12 @@ export function withLayer({ config, layers }: Image, layer: Content, settings: I
   };
 }
 
+/** Serializes an image into an OCI artifact: manifest, config blob and layers. */
 export function artifactOf({ config, layers }: Image): Artifact {
   return artifact(jsonContent('application/vnd.oci.image.config.v1+json', config), layers);
 }
 
+/** Builds an OCI artifact from a config blob and layers, by adding the manifest that lists them. */
 export function artifact(config: Content, layers: readonly Content[]): Artifact {
   const named = { config: descriptorOf(config), layers: layers.map(descriptorOf) };
   return {
@@ -150,16 +156,19 @@ export function archiveOf({ manifest, config, layers }: Artifact, reference: str
   ]);
 }
 
+/** Makes an OCI blob from buffers, by computing their digest and size. */
 export function contentOf(mediaType: string, pieces: readonly Buffer[]): Content {
   const hash = createHash('sha256');
   for (const piece of pieces) hash.update(piece);
   return { mediaType, digest: `sha256:${hash.digest('hex')}`, size: sizeOf(pieces), pieces };
 }
 
+/** Makes an OCI blob from a value, serialized as JSON. */
 export function jsonContent(mediaType: string, value: object): Content {
   return contentOf(mediaType, json(value));
 }
 
+/** The OCI descriptor of a blob, without its data. */
 export function descriptorOf({ mediaType, digest, size }: Descriptor): Descriptor {
   return { mediaType, digest, size };
 }
@@ -169,6 +178,7 @@ export function blobPath({ digest }: Pick<Descriptor, 'digest'>): string {
   return `blobs/${digest.replace(':', '/')}`;
 }
 
+/** The tar entry for one file, link or folder of an image layer. */
 async function layerEntry({ path, from, mode = 0o644 }: ImageFile): Promise<TarEntry> {
   const inside = path.replace(/^\/+/, '');
   if ('folder' in from) return { path: inside, mode, content: from };
@@ -188,10 +198,12 @@ async function writeAtomically(path: string, pieces: readonly Buffer[]): Promise
   }
 }
 
+/** A tar entry for a regular file with mode 644. */
 function file(path: string, pieces: readonly Buffer[]): TarEntry {
   return { path, mode: 0o644, content: { file: pieces } };
 }
 
+/** Serializes a value as JSON, into a list of one buffer. */
 function json(value: object): readonly Buffer[] {
   return [Buffer.from(JSON.stringify(value))];
 }

@@ -17,10 +17,10 @@ export const applicationFiles: readonly { readonly built: string; readonly path:
   { built: 'packages', path: '/app/packages' },
 ];
 
-/** Where the public base has Node; the image that we build without a registry puts it at the same place. */
+/** The path of Node.js in the public base image. The image that we build without a registry puts it at the same place. */
 export const nodePath = '/nodejs/bin/node';
 
-/** Small young generations cost some speed, and save memory. With room, the operator takes more (src/process/heap.ts). */
+/** The V8 flag that keeps the young generation small: it costs some speed, and saves memory. With room, the operator takes more (src/process/heap.ts). */
 const memoryFlag = '--max-semi-space-size=2';
 
 /** The image's entrypoint, environment and user. No shell, nothing written to the root file system, and a user that no file belongs to. */
@@ -49,7 +49,7 @@ export async function withBundledFiles<T>(
   }
 }
 
-/** A file, or all files below a folder. */
+/** The image entries that copy a local file, or all files below a folder, to `path`. */
 async function imageFilesOf(source: string, path: string): Promise<ImageFile[]> {
   if ((await stat(source)).isFile()) return [{ path, from: { file: source } }];
   const names = (await readdir(source)).sort();

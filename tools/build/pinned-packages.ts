@@ -8,7 +8,10 @@ import { promisify } from 'node:util';
 import { touchAndPrune } from './cache.ts';
 import { cacheFolder, checkout } from './catalog.mjs';
 
-/** The folder of the installed packages. `platform`: for another platform than this one, in the words of Node. */
+/**
+ * Installs the npm packages that tools/NAME pins into the cache if they are missing, and resolves to their node_modules.
+ * `platform`: another platform than this one, as Node.js names it.
+ */
 export async function pinnedPackages(
   name: 'azurite' | 'etcd3' | 'plugin' | 'site',
   platform?: { readonly os: string; readonly cpu: string },
@@ -23,6 +26,7 @@ export async function pinnedPackages(
   return join(folder, 'node_modules');
 }
 
+/** Runs `npm ci` on a copy of a folder with a lockfile, and moves the result into the cache atomically. */
 async function install(pinned: string, folder: string, options: readonly string[]): Promise<void> {
   const unfinished = `${folder}.${process.pid}.tmp`;
   try {

@@ -1,14 +1,16 @@
 // Reports the progress of a series of builds: the percentage, and the time left. It understands only the output of `go build -v`.
 
+/** The interval between two progress lines of a build. */
 const showEveryMs = 10_000;
-/** What a build writes when it has the lock that it may have waited for. */
+/** The line that a build prints once it holds the build lock, which it may have waited for. */
 export const lockAcquiredLine = 'lock: had';
 
 /** Packages that two free cores compile in a second. The measured speed replaces this figure while the builds go on. */
 const defaultPackagesPerSecond = 8;
-/** The default speed counts as much as this many compiled packages. */
+/** The weight of the default compile speed in the estimate of the time left, as a number of compiled packages. */
 const defaultSpeedWeight = 150;
 
+/** One build or download whose progress is reported: its name, its number of Go packages, and the function that runs it. */
 export interface Build {
   readonly name: string;
   /** How many packages it compiles where nothing of it is compiled yet. */
@@ -36,7 +38,7 @@ export async function withProgress(builds: readonly Build[], report: (line: stri
   }
 }
 
-/** The build that runs, and what its output said so far. */
+/** The progress of the running Go build: whether it waits for the lock, and how much it has downloaded and compiled. */
 export interface Progress {
   readonly name: string;
   readonly packages: number;
@@ -47,18 +49,20 @@ export interface Progress {
   readonly compiled: number;
 }
 
+/** The progress of the build at `index` before it has printed anything. */
 export function initialProgress(builds: readonly Omit<Build, 'run'>[], index: number): Progress {
   const { name = '', packages = 0 } = builds[index] ?? {};
   return { name, packages, before: packagesOf(builds.slice(0, index)), waiting: true, downloaded: 0, compiled: 0 };
 }
 
-/** Takes one line of output into account. */
+/** Updates a build's progress with one line of the output of `go build -v`. */
 export function advance(progress: Progress, line: string): Progress {
   if (line === lockAcquiredLine) return { ...progress, waiting: false };
   if (line.startsWith('go: downloading ')) return { ...progress, downloaded: progress.downloaded + 1 };
   return /^[a-z0-9_.-]+(\/[\w.~+-]+)*$/i.test(line) ? { ...progress, compiled: progress.compiled + 1 } : progress;
 }
 
+/** The progress line of the builds: percentage, time left and current build, or that it waits for another process. */
 export function formatProgress(progress: Progress, total: number, seconds: number): string {
   const { name, packages, before, waiting, downloaded, compiled } = progress;
   if (waiting) return `another run builds ${name}, waiting for it`;
@@ -67,6 +71,7 @@ export function formatProgress(progress: Progress, total: number, seconds: numbe
   return `${Math.floor((100 * done) / total)} %, ${formatTimeLeft(done, total, seconds)} left (${what})`;
 }
 
+/** Estimates and formats the remaining build time, from the packages compiled so far. */
 export function formatTimeLeft(done: number, total: number, seconds: number): string {
   const speed = (done + defaultSpeedWeight) / (seconds + defaultSpeedWeight / defaultPackagesPerSecond);
   return formatDuration((total - done) / speed);
@@ -77,6 +82,7 @@ function formatDuration(seconds: number): string {
   return minutes > 1 ? `${minutes} minutes` : `${Math.ceil(seconds)} s`;
 }
 
+/** The total number of Go packages that these builds compile. */
 function packagesOf(builds: readonly Pick<Build, 'packages'>[]): number {
   return builds.reduce((sum, { packages }) => sum + packages, 0);
 }

@@ -8,6 +8,7 @@ export interface TarEntry {
   readonly content: { readonly file: readonly Buffer[] } | { readonly link: string } | { readonly folder: true };
 }
 
+/** The size of a tar block, in bytes. */
 const blockSize = 512;
 
 /** Builds a tar archive as pieces, ready to be hashed and written one after the other. */
@@ -15,11 +16,12 @@ export function tar(entries: readonly TarEntry[]): Buffer[] {
   return [...entries.flatMap(entryPieces), Buffer.alloc(2 * blockSize)];
 }
 
+/** The total length of these buffers, in bytes. */
 export function sizeOf(pieces: readonly Buffer[]): number {
   return pieces.reduce((sum, piece) => sum + piece.length, 0);
 }
 
-/** Adds the folders that the entries lie in and sorts all of them, folders before what they hold. */
+/** Adds the missing parent folders to tar entries, and sorts all of them, folders before what they hold. */
 export function withFolders(entries: readonly TarEntry[]): TarEntry[] {
   const known = new Map(entries.map((entry) => [entry.path, entry]));
   for (const { path } of entries) {
@@ -30,17 +32,20 @@ export function withFolders(entries: readonly TarEntry[]): TarEntry[] {
   return [...known.values()].sort((a, b) => (a.path < b.path ? -1 : 1));
 }
 
+/** All parent folders of a path, outermost first. */
 function foldersOf(path: string): string[] {
   const parts = path.split('/').slice(0, -1);
   return parts.map((_, index) => parts.slice(0, index + 1).join('/'));
 }
 
+/** The buffers of one tar entry: header, data and padding. */
 function entryPieces(entry: TarEntry): Buffer[] {
   const pieces = 'file' in entry.content ? entry.content.file : [];
   const size = sizeOf(pieces);
   return [headerOf(entry, size), ...pieces, Buffer.alloc(-size & (blockSize - 1))];
 }
 
+/** The ustar header block of a tar entry, with fixed owner and time. */
 function headerOf({ path, mode, content }: TarEntry, size: number): Buffer {
   const header = Buffer.alloc(blockSize);
   const { name, prefix } = splitPath('folder' in content ? `${path}/` : path);
@@ -66,12 +71,13 @@ function headerOf({ path, mode, content }: TarEntry, size: number): Buffer {
   return header;
 }
 
+/** The tar type flag of a file, a symbolic link or a folder. */
 function typeOf(content: TarEntry['content']): string {
   if ('folder' in content) return '5';
   return 'link' in content ? '2' : '0';
 }
 
-/** ustar holds a path of more than 100 bytes in two fields, cut at a slash. */
+/** Splits a path of more than 100 bytes at a slash, into the ustar fields prefix and name. Throws if it does not fit. */
 function splitPath(path: string): { name: string; prefix: string } {
   if (Buffer.byteLength(path) <= 100) return { name: path, prefix: '' };
   const cut = path.lastIndexOf('/', Math.min(155, path.length - 2));

@@ -5,9 +5,10 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { exec } from './exec.ts';
 import { insideKubeconfig } from './layout.ts';
 
+/** The folder with the YAML manifests of the local cluster's addons. */
 const folder = new URL('addons/', import.meta.url);
 
-/** The values of the placeholders: each image by its name, and what differs between runs. */
+/** The values for the `{{name}}` placeholders in the addon manifests, such as each image's reference by its name. */
 export type AddonValues = Readonly<Record<string, string>>;
 
 /** All addons as one YAML text; `{{name}}` becomes the value of that name. */
@@ -23,6 +24,7 @@ export function addonManifests(values: AddonValues): string {
     });
 }
 
+/** Applies the addon manifests, such as CoreDNS, to the local cluster with kubectl. */
 export async function applyAddons(kubectl: string, values: AddonValues): Promise<void> {
   await exec(kubectl, [`--kubeconfig=${insideKubeconfig}`, 'apply', '--server-side', '--filename=-'], {
     input: addonManifests(values),

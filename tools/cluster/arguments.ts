@@ -1,11 +1,16 @@
 // Parses the arguments of `npm run cluster --`. Pure; cli.ts does what they ask for, tools/help.mjs explains them.
 import { defaultName, validateName } from './names.ts';
 
+/** The subcommands of `npm run cluster` that take no arguments. */
 const noArgCommandNames = ['up', 'down', 'status'] as const;
+/** The subcommands of `npm run cluster` that need arguments. */
 const argCommandNames = ['load', 'kubectl', 'run'] as const;
+/** A subcommand of `npm run cluster` that takes no arguments. */
 export type CommandWithoutArgs = (typeof noArgCommandNames)[number];
+/** A subcommand of `npm run cluster` that needs arguments. */
 export type CommandWithArgs = (typeof argCommandNames)[number];
 
+/** The parsed command line of `npm run cluster`: a request for help, a usage error, or a subcommand with the cluster's name. */
 export type Invocation =
   | { readonly kind: 'help' }
   | { readonly kind: 'mistake'; readonly message: string }
@@ -28,12 +33,14 @@ export function parseArguments(argv: readonly string[]): Invocation {
   return invocationOf(command, name, rest[0] === '--' ? rest.slice(1) : rest);
 }
 
+/** The leading `--help` and `--name` options of `npm run cluster`, and the arguments after them. */
 interface Options {
   readonly help: boolean;
   readonly name?: string;
   readonly rest: readonly string[];
 }
 
+/** Parses leading `--help` and `--name` options, up to the first other argument. */
 function takeOptions([word = '', ...others]: readonly string[]): Options {
   if (word === '--help' || word === '-h') return { ...takeOptions(others), help: true };
   if (word === '--name') return { name: others[0] ?? '', ...takeOptions(others.slice(1)) };
@@ -41,6 +48,7 @@ function takeOptions([word = '', ...others]: readonly string[]): Options {
   return { help: false, rest: word === '' ? [] : [word, ...others] };
 }
 
+/** Validates a subcommand of `npm run cluster` and its arguments. Returns the parsed command, or a usage error. */
 function invocationOf(word: string, name: string, words: readonly string[]): Invocation {
   const plainCommand = noArgCommandNames.find((command) => command === word);
   const wordyCommand = argCommandNames.find((command) => command === word);

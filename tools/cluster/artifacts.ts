@@ -12,16 +12,17 @@ import type { Programs } from './control-plane.ts';
 import { imageStorePath } from './image-store.ts';
 import type { RunImage } from './run-config.ts';
 
-/** What the cluster's own Pods need, and members of the default version. */
+/** The images that every node of a local cluster always has: those of its own Pods, and etcd of the default version. */
 const baseImages: readonly ImageName[] = ['pause', 'coredns', 'busybox', 'etcd-3.6'];
 
+/** What a local cluster boots from: its binaries, the images to preload, and the path of their containerd store. */
 export interface RunArtifacts {
   readonly programs: Programs;
   readonly images: readonly RunImage[];
   readonly imageStore: string;
 }
 
-/** `etcd` names the minors whose images every node holds, besides that of the default version. */
+/** Builds the missing binaries and images that a local cluster boots from. `etcd` names the minors to preload besides the default version. */
 export async function ensureArtifacts(etcd: readonly EtcdBuild[], report: Report): Promise<RunArtifacts> {
   const program = await ensureBinaries([...new Set([...clusterBuilds, ...etcd])], report);
   const images: RunImage[] = [];

@@ -8,6 +8,7 @@ import { nodes } from './layout.ts';
 import { cgroupOf } from './node.ts';
 import type { HostFacts } from './settings.ts';
 
+/** The cgroup v2 controllers that are delegated to the kubelets. */
 const controllers = ['cpuset', 'cpu', 'io', 'memory', 'hugetlb', 'pids'];
 /** The CPU weight of all Pods together, in cgroup v1 and v2: six times the default, as for three nodes with two cores each. */
 const cpuWeightOfPods = { 'cpu.shares': 6144, 'cpu.weight': 600 };
@@ -29,6 +30,7 @@ async function setCpuWeight(folder: string): Promise<void> {
     if (existsSync(join(folder, file))) await writeFile(join(folder, file), String(weight));
 }
 
+/** Creates these cgroup v2 folders, and enables the controllers for their children. */
 async function delegateControllers(parents: readonly string[]): Promise<void> {
   for (const folder of parents) {
     await mkdir(folder, { recursive: true });
@@ -38,7 +40,7 @@ async function delegateControllers(parents: readonly string[]): Promise<void> {
   }
 }
 
-/** Removes what is empty; a folder whose processes are still ending stays for the next sweep. */
+/** Removes the empty cgroups of a local cluster. One whose processes are still ending stays for the next cleanup. */
 export async function removeCgroups(run: string): Promise<void> {
   const hierarchies = [cgroupMount, ...(await subfolders(cgroupMount))];
   for (const hierarchy of hierarchies) {
@@ -47,12 +49,14 @@ export async function removeCgroups(run: string): Promise<void> {
   }
 }
 
+/** Removes a cgroup and its descendants, deepest first. Those still in use stay. */
 async function removeTree(folder: string): Promise<void> {
   if (!existsSync(folder)) return;
   for (const inner of await subfolders(folder)) await removeTree(inner);
   await rmdir(folder).catch(() => undefined);
 }
 
+/** The paths of a folder's direct subfolders. Empty if it cannot be read. */
 async function subfolders(folder: string): Promise<string[]> {
   const entries = await readdir(folder, { withFileTypes: true }).catch(() => []);
   return entries.filter((entry) => entry.isDirectory()).map((entry) => join(folder, entry.name));

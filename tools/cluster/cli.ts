@@ -10,6 +10,7 @@ import { attachCluster, startCluster, type Cluster } from './cluster.ts';
 import { endRun, isAlive, readRun, sweepDeadRuns } from './runs.ts';
 import { clusterStatus, formatStatus } from './status.ts';
 
+/** Runs `npm run cluster` with these arguments, and resolves to the exit code. */
 export async function clusterCommand(argv: readonly string[]): Promise<number> {
   const invocation = parseArguments(argv);
   switch (invocation.kind) {
@@ -26,20 +27,24 @@ export async function clusterCommand(argv: readonly string[]): Promise<number> {
   }
 }
 
+/** The handlers of `npm run cluster -- up`, `down` and `status`. */
 const commandsWithoutArgs: Record<CommandWithoutArgs, (name: string) => Promise<number>> = { up, down, status };
 
+/** The handlers of `npm run cluster -- load`, `kubectl` and `run`. */
 const commandsWithArgs: Record<CommandWithArgs, (cluster: Cluster, text: readonly string[]) => Promise<number>> = {
   load,
   kubectl,
   run,
 };
 
+/** The subcommand `up`: starts the local Kubernetes cluster, and prints its KUBECONFIG. */
 async function up(name: string): Promise<number> {
   const cluster = await startCluster({ name, report: (line) => console.log(line) });
   console.log(`\nexport KUBECONFIG=${cluster.kubeconfig}`);
   return 0;
 }
 
+/** The subcommand `down`: stops the local Kubernetes cluster, and removes what dead clusters have left. */
 async function down(name: string): Promise<number> {
   const ran = isAlive((await readRun(name))?.owner);
   await endRun(name);
@@ -48,6 +53,7 @@ async function down(name: string): Promise<number> {
   return 0;
 }
 
+/** The subcommand `status`: prints the state of the local Kubernetes cluster. The exit code is 1 if it is not running. */
 async function status(name: string): Promise<number> {
   const found = await clusterStatus(name);
   console.log(formatStatus(name, found));
@@ -65,6 +71,7 @@ async function load(cluster: Cluster, images: readonly string[]): Promise<number
   return 0;
 }
 
+/** The subcommand `kubectl`: runs kubectl against the local cluster, and resolves to its exit code. */
 function kubectl(cluster: Cluster, args: readonly string[]): Promise<number> {
   const child = spawn(cluster.kubectlPath, [`--kubeconfig=${cluster.kubeconfig}`, ...args], { stdio: 'inherit' });
   return new Promise((resolve, reject) => {
@@ -73,6 +80,7 @@ function kubectl(cluster: Cluster, args: readonly string[]): Promise<number> {
   });
 }
 
+/** The subcommand `run`: runs a command inside the local cluster's Linux namespaces, and resolves to its exit code. */
 async function run(cluster: Cluster, command: readonly string[]): Promise<number> {
   const [file = '', ...args] = command;
   const inside = cluster.run([file, ...args]);

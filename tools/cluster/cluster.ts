@@ -15,6 +15,7 @@ import type { RunConfig } from './run-config.ts';
 import { endRun, runFolderOf, isAlive, readRun } from './runs.ts';
 import { startRun, type StartOptions } from './start.ts';
 
+/** A handle on a running local Kubernetes cluster: runs kubectl and commands in it, loads images, injects faults, and stops it. */
 export interface Cluster {
   readonly name: string;
   /** The run's folder as seen from here: logs in log/, each node's volumes in NODE/volumes. */
@@ -43,6 +44,7 @@ export interface Cluster {
   stop(): Promise<void>;
 }
 
+/** Selects the processes to signal: those of a Pod, or of one of its containers. */
 export interface PodProcesses {
   readonly namespace: string;
   readonly name: string;
@@ -50,12 +52,13 @@ export interface PodProcesses {
   readonly container?: string;
 }
 
-/** Runs of different names live side by side. */
+/** The options for starting a local Kubernetes cluster, all optional. Clusters of different names run side by side. */
 export type ClusterOptions = Partial<StartOptions>;
 
+/** The environment variable that tells a process the name of the local cluster in whose Linux namespaces it runs. */
 const insideClusterVariable = 'ETCD_OPERATOR_INSIDE_CLUSTER';
 
-/** Starts the cluster, or attaches to it when it is running already. */
+/** Starts a local Kubernetes cluster, or attaches to it when it is running already. */
 export async function startCluster(options: ClusterOptions = {}): Promise<Cluster> {
   const { name = defaultName, report = () => undefined, ...others } = options;
   checkName(name);
@@ -63,6 +66,7 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
   return attachCluster(name);
 }
 
+/** Returns a handle on a running local Kubernetes cluster. Throws if it is not running. */
 export async function attachCluster(name: string = defaultName): Promise<Cluster> {
   checkName(name);
   if (process.env[insideClusterVariable] === name) return clusterAt(runFolder, undefined);
@@ -72,6 +76,7 @@ export async function attachCluster(name: string = defaultName): Promise<Cluster
   return clusterAt(runFolderOf(name), record.init.pid);
 }
 
+/** Creates the handle on the local cluster in this folder. `init` is the PID whose namespaces commands enter; undefined when already inside. */
 function clusterAt(folder: string, init: number | undefined): Cluster {
   const { name, programs } = readRunConfig(folder);
   const kubeconfig = init === undefined ? insideKubeconfig : join(folder, 'kubeconfig');
@@ -116,9 +121,10 @@ function clusterAt(folder: string, init: number | undefined): Cluster {
   };
 }
 
-// Output is kept for the error; nothing of it is for the user.
+/** Spawn options that capture a command's output for the error message, instead of showing it to the user. */
 const capturedOutput: RunOptions = { stdio: ['ignore', 'pipe', 'pipe'] };
 
+/** Waits for a child process to exit. Throws with its output unless the exit code is 0. */
 async function waitForSuccess({ child, exited }: InsideProcess): Promise<void> {
   let output = '';
   for (const stream of [child.stdout, child.stderr]) {
@@ -128,6 +134,7 @@ async function waitForSuccess({ child, exited }: InsideProcess): Promise<void> {
   if (code !== 0) throw new Error(`${child.spawnargs.join(' ')}: exit code ${code}\n${output.trim()}`);
 }
 
+/** The environment variables of a command inside a local cluster: the cluster's name, KUBECONFIG, and a PATH with kubectl. */
 function insideEnvironment(name: string, programs: string): Record<string, string> {
   return {
     [insideClusterVariable]: name,
@@ -136,11 +143,13 @@ function insideEnvironment(name: string, programs: string): Record<string, strin
   };
 }
 
+/** Reads the config.json of a local cluster from its folder. */
 function readRunConfig(folder: string): RunConfig {
   const config: RunConfig = JSON.parse(readFileSync(join(folder, 'config.json'), 'utf8'));
   return config;
 }
 
+/** The record, with the PID, of a local cluster's daemon such as `kubelet-node2`. Throws if there is none of that name. */
 function componentNamed(folder: string, name: string): ComponentRecord {
   const found = readComponents(folder);
   const component = found.find((each) => each.name === name);

@@ -4,6 +4,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync, openSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+/** A daemon of a local cluster, such as kube-apiserver or a kubelet: its name and command line. */
 export interface Component {
   readonly name: string;
   readonly command: readonly [string, ...string[]];
@@ -11,14 +12,14 @@ export interface Component {
   readonly bootRetries?: number;
 }
 
-/** What `status` reads; the PID is the one inside the run. */
+/** The stored state of a local cluster's daemon, which `status` reads: its name, restarts, and PID inside the cluster's namespace. */
 export interface ComponentRecord {
   readonly name: string;
   readonly pid: number;
   readonly restarts: number;
 }
 
-/** A component exited or failed. The message ends with the tail of its log. */
+/** A daemon of the local cluster exited or failed. The message ends with the tail of its log. */
 export class ComponentError extends Error {
   readonly component: string;
 
@@ -29,11 +30,14 @@ export class ComponentError extends Error {
   }
 }
 
-/** By default, Go collects garbage often and uses all cores. With few cores, both cost a third of the CPU of these programs. */
+/** Environment variables that make Go programs collect garbage less often and use one core. With few cores, the defaults cost a third of their CPU. */
 export const lowCpuGoEnv = { GOGC: '300', GOMAXPROCS: '1' };
+/** The delay before a daemon of the local cluster that has exited is started again. */
 const restartAfterMs = 1000;
+/** How many of the last log lines go into the error of a failed daemon. */
 const tailLines = 15;
 
+/** Starts the daemons of a local cluster and keeps their logs. Reports one that dies during the boot, and restarts one that dies later. */
 export class ComponentSupervisor {
   /** Rejects when a component ends before keepAlive was called. */
   readonly failure: Promise<never>;
@@ -87,20 +91,23 @@ export class ComponentSupervisor {
   }
 }
 
-/** The components of a run, from its folder. */
+/** Reads the names, PIDs and restart counts of a local cluster's daemons from its folder. */
 export function readComponents(folder: string): ComponentRecord[] {
   const records: ComponentRecord[] = JSON.parse(readFileSync(recordsFile(folder), 'utf8'));
   return records;
 }
 
+/** The path of the log of a local cluster's daemon. */
 export function logFile(folder: string, component: string): string {
   return join(folder, 'log', `${component}.log`);
 }
 
+/** The path of components.json, which has the PIDs and restart counts of a local cluster's daemons. */
 function recordsFile(folder: string): string {
   return join(folder, 'components.json');
 }
 
+/** The last lines of a log file, or "(no log)" if it cannot be read. */
 function tail(path: string): string {
   try {
     return readFileSync(path, 'utf8').trimEnd().split('\n').slice(-tailLines).join('\n');

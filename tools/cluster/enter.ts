@@ -5,6 +5,7 @@ import { constants } from 'node:os';
 
 import { errorCodeOf } from './exec.ts';
 
+/** The stdio, environment and folder of a command that runs inside a local cluster's Linux namespaces. */
 export interface RunOptions {
   /** As in node:child_process; default: all three are inherited. */
   readonly stdio?: StdioOptions;
@@ -13,7 +14,7 @@ export interface RunOptions {
   readonly cwd?: string;
 }
 
-/** A command inside a run. Signal it by `kill`: a signal to `child` itself would only reach nsenter. */
+/** A process started inside a local cluster's Linux namespaces. Signal it by `kill`: a signal to `child` itself would only reach nsenter. */
 export interface InsideProcess {
   readonly child: ChildProcess;
   kill(signal: NodeJS.Signals): void;
@@ -51,7 +52,7 @@ export function runInside(init: number | undefined, command: readonly string[], 
   };
 }
 
-/** nsenter's only child is the command itself. */
+/** The PID of the command that nsenter runs, which is its only child. Undefined once nsenter has ended. */
 function innerPid(child: ChildProcess): number | undefined {
   if (child.pid === undefined || child.exitCode !== null) return undefined;
   try {
@@ -63,6 +64,7 @@ function innerPid(child: ChildProcess): number | undefined {
   }
 }
 
+/** Sends a signal to a process. Does nothing if it has ended. */
 export function sendSignal(pid: number, signal: NodeJS.Signals): void {
   try {
     process.kill(pid, signal);

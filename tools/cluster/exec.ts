@@ -1,6 +1,7 @@
 // Runs one command to its end and gives its output. For commands that go on, see components.ts and enter.ts.
 import { spawn } from 'node:child_process';
 
+/** The standard input, environment, folder and timeout of a command that runs to its end. */
 export interface ExecOptions {
   readonly input?: string;
   readonly env?: NodeJS.ProcessEnv;
@@ -9,7 +10,7 @@ export interface ExecOptions {
   readonly seconds?: number;
 }
 
-/** The command's standard output; throws with its standard error when it fails. */
+/** Runs a command, and resolves to its standard output. Throws with its standard error when it fails. */
 export function exec(command: string, args: readonly string[], options: ExecOptions = {}): Promise<string> {
   return new Promise((resolve, reject) => {
     const seconds = options.seconds ?? 60;
@@ -43,6 +44,7 @@ export function errorCodeOf(error: unknown): unknown {
   return typeof error === 'object' && error !== null && 'code' in error ? error.code : undefined;
 }
 
+/** Says how a command ended, for an error message: its exit code, a signal, or a probable timeout. */
 function formatExit(code: number | null, signal: NodeJS.Signals | null, seconds: number): string {
   if (code !== null) return `exit code ${code}`;
   return signal === 'SIGKILL' ? `killed, perhaps after its ${seconds} s` : `ended by ${signal}`;

@@ -6,8 +6,10 @@ import { promisify } from 'node:util';
 import type { HostFacts } from './settings.ts';
 
 export const cgroupMount = '/sys/fs/cgroup';
+/** The number of the Linux capability CAP_SYS_RESOURCE. */
 const capSysResource = 24n;
 
+/** Detects this machine's cgroup version, and whether we hold CAP_SYS_RESOURCE. */
 export function detectHost(): HostFacts {
   return {
     cgroup: existsSync(`${cgroupMount}/cgroup.controllers`) ? 'v2' : 'v1',
@@ -45,14 +47,16 @@ export function validateRunFolder(folder: string): string | undefined {
   return `every cluster has a ${hidden} of its own, so its files can't be in ${folder}: set ETCD_OPERATOR_CACHE to another folder`;
 }
 
-/** What each run gets a private, empty one of. */
+/** The host folders that each local cluster covers with an empty mount of its own. */
 export const privateFolders = ['/run', '/var/log', '/var/lib/cni'];
 
+/** The kernel modules that a local cluster needs, each with a check of whether it is loaded. */
 const kernelModules = [
   ['br_netfilter', () => existsSync('/proc/sys/net/bridge/bridge-nf-call-iptables')],
   ['overlay', () => /\boverlay\b/.test(readFileSync('/proc/filesystems', 'utf8'))],
 ] as const;
 
+/** Tries modprobe if a kernel module is missing. Resolves to whether the module is available. */
 async function ensureKernelModule(module: string, sign: () => boolean): Promise<boolean> {
   if (sign()) return true;
   await promisify(execFile)('modprobe', [module]).catch(() => undefined);

@@ -15,9 +15,10 @@ import { importCommand } from './node.ts';
 import type { RunConfig } from './run-config.ts';
 import { until } from './wait.ts';
 
+/** The socket of the temporary containerd that imports images into the cached image store. */
 const socket = '/run/containerd-image-store.sock';
 
-/** Where the store of these images is kept: another content or another containerd makes another store. */
+/** The cache path of the containerd store for these images. Other images or another containerd version give another path. */
 export function imageStorePath(cache: string, archives: readonly string[], containerdVersion: string): string {
   const content = JSON.stringify([
     containerdVersion,
@@ -27,7 +28,7 @@ export function imageStorePath(cache: string, archives: readonly string[], conta
   return join(cache, 'nodes', `containerd-${createHash('sha256').update(content).digest('hex').slice(0, 12)}`);
 }
 
-/** Fills the store when it isn't there. Several runs may do so at once: the first to finish is the one that counts. */
+/** Creates the cached containerd store of the preloaded images if it is missing. Several clusters may do so at once: the first to finish wins. */
 export async function ensureImageStore({ folder, imageStore, images }: RunConfig): Promise<void> {
   if (!existsSync(imageStore)) {
     const unfinished = join(folder, 'image-store');
@@ -57,6 +58,7 @@ for database in */*.db; do cp --remove-destination "$database" "$2/$database"; d
   await exec('sh', ['-c', script, 'sh', imageStore, target]);
 }
 
+/** Imports the image archives into a new containerd root folder, with a temporary containerd. */
 async function fillStore(folder: string, root: string, images: RunConfig['images']): Promise<void> {
   const config = join(folder, 'image-store.toml');
   await writeFile(config, storeConfig(root));
@@ -85,6 +87,7 @@ async function nameByDigest(reference: string): Promise<void> {
   await exec('ctr', [...images, 'tag', reference, `${reference.replace(/:[^:/]*$/, '')}@${digest}`]);
 }
 
+/** The TOML configuration of the temporary containerd that imports images into `root`. */
 function storeConfig(root: string): string {
   return `version = 2
 root = "${root}"

@@ -4,9 +4,10 @@ import { request } from 'node:https';
 
 import { apiserver, pki } from './layout.ts';
 
+/** The timeout of one request to the local cluster's API server. */
 const timeoutMs = 5000;
 
-/** The body of an answer with status 200; anything else throws. */
+/** Sends a GET to the local cluster's API server as admin, and resolves to the body. Throws unless the status is 200. */
 export function get(path: string): Promise<string> {
   return new Promise((resolve, reject) => {
     const read = (file: string): Buffer => readFileSync(`${pki}/${file}`);
@@ -26,6 +27,7 @@ export function get(path: string): Promise<string> {
   });
 }
 
+/** A Kubernetes NodeList, reduced to names and conditions. */
 interface NodeList {
   readonly items: readonly {
     readonly metadata: { readonly name: string };
@@ -33,12 +35,13 @@ interface NodeList {
   }[];
 }
 
+/** The name of a Kubernetes node, and whether it is Ready. */
 export interface NodeReadiness {
   readonly name: string;
   readonly ready: boolean;
 }
 
-/** What `get nodes` says, from the JSON of a NodeList. */
+/** The name and readiness of each Kubernetes node, from the JSON of a NodeList. */
 export function parseNodeReadiness(json: string): NodeReadiness[] {
   const list: NodeList = JSON.parse(json);
   return list.items.map(({ metadata, status }) => ({

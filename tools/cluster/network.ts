@@ -3,16 +3,18 @@
 import { exec } from './exec.ts';
 import { bridge, nodes, serviceRange, type ClusterNode } from './layout.ts';
 
-/** Lines for `ip -batch` in one network namespace; no node means the run's own. */
+/** The commands for `ip -batch` in one network namespace: that of a node, or without `node` the local cluster's own. */
 export interface NetworkPart {
   readonly node?: ClusterNode;
   readonly lines: readonly string[];
 }
 
+/** The `ip -batch` commands that set up a local cluster's network, for each network namespace. */
 export function networkPlan(): NetworkPart[] {
   return [{ lines: rootLines() }, ...nodes.map((node) => ({ node, lines: nodeLines(node) }))];
 }
 
+/** Creates a local cluster's network: a namespace for each node, the bridge, routes and IP forwarding. */
 export async function applyNetwork(): Promise<void> {
   for (const node of nodes) await exec('ip', ['netns', 'add', node.name]);
   for (const { node, lines } of networkPlan()) {
@@ -28,12 +30,15 @@ export function linkCommand(node: ClusterNode, state: 'up' | 'down'): [string, .
   return ['ip', 'link', 'set', node.link, state];
 }
 
-// Without the second line a Pod that reaches a Service whose Pod is on the same node gets answers from the wrong
-// address: they cross the bridge without being translated back.
+/**
+ * A shell script that enables IP forwarding, and netfilter on bridges. Without the latter, a Pod that reaches a Service whose
+ * Pod is on the same node gets answers from the wrong address: they cross the bridge without being translated back.
+ */
 const enableForwardingScript = `
 echo 1 > /proc/sys/net/ipv4/ip_forward
 echo 1 > /proc/sys/net/bridge/bridge-nf-call-iptables`;
 
+/** The `ip -batch` commands for the local cluster's own network namespace: the bridge, a veth pair for each node, and routes. */
 function rootLines(): string[] {
   return [
     'link set lo up',
@@ -50,6 +55,7 @@ function rootLines(): string[] {
   ];
 }
 
+/** The `ip -batch` commands for a node's network namespace: its address, and routes to the bridge and to the Pods of other nodes. */
 function nodeLines(node: ClusterNode): string[] {
   return [
     'link set lo up',
@@ -62,6 +68,7 @@ function nodeLines(node: ClusterNode): string[] {
   ];
 }
 
+/** The first Kubernetes node of the local cluster. */
 function firstNode(): ClusterNode {
   const [first] = nodes;
   if (first === undefined) throw new Error('a cluster needs a node');

@@ -53,6 +53,7 @@ export async function makePki(relayPort: number): Promise<void> {
   await Promise.all(kubeconfigs.map(([path, user, server]) => writeKubeconfig(path, user, server)));
 }
 
+/** The openssl arguments that create a P-256 key and a certificate for ten years. */
 const newCertificateArgs = [
   'req',
   '-x509',
@@ -65,16 +66,19 @@ const newCertificateArgs = [
   '3650',
 ];
 
+/** The subject alternative names of the API server's certificate, in openssl's syntax. */
 function apiserverNames(): string {
   const service = ['kubernetes', 'kubernetes.default', 'kubernetes.default.svc', `kubernetes.default.svc.${domain}`];
   const addresses = ['127.0.0.1', apiserver.address, apiserver.serviceAddress];
   return [...[...service, 'localhost'].map((name) => `DNS:${name}`), ...addresses.map((ip) => `IP:${ip}`)].join(',');
 }
 
+/** The Kubernetes user name of a node's kubelet. */
 function nodeUser(node: ClusterNode): string {
   return `system:node:${node.name}`;
 }
 
+/** Writes a key and a certificate for one identity, signed by the local cluster's CA. */
 async function issueCertificate({ file, subject, names }: Identity): Promise<void> {
   const issuer = ['-CA', `${pki}/ca.crt`, '-CAkey', `${pki}/ca.key`, '-subj', subject];
   const use = ['-addext', 'basicConstraints=critical,CA:FALSE', '-addext', 'extendedKeyUsage=serverAuth,clientAuth'];
@@ -83,11 +87,13 @@ async function issueCertificate({ file, subject, names }: Identity): Promise<voi
   await exec('openssl', [...newCertificateArgs, ...issuer, ...use, ...serves, ...files]);
 }
 
+/** Writes a new key for signing the local cluster's ServiceAccount tokens. */
 async function makeServiceAccountKey(): Promise<void> {
   const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   await writeFile(`${pki}/service-account.key`, privateKey.export({ type: 'sec1', format: 'pem' }), { mode: 0o600 });
 }
 
+/** Writes a kubeconfig with the CA and the user's client certificate embedded. */
 async function writeKubeconfig(path: string, user: string, server: string): Promise<void> {
   const data = (file: string): string => readFileSync(`${pki}/${file}`).toString('base64');
   const cluster = { server, 'certificate-authority-data': data('ca.crt') };

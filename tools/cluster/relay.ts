@@ -4,11 +4,13 @@ import { connect, type Server, type Socket } from 'node:net';
 
 import { apiserver } from './layout.ts';
 
+/** The address and port that the TCP relay forwards to. */
 interface Target {
   readonly address: string;
   readonly port: number;
 }
 
+/** Forwards each TCP connection of a listening server to the target, by default the local cluster's API server. */
 export function relay(server: Server, target: Target = apiserver): void {
   server.on('connection', (client: Socket) => {
     const upstream = connect({ host: target.address, port: target.port, noDelay: true });

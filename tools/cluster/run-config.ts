@@ -2,13 +2,14 @@
 import type { Programs } from './control-plane.ts';
 import type { HostFacts, Settings } from './settings.ts';
 
+/** An image that is preloaded on every node of a local cluster: its short name, reference and archive. */
 export interface RunImage {
   readonly name: string;
   readonly reference: string;
   readonly archive: string;
 }
 
-/** Written to the run's folder before the keeper starts, and read by all who attach later. */
+/** The configuration of a local cluster. Written to its folder before the boot, and read by all who attach later. */
 export interface RunConfig {
   readonly name: string;
   /** The run's folder as the host sees it. */
@@ -25,6 +26,7 @@ export interface RunConfig {
   readonly imageStore: string;
 }
 
+/** An IPC message from the process that boots a local cluster to its starter: a finished step, readiness, or a failure. */
 export type KeeperMessage =
   | { readonly kind: 'step'; readonly title: string; readonly seconds: number }
   | { readonly kind: 'ready' }

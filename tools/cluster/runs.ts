@@ -9,12 +9,13 @@ import { removeCgroups } from './cgroups.ts';
 import { errorCodeOf } from './exec.ts';
 import { until } from './wait.ts';
 
-/** A process, told apart from a later one that got the same number. */
+/** A PID with the start time of its process, which tells it apart from a later process with the same PID. */
 export interface ProcessId {
   readonly pid: number;
   readonly startTime: string;
 }
 
+/** The content of a local cluster's run.json: its owner and init processes, whether it is ready, and when it was started. */
 export interface RunRecord {
   /** Ending this process ends the run: the outer process, before that whoever prepares the run. */
   readonly owner: ProcessId;
@@ -24,10 +25,12 @@ export interface RunRecord {
   readonly since: string;
 }
 
+/** The host folder of the local cluster of this name. */
 export function runFolderOf(name: string): string {
   return join(runsFolder(), name);
 }
 
+/** Reads the record (run.json) of the local cluster of this name. Undefined if there is none. */
 export async function readRun(name: string): Promise<RunRecord | undefined> {
   const text = await readFile(recordFile(runFolderOf(name)), 'utf8').catch(() => undefined);
   if (text === undefined) return undefined;
@@ -35,7 +38,7 @@ export async function readRun(name: string): Promise<RunRecord | undefined> {
   return record;
 }
 
-/** Claims the run's folder atomically; false when another process holds it. */
+/** Creates a local cluster's folder atomically, with this process as its owner. False when another process holds it. */
 export async function claimRun(name: string): Promise<boolean> {
   await mkdir(runsFolder(), { recursive: true });
   const unfinished = await mkdtemp(join(runsFolder(), `.${name}-`));
@@ -53,17 +56,19 @@ export async function claimRun(name: string): Promise<boolean> {
   }
 }
 
+/** Changes fields in the record (run.json) of a local cluster. Throws if the record is gone. */
 export async function updateRun(name: string, change: Partial<RunRecord>): Promise<void> {
   const before = await readRun(name);
   if (before === undefined) throw new Error(`the run ${name} has lost its folder ${runFolderOf(name)}`);
   await writeRecord(runFolderOf(name), { ...before, ...change });
 }
 
+/** Whether the process with this PID and start time still runs. */
 export function isAlive(id: ProcessId | undefined): boolean {
   return id !== undefined && processId(id.pid)?.startTime === id.startTime;
 }
 
-/** A living process; one that has ended and only waits to be collected counts as dead. */
+/** The PID and start time of a running process. Undefined if it has ended, also if it is a zombie. */
 export function processId(pid: number): ProcessId | undefined {
   try {
     return { pid, startTime: parseStartTime(readFileSync(`/proc/${pid}/stat`, 'utf8')) };
@@ -72,7 +77,7 @@ export function processId(pid: number): ProcessId | undefined {
   }
 }
 
-/** From /proc/PID/stat, where the second field is the program's name and may hold anything, also spaces and brackets. */
+/** Parses a process's start time from /proc/PID/stat, whose second field, the program's name, may hold spaces and brackets. Throws for a zombie. */
 export function parseStartTime(stat: string): string {
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   const state = fields[0];
@@ -81,14 +86,14 @@ export function parseStartTime(stat: string): string {
   return startTime;
 }
 
-/** Ends a run, waits until nothing of it is left, and removes its folder. */
+/** Kills a local cluster, waits until its processes are gone, and removes its cgroups and folder. */
 export async function endRun(name: string): Promise<void> {
   const record = await readRun(name);
   if (record !== undefined) await endProcesses(name, record);
   await removeLeftovers(name);
 }
 
-/** Ends a run but keeps its folder, for its logs; the next sweep removes that. */
+/** Kills the processes of a local cluster, but keeps its folder for the logs. The next cleanup of dead clusters removes that. */
 export async function endProcesses(name: string, { init, owner }: RunRecord): Promise<void> {
   for (const id of [init, owner]) {
     if (id !== undefined && isAlive(id) && id.pid !== process.pid) process.kill(id.pid, 'SIGKILL');
@@ -98,7 +103,7 @@ export async function endProcesses(name: string, { init, owner }: RunRecord): Pr
   );
 }
 
-/** Removes the remains of runs whose outer process is gone, and returns their names. */
+/** Removes the folders and cgroups of local clusters whose processes are gone, and returns their names. */
 export async function sweepDeadRuns(): Promise<string[]> {
   const swept: string[] = [];
   const entries = await readdir(runsFolder()).catch(() => []);
@@ -111,22 +116,27 @@ export async function sweepDeadRuns(): Promise<string[]> {
   return swept;
 }
 
+/** The folder in the cache that has one subfolder for each local cluster. */
 function runsFolder(): string {
   return join(cacheFolder(), 'runs');
 }
 
+/** The name of the file that records a local cluster's processes and readiness. */
 const recordName = 'run.json';
 
+/** The path of run.json in a local cluster's folder. */
 function recordFile(folder: string): string {
   return join(folder, recordName);
 }
 
+/** Writes a local cluster's run.json atomically. */
 async function writeRecord(folder: string, record: RunRecord): Promise<void> {
   const unfinished = `${recordFile(folder)}.tmp`;
   await writeFile(unfinished, JSON.stringify(record));
   await rename(unfinished, recordFile(folder));
 }
 
+/** Removes the cgroups and the folder of a local cluster that has ended. */
 async function removeLeftovers(name: string): Promise<void> {
   await removeCgroups(name);
   const folder = runFolderOf(name);
@@ -139,6 +149,7 @@ async function removeLeftovers(name: string): Promise<void> {
   await rmdir(folder).catch(() => undefined);
 }
 
+/** Whether a rename failed because the target folder exists already. */
 function isTaken(error: unknown): boolean {
   const code = errorCodeOf(error);
   return code === 'ENOTEMPTY' || code === 'EEXIST';

@@ -1,12 +1,14 @@
 // The settings of kubelet, containerd and kube-proxy that depend on the machine. Pure: the same host facts give the same settings. It does not inspect the
 // machine (host.ts does) and writes no file (node.ts does).
 
+/** The properties of this machine that a local cluster must adapt to: the cgroup version, and whether we hold CAP_SYS_RESOURCE. */
 export interface HostFacts {
   readonly cgroup: 'v1' | 'v2';
   /** Whether we hold CAP_SYS_RESOURCE, without which nobody may lower an oom_score_adj. */
   readonly sysResource: boolean;
 }
 
+/** The settings of kubelet, containerd and kube-proxy that depend on the host machine. */
 export interface Settings {
   /** Fields of a KubeletConfiguration. */
   readonly kubelet: Readonly<Record<string, unknown>>;
@@ -15,6 +17,7 @@ export interface Settings {
   readonly kubeProxy: Readonly<Record<string, unknown>>;
 }
 
+/** Derives the settings of kubelet, containerd and kube-proxy from the host's cgroup version and capabilities. */
 export function settingsFor(found: HostFacts): Settings {
   const oom = found.sysResource ? {} : { oomScoreAdj: 0 };
   return {

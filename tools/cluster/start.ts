@@ -24,6 +24,7 @@ import { settingsFor } from './settings.ts';
 import { ensureArtifacts } from './artifacts.ts';
 import { until } from './wait.ts';
 
+/** The options for starting a local cluster: its name, progress output, lifetime, and further etcd images. */
 export interface StartOptions {
   readonly name: string;
   readonly report: (line: string) => void;
@@ -33,9 +34,10 @@ export interface StartOptions {
   readonly etcd?: readonly EtcdBuild[];
 }
 
+/** How long a local cluster may take to become ready. */
 const bootTimeoutSeconds = 240;
 
-/** Starts the run unless it is there; in both cases it is ready afterwards. */
+/** Boots the local cluster of this name unless it is running. In both cases it is ready afterwards. */
 export async function startRun(options: StartOptions): Promise<void> {
   const { name, report } = options;
   await prepareHost();
@@ -64,6 +66,7 @@ export async function startRun(options: StartOptions): Promise<void> {
   report(`the cluster ${name} is up after ${((Date.now() - startedAt) / 1000).toFixed(1)} s`);
 }
 
+/** Whether the local cluster of this name is up. Removes a dead one, and throws if another process is still starting it. */
 async function isRunning(name: string): Promise<boolean> {
   const record = await readRun(name);
   if (record === undefined) return false;
@@ -76,6 +79,7 @@ async function isRunning(name: string): Promise<boolean> {
   return true;
 }
 
+/** Boots a local cluster and waits until it is ready. On failure, kills its processes, keeps its logs, and rethrows. */
 async function bootOrClean(config: RunConfig, server: Server, report: (line: string) => void): Promise<void> {
   try {
     await writeFile(configFile(config.folder), JSON.stringify(config, null, 2));
@@ -99,7 +103,7 @@ async function bootOrClean(config: RunConfig, server: Server, report: (line: str
   }
 }
 
-// The socket is opened here, on the host's network, and handed to the keeper, which listens on it from inside.
+/** Opens a free port of 127.0.0.1 on the host's network. The socket is handed into the local cluster, which relays it to the API server. */
 function listenOnHost(): Promise<{ server: Server; port: number }> {
   const server = createServer();
   return new Promise((resolve, reject) => {
@@ -112,6 +116,7 @@ function listenOnHost(): Promise<{ server: Server; port: number }> {
   });
 }
 
+/** Starts keeper.ts, which boots and supervises a local cluster, in new network, mount and PID namespaces. */
 function spawnKeeper(folder: string): ChildProcess {
   const log = openSync(join(folder, 'log/keeper.log'), 'a');
   const keeper = fileURLToPath(new URL('keeper.ts', import.meta.url));
@@ -127,7 +132,7 @@ function spawnKeeper(folder: string): ChildProcess {
   return outer;
 }
 
-/** Reports the keeper's progress. Resolves when the cluster is ready, and rejects with the keeper's message if the boot fails. */
+/** Reports the progress of the process that boots a local cluster. Resolves when the cluster is ready, and rejects with its message if the boot fails. */
 function followKeeper(outer: ChildProcess, report: (line: string) => void): Promise<void> {
   return new Promise((resolve, reject) => {
     const deadline = setTimeout(
@@ -151,6 +156,7 @@ function followKeeper(outer: ChildProcess, report: (line: string) => void): Prom
   });
 }
 
+/** Stores the PIDs of a local cluster's `unshare` and init processes in its run.json. */
 async function recordProcesses(name: string, outer: ChildProcess): Promise<void> {
   const outerPid = outer.pid;
   if (outerPid === undefined) throw new Error("unshare can't be started: is util-linux installed?");
@@ -160,11 +166,13 @@ async function recordProcesses(name: string, outer: ChildProcess): Promise<void>
   await updateRun(name, { owner, init });
 }
 
+/** The PID and start time of a process's first child. Undefined if it has none. */
 function firstChild(pid: number): ReturnType<typeof processId> {
   const [child] = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').split(' ');
   return child === undefined || child === '' ? undefined : processId(Number(child));
 }
 
+/** Lets this process exit without waiting for the local cluster's supervisor. With `endWithCaller` the IPC channel stays, and its end stops the cluster. */
 function detachKeeper(outer: ChildProcess, endWithCaller: boolean): void {
   if (endWithCaller) outer.channel?.unref();
   else outer.disconnect();
@@ -177,6 +185,7 @@ async function markRunDead(name: string): Promise<void> {
   await updateRun(name, { owner: gone, init: gone }).catch(() => endRun(name));
 }
 
+/** The path of config.json in a local cluster's folder. */
 function configFile(folder: string): string {
   return join(folder, 'config.json');
 }

@@ -8,6 +8,7 @@ import { parseNodeReadiness, type NodeReadiness } from './inside-api.ts';
 import { notRunningMessage } from './names.ts';
 import { runFolderOf, isAlive, readRun } from './runs.ts';
 
+/** The state of a local Kubernetes cluster: node readiness, daemons, memory use, and the paths of its kubeconfig and logs. */
 export interface ClusterStatus {
   readonly name: string;
   readonly since: string;
@@ -20,7 +21,7 @@ export interface ClusterStatus {
   readonly memoryBytes: number;
 }
 
-/** Undefined when nothing of that name runs. */
+/** Collects the state of the local Kubernetes cluster of this name. Undefined if it is not running. */
 export async function clusterStatus(name: string): Promise<ClusterStatus | undefined> {
   const record = await readRun(name);
   if (record?.init === undefined || !isAlive(record.owner)) return undefined;
@@ -45,6 +46,7 @@ export async function clusterStatus(name: string): Promise<ClusterStatus | undef
   };
 }
 
+/** The text that `npm run cluster -- status` prints. */
 export function formatStatus(name: string, status: ClusterStatus | undefined): string {
   if (status === undefined) return notRunningMessage(name);
   const dead = status.components.filter(({ alive }) => !alive).map((each) => `${each.name} is down`);
@@ -62,6 +64,7 @@ export function formatStatus(name: string, status: ClusterStatus | undefined): s
   ].join('\n');
 }
 
+/** One line with the readiness of each Kubernetes node, or the error that prevented reading it. */
 function formatNodes(nodes: ClusterStatus['nodes']): string {
   if (typeof nodes === 'string') return nodes;
   return nodes.map(({ name, ready }) => `${name} ${ready ? 'Ready' : 'not Ready'}`).join(', ');
@@ -71,6 +74,7 @@ function isProcessAlive(proc: string): boolean {
   return /^State:\s+[^ZX]/m.test(read(join(proc, 'status')));
 }
 
+/** The proportional set size (PSS) of a process in bytes, from its folder in /proc. */
 function memoryOf(proc: string): number {
   return Number(/^Pss:\s+(\d+) kB/m.exec(read(join(proc, 'smaps_rollup')))?.[1] ?? 0) * 1024;
 }

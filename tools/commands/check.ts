@@ -3,7 +3,9 @@ import { checkSteps } from '../testing/check.ts';
 import { runSteps } from '../testing/stage.ts';
 import { formatSummary } from '../testing/tally.ts';
 
+/** The command-line arguments of `npm run check`. */
 const args = process.argv.slice(2);
+/** The arguments that `npm run check` does not accept. */
 const unknown = args.filter((arg) => arg !== '--write');
 if (unknown.length > 0) {
   console.error(`check takes no ${unknown.join(' ')}: see npm run check -- --help`);
@@ -12,6 +14,7 @@ if (unknown.length > 0) {
 
 // `npm test -- --all` and CI run more of what takes long.
 process.env['WORLDS'] ??= 'few';
+/** The numbers of passed and failed checks over all steps of `npm run check`. */
 const total = await runSteps(checkSteps(args.includes('--write')), (line) => console.log(line));
 console.log(formatSummary(total));
 process.exitCode = total.failed === 0 ? 0 : 1;

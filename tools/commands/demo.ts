@@ -6,6 +6,7 @@ import { Screen } from '../demo/screen.ts';
 // After Ctrl-C what was waited for in the background must not keep us.
 process.exit(await runDemo(parseArgsOrExit(process.argv.slice(2)), new Screen(process.stdout)));
 
+/** Parses the arguments of `npm run demo`. Prints the error and exits with 2 if one is invalid. */
 function parseArgsOrExit(args: readonly string[]): DemoOptions {
   try {
     return parseDemoOptions(args);

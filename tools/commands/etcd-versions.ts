@@ -10,6 +10,7 @@ await orRefuse(() => {
   console.log(formatProposal(proposeVersions(table, publishedTags())));
 });
 
+/** The published version tags of etcd, as `go list` reports them. Throws advice if Go is missing or lists none. */
 function publishedTags(): readonly string[] {
   const args = ['list', '-m', '-versions', 'go.etcd.io/etcd/server/v3'];
   const { error, stdout, stderr } = spawnSync('go', args, { encoding: 'utf8' });

@@ -7,9 +7,11 @@ import { explain } from '../../src/explain/explain.ts';
 
 const [file, ...others] = process.argv.slice(2);
 if (file === undefined || others.length > 0) exitWithUsage('explain takes one file, or - for standard input.');
+/** The parsed dump of an etcd cluster that `npm run explain` was given. */
 const dump = parseDumpOrExit(file, read(file));
 process.stdout.write(explain(dump));
 
+/** Parses the dump of an etcd cluster for `npm run explain`. Prints the error and exits with 2 if it is invalid. */
 function parseDumpOrExit(file: string, text: string) {
   try {
     return readDump(text);

@@ -5,10 +5,11 @@ import { errorMessage } from '../../src/errors.ts';
 import { isPlatform, platforms, releasePlugin } from '../build/plugin.ts';
 
 const { out, only } = parseArgsOrExit(process.argv.slice(2));
-// A relative path means where the user is: npm itself starts commands in the checkout.
+/** The output folder of the plugin's archives. A relative path starts at the user's folder: npm itself starts commands in the checkout. */
 const folder = resolve(process.env['INIT_CWD'] ?? '.', out);
 for (const file of await releasePlugin(folder, console.error, only)) console.log(`${folder}/${file}`);
 
+/** Parses `--out` and `--only` of `npm run plugin`. Prints the error and exits with 2 if an argument is invalid. */
 function parseArgsOrExit(args: readonly string[]) {
   try {
     const options = { out: { type: 'string', default: 'dist' }, only: { type: 'string', default: '' } } as const;

@@ -10,6 +10,7 @@ import { verifyPluginNodes } from '../release/official-node.ts';
 import { parseReleaseOptions, type CommandOptions } from '../release/options.ts';
 import { makeRelease } from '../release/release.ts';
 
+/** The parsed command line of `npm run release`. */
 const options = parseArgsOrExit(process.argv.slice(2), await baseOfDockerfile());
 try {
   if (options.verify === true) {
@@ -25,6 +26,7 @@ try {
   process.exitCode = 1;
 }
 
+/** Parses the arguments of `npm run release`. Prints the error and exits with 2 if one is invalid. */
 function parseArgsOrExit(args: readonly string[], base: string): CommandOptions {
   try {
     return parseReleaseOptions(args, base);

@@ -21,25 +21,28 @@ import { formatSummary } from '../testing/tally.ts';
 const printLine = (line: string) => console.log(line);
 // The end of a parent that reads our lines must not hide how it ended.
 process.stdout.on('error', () => undefined);
+/** The parsed command line of `npm test`. */
 const options = parseArgsOrExit(process.argv.slice(2));
 // As in `npm run check`.
 if (options.all !== true && options.only === undefined) process.env['WORLDS'] ??= 'few';
 const { steps: chosenSteps, skipped } = await orRefuse(() => prepare(options));
+/** The numbers of passed and failed tests over all steps of `npm test`. */
 const stepCounts = await runSteps(chosenSteps, printLine);
 formatSkipped(skipped).forEach(printLine);
-// CI must not pass with fewer tests.
+/** The final numbers of passed and failed tests. In CI a skipped test counts as failed: CI must not pass with fewer tests. */
 const total = { ...stepCounts, failed: stepCounts.failed + (process.env['CI'] === 'true' ? skipped.length : 0) };
 if (total.passed + total.failed === 0)
   console.error(`no test that can run here has "${options.only}" in its file or name`);
 printLine(formatSummary(total));
 process.exitCode = total.failed > 0 || total.passed === 0 ? 1 : 0;
 
+/** Detects what this machine offers to tests, such as root, Go and micromamba, and which binaries it must compile. */
 function capabilities(): Capabilities {
   const compiled = buildNames.filter((name) => needsGo(recipeOf(name)));
   return { ...machineCapabilities(), micromamba: hasPrebuilt(), compiled };
 }
 
-/** Gets what the chosen tests need, before any of them waits with a deadline. */
+/** Selects the tests, and installs or builds what they need before any of them waits with a deadline. Resolves to the steps and the skipped tests. */
 async function prepare(options: TestOptions): Promise<{ steps: Steps; skipped: readonly SkippedTest[] }> {
   const machine = capabilities();
   const choice = selectTests(options, await contractTests(), machine);
@@ -66,6 +69,7 @@ async function prepare(options: TestOptions): Promise<{ steps: Steps; skipped: r
   return { steps: buildSteps(options, choice, others), skipped: [...choice.skipped, ...skippedVersions] };
 }
 
+/** The steps of `npm test` for the selected tests, in order: checks, mutants, contract tests, end-to-end tests, other Kubernetes versions. */
 function buildSteps(options: TestOptions, choice: TestSelection, others: readonly string[]): Steps {
   const { only, all } = options;
   const repeat = (version: string) =>
@@ -102,6 +106,7 @@ function escapeRegExp(text: string): string {
   return text.replace(/[^\w/-]/g, '\\$&');
 }
 
+/** Parses the arguments of `npm test`. Prints the error and exits with 2 if one is invalid. */
 function parseArgsOrExit(args: readonly string[]): TestOptions {
   try {
     return parseTestOptions(args);

@@ -10,9 +10,12 @@ import { checkout } from '../build/catalog.mjs';
 import type { Screen } from './screen.ts';
 import { repeatInBackground } from './story.ts';
 
+/** The name of the demo's EtcdCluster. */
 const cluster = 'etcd';
+/** The path of the sample EtcdCluster manifest that the demo applies. */
 const sample = 'manifests/samples/cluster.yaml';
 
+/** Runs the demo: creates an etcd cluster, starts a writer, scales up, deletes the leader's Pod, and verifies all writes. */
 export async function runDemoSteps(run: ScenarioRun, screen: Screen): Promise<void> {
   await createThreeMemberCluster(run, screen);
   const writer = await startWriting(run, screen);
@@ -28,6 +31,7 @@ export async function runDemoSteps(run: ScenarioRun, screen: Screen): Promise<vo
   await verifyWrites(run, writer, screen);
 }
 
+/** Demo step: applies the sample EtcdCluster, and waits until its three members serve. */
 async function createThreeMemberCluster(run: ScenarioRun, screen: Screen): Promise<void> {
   screen.chapter('A cluster of three members, each with a volume of its own');
   await runKubectl(run, screen, ['apply', '-f', sample], ['apply', '--filename', join(checkout, sample)]);
@@ -37,6 +41,7 @@ async function createThreeMemberCluster(run: ScenarioRun, screen: Screen): Promi
   );
 }
 
+/** Demo step: starts the client that writes 200 keys a second and records each answer. */
 async function startWriting(run: ScenarioRun, screen: Screen): Promise<Writer> {
   screen.chapter('Four clients write 200 times a second through the Service, and note every answer');
   const writer = await startWriter(run, cluster, { rate: 200 });
@@ -44,6 +49,7 @@ async function startWriting(run: ScenarioRun, screen: Screen): Promise<Writer> {
   return writer;
 }
 
+/** Demo step: scales the etcd cluster to five members under writes, and waits until it has settled. */
 async function growToFive(run: ScenarioRun, writer: Writer, screen: Screen): Promise<void> {
   screen.chapter('Growing to five, while it writes');
   await runKubectl(run, screen, ['scale', 'etcdclusters.etcdoperator.dev', cluster, '--replicas=5']);
@@ -53,6 +59,7 @@ async function growToFive(run: ScenarioRun, writer: Writer, screen: Screen): Pro
   screen.done(`So far ${formatWriterProgress(await writer.progress())}.`);
 }
 
+/** Demo step: deletes the Pod of the etcd leader under writes, and waits until the cluster has recovered. */
 async function killLeader(run: ScenarioRun, writer: Writer, screen: Screen): Promise<void> {
   screen.chapter('The Pod of the leader is deleted, while it writes');
   const leader = (await getCluster(run, cluster)).status?.leader ?? '';
@@ -69,6 +76,7 @@ async function killLeader(run: ScenarioRun, writer: Writer, screen: Screen): Pro
   screen.done(`So far ${formatWriterProgress(await writer.progress())}.`);
 }
 
+/** Demo step: stops the writer, checks that every acknowledged write is on every member, and prints the result. */
 async function verifyWrites(run: ScenarioRun, writer: Writer, screen: Screen): Promise<void> {
   screen.chapter('The writing ends. Is every acknowledged write on every member?');
   const verdict = await writer.verify(5);
@@ -89,6 +97,7 @@ async function verifyWrites(run: ScenarioRun, writer: Writer, screen: Screen): P
   await run.api.delete(podKind, { namespace: run.namespace, name: `${cluster}-writer` });
 }
 
+/** One line with the numbers of acknowledged and unanswered writes, and the longest gap. */
 function formatWriterProgress({ acknowledged, maybe, longestGap }: WriterProgress): string {
   return `${acknowledged.toLocaleString('en')} writes acknowledged, ${maybe} maybe, longest gap ${longestGap.ms} ms`;
 }

@@ -30,7 +30,7 @@ export function parseDemoOptions(args: readonly string[]): DemoOptions {
   return { keep: values.keep ?? false, record: values.record, existing: existingImages(values) };
 }
 
-/** Resolves to the exit code, which is 0 only if no acknowledged write was lost. */
+/** Runs `npm run demo` from setup to cleanup. Resolves to the exit code, which is 0 only if no acknowledged write was lost. */
 export async function runDemo(options: DemoOptions, screen: Screen): Promise<number> {
   const interrupted = whenInterrupted();
   const startedAt = performance.now();
@@ -46,6 +46,7 @@ export async function runDemo(options: DemoOptions, screen: Screen): Promise<num
   }
 }
 
+/** Sets up Kubernetes and the operator, runs the demo or its recording in a new namespace, and cleans up unless `--keep` is given. */
 async function runInEnv(options: DemoOptions, screen: Screen, interrupted: Promise<never>): Promise<void> {
   await using env = await Promise.race([envFor(options, screen), interrupted]);
   screen.done(`The operator runs, two replicas, after ${screen.seconds().toFixed(1)} s.`);
@@ -68,6 +69,7 @@ async function runInEnv(options: DemoOptions, screen: Screen, interrupted: Promi
   }
 }
 
+/** Sets up the demo's environment with the operator installed: a local cluster, or that of the current KUBECONFIG. */
 function envFor({ existing, keep }: DemoOptions, screen: Screen): Promise<OwnedEnv> {
   const report = (line: string) => screen.line(line);
   if (existing !== undefined) {
@@ -97,6 +99,7 @@ async function newNamespace({ api }: OwnedEnv): Promise<string> {
   );
 }
 
+/** The error with which SIGINT or SIGTERM aborts the demo. */
 class Interrupted extends Error {
   override readonly name = 'Interrupted';
 }
@@ -110,13 +113,14 @@ function whenInterrupted(): Promise<never> {
   return interrupted;
 }
 
+/** The closing text of the demo, with commands to try next. */
 const nextStepsText = `
 Everything that the demo made is removed again. Try next:
   npm run demo -- --keep  # the same, left running, with commands to go on
   npm run cluster -- up   # a local Kubernetes alone; its --help goes on from there
   npm test                # what has to hold, proven`;
 
-/** Commands for what was left running. `kubectl` is that of the local cluster: the user of another cluster has one. */
+/** The help text after `demo --keep`: commands to explore and remove the cluster. `kubectl` is the local cluster's binary; other users have their own. */
 export function keptClusterHelp(namespace: string, kubeconfig: string, kubectl: string | undefined): string {
   const ofOthers = `kubectl delete namespace ${namespace}
   kubectl delete -k manifests    # the operator, and with its kinds every EtcdCluster that is left`;

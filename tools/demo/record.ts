@@ -16,9 +16,12 @@ import { checkout } from '../build/catalog.mjs';
 import { renderAnimatedSvg, type Frame } from '../site/terminal.ts';
 import type { Screen } from './screen.ts';
 
+/** The name of the EtcdCluster in the README's recording. */
 const cluster = 'shop';
+/** The path of the README's animated terminal recording. */
 const file = 'docs/recording.svg';
 
+/** Records the README's animated SVG: `kubectl etcdc status` while a client writes, a volume is lost, and the cluster grows. */
 export async function record(run: ScenarioRun, screen: Screen): Promise<void> {
   screen.chapter(`The recording for ${file}`);
   const { writer } = await createClusterWithWriter(run, cluster, { size: 3 }, { rate: 200 });
@@ -51,8 +54,10 @@ export async function record(run: ScenarioRun, screen: Screen): Promise<void> {
   screen.done(`${file} has ${String(texts.length)} pictures.`);
 }
 
+/** Colours a text with ANSI codes, also when the output is not a terminal. */
 const paint: Paint = (colour, text) => styleText(colour, text, { validateStream: false });
 
+/** The text of one frame of the README's recording: a title, the output of `kubectl etcdc status`, and the writer's progress. */
 async function frameText(title: string, found: EtcdCluster, writer: Writer): Promise<string> {
   const { acknowledged, longestGap } = await writer.progress();
   const now = Date.now();
@@ -63,7 +68,7 @@ ${status(found, { now, paint })}
 ${paint('bold', 'CLIENT')}  ${written}`;
 }
 
-/** 30 seconds in all. The last picture stays longer, so that people can read it. */
+/** Gives each frame of the recording its duration, 30 seconds in all. The last one stays longer, so that people can read it. */
 function framesOf(texts: readonly string[]): readonly Frame[] {
   const all = 30;
   const last = 5;

@@ -2,8 +2,10 @@
 // wrapping and the status line only on a TTY; in a file each line is whole.
 import { styleText } from 'node:util';
 
+/** A terminal colour or text format, as `styleText` of Node.js takes it. */
 type Style = Parameters<typeof styleText>[0];
 
+/** The terminal colours of the demo's status lines, for each kind of plan and for a leader change. */
 const stylesByTone = {
   Act: 'cyan',
   Wait: 'yellow',
@@ -12,6 +14,7 @@ const stylesByTone = {
   Leader: 'magenta',
 } satisfies Readonly<Record<string, Style>>;
 
+/** One line of the demo's output about a status change of the EtcdCluster: a new plan or a new leader. */
 export interface StoryLine {
   readonly tone: keyof typeof stylesByTone;
   /** Healthy members of those wanted, such as 3/5. */
@@ -21,11 +24,12 @@ export interface StoryLine {
   readonly text: string;
 }
 
-/** Where the words of a story line begin: after the time, the members and the subject. */
+/** The terminal column where the subject of a demo status line begins: after the time and the member count. */
 const subjectColumn = 18;
-/** The column where the message of a story line begins: after the time, the members and the subject. */
+/** The terminal column where the message of a demo status line begins: after the time, the member count and the subject. */
 const messageColumn = 41;
 
+/** Writes the demo's terminal output: numbered chapters, timed lines, and a bottom line that updates in place. */
 export class Screen {
   readonly #out: NodeJS.WriteStream;
   #chapter = 0;
@@ -100,7 +104,7 @@ export class Screen {
   }
 }
 
-/** Breaks at spaces; further lines begin at the indent. What is narrower than the indent allows stays whole. */
+/** Word-wraps a text to the terminal's width, and indents further lines. Does not wrap if the indent leaves 20 columns or fewer. */
 export function wrap(text: string, columns: number, indent: number): string {
   const lines = [''];
   // The first word keeps the spaces before it.

@@ -5,7 +5,7 @@ import { etcdClusters } from '../../test/support/e2e/kinds.ts';
 import type { ScenarioRun } from '../../test/support/e2e/scenario.ts';
 import type { Screen, StoryLine } from './screen.ts';
 
-/** Prints the status changes until it is disposed of. */
+/** Watches the demo's EtcdCluster, and prints its status changes until the result is disposed of. */
 export function narrate({ api, namespace }: ScenarioRun, screen: Screen): AsyncDisposable {
   let before: EtcdClusterStatus | undefined;
   return repeatInBackground(async (ended) => {
@@ -35,9 +35,10 @@ export function repeatInBackground(work: (ended: AbortSignal) => Promise<void>):
   };
 }
 
+/** An EtcdCluster's status that may be incomplete or absent. */
 type Status = Partial<EtcdClusterStatus> | undefined;
 
-/** The lines for a status change. None if nothing has changed that a person would notice. */
+/** The demo's output lines for the change between two statuses of an EtcdCluster. None if a person would notice no change. */
 export function linesBetween(
   before: Status = {},
   { plan, leader, membersReady: members = '' }: Status = {},

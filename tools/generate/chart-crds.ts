@@ -23,4 +23,5 @@ export function chartFiles(plural: string, text: string, note: string): readonly
   ];
 }
 
+/** The Helm template expression that includes one of the chart's named templates, indented by four spaces. */
 const helmInclude = (name: string): string => `{{- include "etcd-operator.${name}" . | nindent 4 }}`;

@@ -1,8 +1,10 @@
 // What `kubectl get` shows of each kind.
 import type { Column } from './crd.ts';
 
+/** The JSONPath of the Ready condition, for printer columns. */
 const readyCondition = '.status.conditions[?(@.type=="Ready")]';
 
+/** The columns that `kubectl get` shows for EtcdClusters. */
 export const clusterColumns: readonly Column[] = [
   { name: 'Ready', type: 'string', jsonPath: `${readyCondition}.status`, description: 'Whether the spec is applied.' },
   { name: 'Members', type: 'string', jsonPath: '.status.membersReady', description: 'Healthy and wanted voters.' },
@@ -33,6 +35,7 @@ export const clusterColumns: readonly Column[] = [
   },
 ];
 
+/** The columns that `kubectl get` shows for EtcdOperations. */
 export const operationColumns: readonly Column[] = [
   { name: 'Type', type: 'string', jsonPath: '.spec.type', description: 'What the operation does.' },
   { name: 'Cluster', type: 'string', jsonPath: '.spec.clusterName', description: 'The cluster of the operation.' },
@@ -53,6 +56,7 @@ export const operationColumns: readonly Column[] = [
   },
 ];
 
+/** The columns that `kubectl get` shows for EtcdSnapshots. */
 export const snapshotColumns: readonly Column[] = [
   { name: 'Cluster', type: 'string', jsonPath: '.spec.clusterName', description: 'The cluster of the snapshot.' },
   {
@@ -76,6 +80,7 @@ export const snapshotColumns: readonly Column[] = [
   },
 ];
 
+/** The columns that `kubectl get` shows for EtcdSnapshotSchedules. */
 export const scheduleColumns: readonly Column[] = [
   { name: 'Cluster', type: 'string', jsonPath: '.spec.clusterName', description: 'The cluster of the schedule.' },
   { name: 'Schedule', type: 'string', jsonPath: '.spec.schedule', description: 'When a snapshot is due.' },
@@ -109,6 +114,7 @@ export const scheduleColumns: readonly Column[] = [
   },
 ];
 
+/** The columns that `kubectl get` shows for EtcdUsers. */
 export const userColumns: readonly Column[] = [
   { name: 'Cluster', type: 'string', jsonPath: '.spec.cluster.name', description: 'The cluster of the user.' },
   { name: 'Ready', type: 'string', jsonPath: `${readyCondition}.status`, description: 'Whether the login works.' },

@@ -1,6 +1,7 @@
 // Creates a CustomResourceDefinition from a TypeBox schema. Fields with a default are not required.
 import type { TSchema } from '@sinclair/typebox';
 
+/** What a CustomResourceDefinition is generated from: names, schema, scale subresource and printer columns. */
 export interface CrdOptions {
   readonly group: string;
   readonly version: string;
@@ -14,6 +15,7 @@ export interface CrdOptions {
   readonly columns: readonly Column[];
 }
 
+/** An entry of a CRD's `additionalPrinterColumns`. */
 export interface Column {
   readonly name: string;
   readonly type: 'string' | 'integer' | 'date';
@@ -23,6 +25,7 @@ export interface Column {
   readonly priority?: number;
 }
 
+/** Builds a namespaced CustomResourceDefinition from a TypeBox schema. */
 export function buildCrd(options: CrdOptions): Record<string, unknown> {
   const { group, version, kind, plural, shortNames, categories, schema, scale, columns } = options;
   return {
@@ -54,15 +57,17 @@ export function buildCrd(options: CrdOptions): Record<string, unknown> {
   };
 }
 
+/** TypeBox schemas by property name. */
 type Schemas = Readonly<Record<string, TSchema>>;
 
-/** The schema of a whole object: our fields, and those of every object. */
+/** The OpenAPI schema of a whole custom resource: our fields, plus apiVersion, kind and metadata. */
 function rootSchema(schema: TSchema): Record<string, unknown> {
   const every = { apiVersion: { type: 'string' }, kind: { type: 'string' }, metadata: { type: 'object' } };
   const own = structuralSchema(schema);
   return { ...own, properties: { ...every, ...structuralSchemas(schema['properties']) } };
 }
 
+/** Converts a TypeBox schema into a CRD's structural schema, in which fields with a default are not required. */
 function structuralSchema(schema: TSchema): Record<string, unknown> {
   const { properties, required, items, ...rest } = schema;
   return {
@@ -73,10 +78,12 @@ function structuralSchema(schema: TSchema): Record<string, unknown> {
   };
 }
 
+/** Converts the TypeBox schema of each property into a CRD's structural schema. */
 function structuralSchemas(schemas: Schemas): Record<string, unknown> {
   return Object.fromEntries(Object.entries(schemas).map(([name, schema]) => [name, structuralSchema(schema)]));
 }
 
+/** The `required` keyword of an object schema, without the fields that have a default. Empty if none is left. */
 function requiredOf(required: readonly string[] = [], properties: Schemas): Record<string, unknown> {
   const names = required.filter((name) => properties[name]?.default === undefined);
   return names.length === 0 ? {} : { required: names };

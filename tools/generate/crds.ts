@@ -27,6 +27,7 @@ import { apiReferencePage, type DocumentedKind } from './reference.ts';
 import { reasonsPage, rulesPage } from './rules.ts';
 import { valuesPage } from './values.ts';
 
+/** The first line of each file that is generated from src/crd, which says not to edit it. */
 const generatedHeader = '# Generated from src/crd by `npm run check -- --write`. Change it there.\n';
 
 /** The content of every generated file, by its path from the top of the checkout. */
@@ -89,9 +90,11 @@ function defaultsOf({ default: value, properties = {}, items }: Defaults): objec
   });
 }
 
+/** Returns the object, or undefined if it has no defined value. */
 const omitIfEmpty = (fields: object): object | undefined =>
   Object.values(fields).some((field) => field !== undefined) ? fields : undefined;
 
+/** The custom resource kinds that the API reference documents. */
 const kinds: readonly DocumentedKind[] = [
   {
     kind: etcdClusters.kind,
@@ -191,6 +194,7 @@ export function etcdUserCrd(): Record<string, unknown> {
   });
 }
 
+/** Serializes a value as YAML, without line folding or anchors. */
 function yaml(value: unknown): string {
   return stringify(value, { lineWidth: 0, aliasDuplicateObjects: false });
 }

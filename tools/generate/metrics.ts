@@ -1,15 +1,18 @@
 // The page with all metrics of the operator (docs/metrics.md), from their definitions.
 import { createMetrics } from '../../src/process/metrics.ts';
 
+/** The name, help text and type of a Prometheus metric. */
 interface MetricDefinition {
   readonly name: string;
   readonly help: string;
   readonly type: unknown;
 }
 
+/** The label names of a Prometheus metric. */
 const labelsOf = (metric: MetricDefinition): readonly string[] =>
   'labelNames' in metric && Array.isArray(metric.labelNames) ? metric.labelNames.map(String) : [];
 
+/** Generates docs/metrics.md from the operator's metric definitions. */
 export function metricsPage(): string {
   const ours = createMetrics()
     .registry.getMetricsAsArray()
@@ -40,6 +43,7 @@ Each replica has these metrics.
 ${table(others, [])}`;
 }
 
+/** A Markdown table of metrics. Leaves out the `implied` labels, which all of them have. */
 function table(metrics: readonly MetricDefinition[], implied: readonly string[]): string {
   const rows = metrics.map((metric) => {
     const labels = labelsOf(metric).filter((label) => !implied.includes(label));

@@ -1,6 +1,7 @@
 // The API reference (docs/api.md): one row for each field of a kind, with its description.
 import type { TSchema } from '@sinclair/typebox';
 
+/** A custom resource kind as the API reference describes it: its names, schema and naming rules. */
 export interface DocumentedKind {
   readonly kind: string;
   readonly shortName: string;
@@ -9,6 +10,7 @@ export interface DocumentedKind {
   readonly name: string;
 }
 
+/** Generates docs/api.md from the schemas of the custom resources. */
 export const apiReferencePage = (kinds: readonly DocumentedKind[]): string => `# API reference
 
 <!-- Generated from src/crd by \`npm run check -- --write\`. Change it there. -->
@@ -17,6 +19,7 @@ export const apiReferencePage = (kinds: readonly DocumentedKind[]): string => `#
 
 ${kinds.map(section).join('\n')}`;
 
+/** The Markdown section of one kind in the API reference, with tables of its spec and status. */
 function section({ kind, shortName, schema, name }: DocumentedKind): string {
   const { spec, status } = propertiesOf(schema);
   if (spec === undefined || status === undefined) throw new Error(`the schema of ${kind} has no spec or no status`);
@@ -33,17 +36,20 @@ ${table(spec)}
 ${table(status)}`;
 }
 
+/** A Markdown table of all fields of a schema, for the API reference. */
 function table(schema: TSchema): string {
   const rows = fields(schema, '').map(({ path, type, text }) => `| \`${path}\` | ${type} | ${text} |\n`);
   return `| field | type | meaning |\n|---|---|---|\n${rows.join('')}`;
 }
 
+/** One row of the API reference: a field's path, type and description. */
 interface Field {
   readonly path: string;
   readonly type: string;
   readonly text: string;
 }
 
+/** Lists all fields of a schema recursively, as rows of the API reference. */
 function fields(schema: TSchema, prefix: string): Field[] {
   return Object.entries(propertiesOf(schema)).flatMap(([name, field]) => {
     const items: TSchema | undefined = field['items'];
@@ -55,11 +61,13 @@ function fields(schema: TSchema, prefix: string): Field[] {
   });
 }
 
+/** The properties of an object schema. Empty for any other schema. */
 function propertiesOf(schema: TSchema): Record<string, TSchema> {
   const properties: Record<string, TSchema> | undefined = schema['properties'];
   return properties ?? {};
 }
 
+/** A field's type as the API reference shows it, such as `list`, `time` or the values of an enum. */
 function typeOf(schema: TSchema): string {
   if (Array.isArray(schema['enum'])) return schema['enum'].map((value) => `\`${String(value)}\``).join(', ');
   if (schema['format'] === 'date-time') return 'time';
@@ -68,6 +76,7 @@ function typeOf(schema: TSchema): string {
   return schema['x-kubernetes-int-or-string'] === true ? 'quantity' : String(schema['type']);
 }
 
+/** Escapes `|` for a cell of a Markdown table. */
 function escapePipes(text: string): string {
   return text.replaceAll('|', '\\|');
 }

@@ -8,16 +8,19 @@ import { reasons } from '../../src/crd/reasons.ts';
 import type { Nature, ReasonFacts } from '../../src/crd/reasons/reason.ts';
 import { checkout } from '../build/catalog.mjs';
 
+/** The source folder of the EtcdCluster controller. */
 const clusterFolder = join(checkout, 'src/controllers/cluster');
+/** The HTML comment that marks a documentation page as generated from `source`. */
 const generatedHeader = (source: string) =>
   `<!-- Generated from ${source} by \`npm run check -- --write\`. Change it there. -->`;
 
-/** The reasons that a file gives, in their order there. */
+/** The known status reasons that a source text has as string literals, in order of appearance. */
 export function reasonsIn(text: string): readonly string[] {
   const found = [...text.matchAll(/'([A-Z]\w+)'/g)].map(([, word = '']) => word);
   return [...new Set(found)].filter((word) => Object.hasOwn(reasons, word));
 }
 
+/** The source file of a reconcile rule, relative to the cluster controller's folder. Throws if no file has the rule's name. */
 function fileOf({ name }: Rule): string {
   const files = readdirSync(join(clusterFolder, 'rules'), { recursive: true, encoding: 'utf8' });
   const file = files.find((each) => basename(each) === `${name}.ts`);
@@ -25,16 +28,18 @@ function fileOf({ name }: Rule): string {
   return `rules/${file}`;
 }
 
-/** Each file of tests, from the checkout, with the files that it imports. */
+/** Maps each test file, by its path in the checkout, to the files that it imports. */
 function importsOfTests(): ReadonlyMap<string, readonly string[]> {
   const files = readdirSync(join(checkout, 'test'), { recursive: true, encoding: 'utf8' });
   const tests = files.filter((file) => file.endsWith('.test.ts')).map((file) => join('test', file));
   return new Map(tests.sort().map((test) => [test, importsOf(join(checkout, test))]));
 }
 
+/** The paths of the files that a source file imports by a relative path. */
 const importsOf = (file: string): readonly string[] =>
   [...readFileSync(file, 'utf8').matchAll(/ from '(\.[^']+)'/g)].map(([, path = '']) => join(dirname(file), path));
 
+/** The name of a test file, without folder and `.test.ts`. */
 const nameOf = (test: string): string => basename(test, '.test.ts');
 
 /** A table row for each rule, with the tests that import it. The ones with its name come first. */
@@ -50,8 +55,10 @@ function testRows(): readonly string[] {
   });
 }
 
+/** A Markdown link to a status reason in docs/reasons.md. */
 const reasonLink = (reason: string): string => `[\`${reason}\`](reasons.md#${reason.toLowerCase()})`;
 
+/** The section of docs/rules.md for one stage of the planner, with a table of its rules. */
 function stageSection({ name, does, needs: ofAll, rules: entries }: (typeof stages)[number], index: number): string {
   const rows = entries.map(({ rule, needs: own }) => {
     const file = fileOf(rule);
@@ -70,11 +77,13 @@ ${rows.join('\n')}
 `;
 }
 
+/** The list item in docs/rules.md for a background rule, which acts beside the plan. */
 function backgroundRuleLine(rule: StagedRule): string {
   const wants = rule.needs.length === 0 ? '' : ` It needs: ${rule.needs.join(', ')}.`;
   return `- [\`${rule.name}\`](../src/controllers/cluster/${fileOf(rule)}): ${rule.does} The danger that it avoids: ${rule.avoids}${wants}`;
 }
 
+/** Generates docs/rules.md: the operator's reconcile rules in their order, with their preconditions and tests. */
 export function rulesPage(): string {
   return `# The rules
 
@@ -114,6 +123,7 @@ ${testRows().join('\n')}
 `;
 }
 
+/** The chapters of docs/reasons.md: for each category of status reason, its title and introduction. */
 const chapters: readonly (readonly [Nature, string, string])[] = [
   ['person', 'A person must act', '`Stalled` is True. `status.plan.action` has the command for this very cluster.'],
   [
@@ -126,6 +136,7 @@ const chapters: readonly (readonly [Nature, string, string])[] = [
   ['work', 'The operator works', 'You have nothing to do.'],
 ];
 
+/** Generates docs/reasons.md: each status reason with its meaning and what to do. */
 export function reasonsPage(): string {
   const sections = chapters.map(([nature, title, words]) => {
     const found = Object.entries(reasons).filter(([, facts]) => facts.nature === nature);
@@ -142,6 +153,7 @@ Other pages have the reasons of [the condition \`BackedUp\`](backups.md#see-what
 ${sections.join('\n')}`;
 }
 
+/** The section of docs/reasons.md for one status reason. */
 const section = (name: string, { meaning, action, was }: ReasonFacts): string =>
   [`### ${name}`, meaning, `**What to do:** ${action}`, ...(was === undefined ? [] : [`Earlier name: \`${was}\`.`])]
     .map((text) => `${text}\n`)

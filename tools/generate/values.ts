@@ -4,8 +4,10 @@ import { join } from 'node:path';
 import { parse } from 'yaml';
 import { checkout } from '../build/catalog.mjs';
 
+/** The path of the Helm chart's values.yaml, from which docs/values.md is generated. */
 const source = 'charts/etcd-operator/values.yaml';
 
+/** Generates docs/values.md: each value of the Helm chart with its default and comment. */
 export function valuesPage(): string {
   const text = readFileSync(join(checkout, source), 'utf8');
   return `# Chart values
@@ -37,7 +39,7 @@ function parseValueComments(text: string): ReadonlyMap<string, string> {
   return comments;
 }
 
-/** A value with fields is one row, unless its fields have comments. */
+/** The Markdown table rows for the Helm chart's values. A value with fields is one row, unless its fields have comments. */
 function rowsOf(values: object, comments: ReadonlyMap<string, string>): readonly string[] {
   const names = [...comments.keys()];
   const rows = (parent: object, prefix: string): readonly string[] =>

@@ -1,5 +1,6 @@
 // The alerts, each with its runbook: the only source of the rules for Prometheus and of docs/alerts.md.
 
+/** A Prometheus alerting rule with its runbook: meaning, impact, diagnosis and mitigation. */
 export interface Alert {
   readonly name: string;
   /** critical: wake somebody. warning: can wait until the morning. Alertmanager is mostly set up for these two words. */
@@ -14,22 +15,31 @@ export interface Alert {
   readonly mitigation: string;
 }
 
-/** A metric by cluster. Pod labels are left out, so that an alert continues when its namespace moves to another replica of the operator. */
+/** PromQL for a metric by etcd cluster. Pod labels are left out, so that an alert continues when its namespace moves to another operator replica. */
 const clusterMetric = (metric: string): string => `max by (namespace, name) (etcd_operator_cluster_${metric})`;
 
+/** PromQL that selects the etcd clusters that are scaled to zero members. */
 const hibernated = `${clusterMetric('wanted_members')} == 0`;
+/** PromQL that selects the etcd clusters that are paused or being deleted. */
 const pausedOrDeleted = clusterMetric('status{phase=~"Paused|Deleting"}');
+/** PromQL that selects the etcd clusters that are being deleted. */
 const deleted = clusterMetric('status{phase="Deleting"}');
-/** Standby clusters that copy or follow. Not during a switch: then the source accepts no writes either. */
+/** PromQL that selects standby clusters that copy or follow their source. Not during a switch: then the source accepts no writes either. */
 const followingStandby = clusterMetric('standby{phase=~"Copying|Following"}');
+/** PromQL that selects the etcd clusters whose condition Available is True. */
 const acceptsWrites = clusterMetric('condition{type="Available", status="True"}');
 
+/** The Prometheus template for an etcd cluster's namespace/name in an alert's summary. */
 const clusterLabel = '{{ $labels.namespace }}/{{ $labels.name }}';
+/** The `kubectl describe` command for an EtcdCluster, as the alerts' runbooks quote it. */
 const describeCommand = '`kubectl -n NAMESPACE describe etcdclusters.etcdoperator.dev NAME`';
+/** The `kubectl logs` command for the operator, as the alerts' runbooks quote it. */
 const operatorLogCommand =
   '`kubectl -n etcd-operator-system logs -l app.kubernetes.io/name=etcd-operator --prefix --tail=-1`';
+/** The runbook sentence that tells the reader to follow `status.plan.action`. */
 const followPlan = `Follow \`status.plan.action\`: ${describeCommand} shows it.`;
 
+/** The alerts for an etcd cluster that accepts no writes, is unreachable, or has diverging data. */
 const availabilityAlerts: readonly Alert[] = [
   {
     name: 'EtcdClusterNoWrites',
@@ -74,10 +84,12 @@ const availabilityAlerts: readonly Alert[] = [
   },
 ];
 
+/** PromQL for the number of unhealthy voters in each etcd cluster that accepts writes and is neither paused nor being deleted. */
 const membersDown = `sum by (namespace, name) (etcd_operator_cluster_members{role="voter", healthy="false"}) > 0
   and ${acceptsWrites}
   unless ${pausedOrDeleted}`;
 
+/** The alerts for etcd members that are down. */
 const memberAlerts: readonly Alert[] = [
   {
     name: 'EtcdClusterCannotLoseMember',
@@ -106,6 +118,7 @@ const memberAlerts: readonly Alert[] = [
   },
 ];
 
+/** The alerts for an etcd cluster that makes no progress: it needs a person, a change takes long, a standby lags, or it stays paused. */
 const changeAlerts: readonly Alert[] = [
   {
     name: 'EtcdClusterActionNeeded',
@@ -159,8 +172,10 @@ const changeAlerts: readonly Alert[] = [
   },
 ];
 
+/** The seconds of a day, as a PromQL expression. */
 const secondsPerDay = '24 * 3600';
 
+/** The alerts about database size, backups, restore tests and certificate expiry. */
 const dataAlerts: readonly Alert[] = [
   {
     name: 'EtcdDatabaseAlmostFull',
@@ -246,8 +261,10 @@ const dataAlerts: readonly Alert[] = [
   },
 ];
 
+/** PromQL for a metric by EtcdUser, without Pod labels. */
 const userMetric = (metric: string): string => `max by (namespace, name) (etcd_operator_user_${metric})`;
 
+/** The alerts about EtcdUsers. */
 const userAlerts: readonly Alert[] = [
   {
     name: 'EtcdUserNotReady',
@@ -262,6 +279,7 @@ const userAlerts: readonly Alert[] = [
   },
 ];
 
+/** The alerts about the operator itself: it is down, misconfigured or overloaded. */
 const operatorAlerts: readonly Alert[] = [
   {
     name: 'EtcdOperatorDown',
@@ -304,6 +322,7 @@ const operatorAlerts: readonly Alert[] = [
   },
 ];
 
+/** All Prometheus alerts that the project ships, with their runbooks. */
 export const alerts: readonly Alert[] = [
   ...availabilityAlerts,
   ...memberAlerts,

@@ -5,15 +5,18 @@ import { checkout } from '../build/catalog.mjs';
 import { alertsPage, prometheusRule, rulesFile } from './rules.ts';
 import { scrapeFile } from './scrape.ts';
 
+/** The folder of the monitoring manifests. */
 const manifests = 'manifests/monitoring';
+/** The folder in the Helm chart that gets copies of the alert rules and dashboards. */
 const chart = 'charts/etcd-operator/files';
 
-/** The JSON in manifests/monitoring is the source: change a dashboard there. */
+/** The Grafana dashboards, each with its file name and JSON. The JSON in manifests/monitoring is the source: change a dashboard there. */
 export const dashboards = ['etcd-fleet.json', 'etcd-cluster.json'].map((file) => ({
   file,
   json: readFileSync(join(checkout, manifests, file), 'utf8'),
 }));
 
+/** The path and content of each generated monitoring file: alert rules, scrape configuration, dashboard copies and docs/alerts.md. */
 export const monitoringFiles = (): readonly (readonly [string, string])[] => [
   [`${manifests}/prometheusrule.yaml`, prometheusRule()],
   [`${manifests}/rules.yaml`, rulesFile()],

@@ -2,9 +2,11 @@
 import { stringify } from 'yaml';
 import { alerts, type Alert } from './alerts.ts';
 
+/** The line that marks a file as generated from the alerts. `sign` starts a comment in that file. */
 const generatedHeader = (sign: string): string =>
   `${sign} Generated from tools/monitoring/alerts.ts by \`npm run check -- --write\`. Change it there.`;
 
+/** Converts an alert into a Prometheus alerting rule. */
 const ruleOf = ({ name, severity, expr, for: duration, summary, impact, diagnosis }: Alert) => ({
   alert: name,
   expr,
@@ -22,8 +24,10 @@ const ruleOf = ({ name, severity, expr, for: duration, summary, impact, diagnosi
 const withAlertLabels = (text: string): string =>
   text.replaceAll('NAMESPACE', '{{ $labels.namespace }}').replaceAll('NAME', '{{ $labels.name }}');
 
+/** The Prometheus rule groups: one, with all alerts. */
 const groups = [{ name: 'etcd-operator', rules: alerts.map(ruleOf) }];
 
+/** Serializes a value as YAML, below the comment that marks the file as generated. */
 const yaml = (value: unknown): string => `${generatedHeader('#')}\n${stringify(value, { lineWidth: 0 })}`;
 
 /** The alerts as a file for `rule_files` of Prometheus. */
@@ -42,6 +46,7 @@ export const prometheusRule = (): string =>
     spec: { groups },
   });
 
+/** Generates docs/alerts.md: an overview table, and the runbook of each alert. */
 export const alertsPage = (): string => `# Alerts
 
 <!-- ${generatedHeader('').trim()} -->
@@ -55,9 +60,11 @@ ${alerts.map(row).join('\n')}
 
 ${alerts.map(section).join('\n')}`;
 
+/** An alert's row in the overview table of docs/alerts.md. */
 const row = ({ name, severity, for: duration, meaning }: Alert): string =>
   `| [${name}](#${name.toLowerCase()}) | ${severity} | ${duration} | ${meaning} |`;
 
+/** An alert's runbook section in docs/alerts.md. */
 const section = ({ name, expr, meaning, impact, diagnosis, mitigation }: Alert): string => `## ${name}
 
 ${meaning}

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
 import { checkout } from '../build/catalog.mjs';
 
+/** A relabeling rule of a PodMonitor or ServiceMonitor. */
 interface Relabeling {
   readonly sourceLabels?: readonly string[];
   readonly separator?: string;
@@ -11,6 +12,7 @@ interface Relabeling {
   readonly replacement?: string;
 }
 
+/** A scrape endpoint of a PodMonitor or ServiceMonitor. */
 interface Endpoint {
   readonly port: string;
   readonly honorLabels?: boolean;
@@ -28,7 +30,7 @@ interface Monitor {
   };
 }
 
-/** An entry of `scrape_configs`. */
+/** An entry of `scrape_configs` in the configuration of Prometheus. */
 export interface ScrapeConfig {
   readonly job_name: string;
   readonly honor_labels: boolean;
@@ -36,7 +38,7 @@ export interface ScrapeConfig {
   readonly relabel_configs: readonly object[];
 }
 
-/** Which Pods Prometheus looks for. */
+/** An entry of `kubernetes_sd_configs`: which Pods Prometheus discovers. */
 interface PodDiscovery {
   readonly role: 'pod';
   /** Absent: all. */
@@ -44,21 +46,27 @@ interface PodDiscovery {
   readonly selectors: readonly [{ readonly role: 'pod'; readonly label: string }];
 }
 
+/** The folder of the monitoring manifests. */
 const folder = 'manifests/monitoring';
+/** The files of the ServiceMonitor and the PodMonitor, from which the scrape configuration is generated. */
 const monitors = ['servicemonitor.yaml', 'podmonitor.yaml'];
 
+/** The comment at the top of the generated scrape.yaml. */
 const generatedHeader = `# Generated from the monitors in this folder by \`npm run check -- --write\`. Change them there.
 # For Prometheus without the Prometheus operator. Its ServiceAccount must be allowed to list and watch Pods.
 `;
 
+/** Generates scrape.yaml, the scrape configuration for a Prometheus without the Prometheus operator. */
 export const scrapeFile = (): string =>
   generatedHeader + stringify({ scrape_configs: scrapeConfigs() }, { lineWidth: 0 });
 
+/** The Prometheus `scrape_configs` that are equivalent to our ServiceMonitor and PodMonitor. */
 export function scrapeConfigs(): readonly ScrapeConfig[] {
   const found = monitors.map((file): Monitor => parse(readFileSync(join(checkout, folder, file), 'utf8')));
   return found.flatMap(configsOf);
 }
 
+/** Converts a PodMonitor or ServiceMonitor into Prometheus scrape configs, one for each endpoint. */
 function configsOf(monitor: Monitor): readonly ScrapeConfig[] {
   const { endpoints, podMetricsEndpoints = endpoints ?? [] } = monitor.spec;
   return podMetricsEndpoints.map(({ port, honorLabels = false, relabelings }) => ({
@@ -75,6 +83,7 @@ function configsOf(monitor: Monitor): readonly ScrapeConfig[] {
   }));
 }
 
+/** Converts the selectors of a PodMonitor or ServiceMonitor into a Prometheus Pod discovery config. */
 function podDiscoveryOf({ metadata, spec: { namespaceSelector, selector } }: Monitor): PodDiscovery {
   const labels = Object.entries(selector.matchLabels).map(([name, value]) => `${name}=${value}`);
   return {
@@ -84,6 +93,7 @@ function podDiscoveryOf({ metadata, spec: { namespaceSelector, selector } }: Mon
   };
 }
 
+/** Converts a monitor's relabeling rule into an entry of `relabel_configs` of Prometheus. */
 const relabeling = ({ sourceLabels, separator, targetLabel, replacement }: Relabeling): object => ({
   ...(sourceLabels === undefined ? {} : { source_labels: sourceLabels }),
   ...(separator === undefined ? {} : { separator }),

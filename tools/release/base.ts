@@ -9,6 +9,7 @@ import { messageOf, pullManifest } from './pull.ts';
 import { parseImageReference } from './reference.ts';
 import { verifyDigest, type ImageSource } from './registry.ts';
 
+/** The opened base image of the operator's image: its name, digest and multi-platform index, and where its blobs are read from. */
 export interface BaseImageSource {
   readonly name: string;
   readonly digest: string;
@@ -17,26 +18,27 @@ export interface BaseImageSource {
   readonly source: ImageSource;
 }
 
-/** As an index says what an image is for. */
+/** The architecture and operating system of an image, as an OCI index lists them. */
 export interface Platform {
   readonly architecture: string;
   readonly os: string;
   readonly variant?: string;
 }
 
+/** The fields that we read of an OCI index or image manifest. */
 interface Manifest {
   readonly manifests?: readonly (Descriptor & { readonly platform?: Platform })[];
   readonly config?: Descriptor;
   readonly layers?: readonly Descriptor[];
 }
 
-/** What the Dockerfile names in its last stage, with the digest. */
+/** The reference of the base image in the Dockerfile's last stage, with the digest. */
 export async function baseOfDockerfile(): Promise<string> {
   const dockerfile = await readFile(join(checkout, 'Dockerfile'), 'utf8');
   return [...dockerfile.matchAll(/^FROM (\S+)$/gm)].at(-1)?.[1] ?? '';
 }
 
-/** An image in a registry, or a folder with an OCI layout. */
+/** Reads the index of the base image from a registry, or from a folder with an OCI layout. */
 export async function openBaseImage(text: string, plainHttp = false): Promise<BaseImageSource> {
   if (existsSync(text)) {
     const index = contentOf('', [await readFile(join(text, 'index.json'))]);
@@ -58,7 +60,7 @@ export function ociLayoutSource(folder: string): ImageSource {
   return { blob, manifest: (digest) => blob({ mediaType: '', digest }) };
 }
 
-/** Reads the base image for Linux on this processor. Throws if there is none. */
+/** Reads the config and layers of the base image for Linux on the given architecture. Throws if there is none. */
 export async function readBaseImage(
   { name, index, source }: BaseImageSource,
   architecture: string,
@@ -79,7 +81,7 @@ export async function readBaseImage(
   };
 }
 
-/** Finds the manifest for Linux on this processor. Recursive: the index of an OCI layout can name another index. */
+/** Finds the image manifest for Linux on the given architecture. Recursive: the index of an OCI layout can name another index. */
 async function findPlatformManifest(
   source: ImageSource,
   index: Content,
@@ -95,9 +97,10 @@ async function findPlatformManifest(
   return undefined;
 }
 
-/** Docker's own type of a layer is another name of the same format. */
+/** Converts Docker's media type of a gzipped layer into the OCI name of the same format. */
 function ociType(mediaType: string): string {
   return mediaType.replace('vnd.docker.image.rootfs.diff.tar.gzip', 'vnd.oci.image.layer.v1.tar+gzip');
 }
 
+/** The content of an OCI blob as text. */
 const textOf = ({ pieces }: Content): string => Buffer.concat(pieces).toString();

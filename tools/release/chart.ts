@@ -8,6 +8,7 @@ import { checkout } from '../build/catalog.mjs';
 import { artifact, contentOf, jsonContent, type Artifact } from '../build/oci.ts';
 import { tar, withFolders, type TarEntry } from '../build/tar.ts';
 
+/** The repository and digest of the operator's image in a release. */
 export interface ReleasedImage {
   /** Without tag and digest. */
   readonly repository: string;
@@ -24,12 +25,12 @@ export async function packagedChart(image: ReleasedImage, github?: string): Prom
   return packageChart('etcd-operator', texts, github);
 }
 
-/** The chart that has only the CRDs. */
+/** Packages the Helm chart that has only the CRDs as an OCI artifact. */
 export async function packagedCRDs(github?: string): Promise<Artifact> {
   return packageChart('etcd-operator-crds', await readChartFiles('etcd-operator-crds'), github);
 }
 
-/** By the path in the chart. */
+/** Reads all files of a Helm chart, keyed by their path in the chart. */
 async function readChartFiles(chart: string): Promise<Map<string, string>> {
   const folder = join(checkout, 'charts', chart);
   const entries = await readdir(folder, { recursive: true, withFileTypes: true });
@@ -41,6 +42,7 @@ async function readChartFiles(chart: string): Promise<Map<string, string>> {
   return texts;
 }
 
+/** Packages the files of a Helm chart as a reproducible OCI artifact. */
 function packageChart(chart: string, texts: ReadonlyMap<string, string>, github: string | undefined): Artifact {
   const about = withAddresses(texts.get('Chart.yaml') ?? '', github);
   const files = [...texts].map(([path, text]) => entryOf(join(chart, path), path === 'Chart.yaml' ? about : text));
@@ -54,6 +56,7 @@ function packageChart(chart: string, texts: ReadonlyMap<string, string>, github:
   ]);
 }
 
+/** A tar entry for a text file. */
 function entryOf(path: string, text: string): TarEntry {
   return { path, mode: 0o644, content: { file: [Buffer.from(text)] } };
 }

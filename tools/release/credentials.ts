@@ -5,6 +5,7 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { exec } from '../cluster/exec.ts';
 
+/** The user name and password for a container registry. */
 export interface Credentials {
   readonly username: string;
   readonly password: string;
@@ -17,7 +18,7 @@ interface DockerConfig {
   readonly credsStore?: string;
 }
 
-/** The stored credentials of a registry. Undefined for one that needs no login. */
+/** The credentials that `docker login` has stored for a registry. Undefined if there are none. */
 export async function credentialsFor(registry: string): Promise<Credentials | undefined> {
   const { auths = {}, credHelpers = {}, credsStore } = await readConfig();
   // Docker Hub has kept the name of its first API.
@@ -28,17 +29,20 @@ export async function credentialsFor(registry: string): Promise<Credentials | un
   return helper === undefined ? undefined : runCredentialHelper(helper, key);
 }
 
+/** Reads Docker's config.json. Empty if the file is missing. */
 async function readConfig(): Promise<DockerConfig> {
   const file = join(process.env['DOCKER_CONFIG'] ?? join(homedir(), '.docker'), 'config.json');
   const config: DockerConfig = existsSync(file) ? JSON.parse(await readFile(file, 'utf8')) : {};
   return config;
 }
 
+/** Splits `user:password` at the first colon. */
 function parseUserAndPassword(pair: string): Credentials {
   const colon = pair.indexOf(':');
   return { username: pair.slice(0, colon), password: pair.slice(colon + 1) };
 }
 
+/** Gets a registry's credentials from a `docker-credential-*` program. */
 async function runCredentialHelper(helper: string, key: string): Promise<Credentials> {
   const answer = await exec(`docker-credential-${helper}`, ['get'], { input: key, env: process.env });
   const { Username: username, Secret: password }: Record<'Username' | 'Secret', string> = JSON.parse(answer);

@@ -5,7 +5,7 @@ import type { Platform } from './base.ts';
 import { messageOf, pullManifest } from './pull.ts';
 import { parseImageReference } from './reference.ts';
 
-/** Throws unless the newest patch of each minor is published: the default version is one of them, and an upgrade passes the others. */
+/** Throws unless the etcd image of each minor's newest patch is published: the default version is one of them, and an upgrade passes the others. */
 export async function verifyEtcdImages(repository: string, report: Report): Promise<void> {
   const faults: string[] = [];
   for (const [minor, { newest }] of Object.entries(minors)) {
@@ -20,6 +20,7 @@ export async function verifyEtcdImages(repository: string, report: Report): Prom
   throw new Error([`Members could not pull these images. ${advice}`, ...faults].join('\n'));
 }
 
+/** Throws unless an image is in its registry, for Linux on each of these architectures. */
 async function verifyImage(image: string, architectures: readonly string[]): Promise<void> {
   const { manifest } = await pullManifest(parseImageReference(image));
   const { manifests = [] }: { manifests?: readonly { platform?: Platform }[] } = JSON.parse(

@@ -3,6 +3,7 @@ import { compareVersionStrings } from '../../src/etcd/upgrade-path.ts';
 import { isVersionAtLeast, parseVersion } from '../../src/etcd/versions.ts';
 import { minorOf } from '../build/kubernetes.mjs';
 
+/** One minor version of etcd, with the newest patch that the operator knows and the newest that is published. */
 interface Row {
   readonly minor: string;
   readonly known: string;
@@ -10,6 +11,7 @@ interface Row {
   readonly published: string | undefined;
 }
 
+/** The proposed update of the operator's table of etcd versions: patches by minor, new minors, and pre-releases. */
 export interface Proposal {
   readonly rows: readonly Row[];
   /** The newest release of each minor above the table. */
@@ -18,7 +20,7 @@ export interface Proposal {
   readonly preReleases: readonly string[];
 }
 
-/** `table`: the newest known patch of each minor. `tags`: as Go lists them, such as v3.6.1. */
+/** Compares the known etcd versions with the published ones. `table`: the newest known patch of each minor. `tags`: as Go lists them, such as v3.6.1. */
 export function proposeVersions(table: readonly string[], tags: readonly string[]): Proposal {
   const versions = tags.map((tag) => tag.replace(/^v/, ''));
   const releases = versions.filter((version) => parseVersion(version) !== undefined).sort(compareVersionStrings);
@@ -34,7 +36,7 @@ export function proposeVersions(table: readonly string[], tags: readonly string[
   };
 }
 
-/** The X.Y of a version, also of one that the operator does not know. */
+/** The text that `npm run etcd-versions` prints: known and proposed etcd versions, and the steps to update them. */
 export function formatProposal({ rows, newMinors, preReleases }: Proposal): string {
   const newer = rows.filter(hasNewer);
   return [
@@ -47,17 +49,21 @@ export function formatProposal({ rows, newMinors, preReleases }: Proposal): stri
   ].join('\n');
 }
 
+/** A minor version of etcd that has a published patch newer than the known one. */
 type RowWithNewerPatch = Row & { readonly published: string };
 
+/** Whether a minor version of etcd has a published patch newer than the known one. */
 const hasNewer = (row: Row): row is RowWithNewerPatch =>
   row.published !== undefined && !isVersionAtLeast(row.known, row.published);
 
+/** The text in the column "proposed" for a minor version of etcd: the newer patch, "no change", or why it is unknown. */
 function proposedFor({ known, published }: Row): string {
   if (published === undefined) return "unknown: Go lists no release of this minor. Look at etcd's own list of releases";
   if (published === known) return 'no change';
   return isVersionAtLeast(published, known) ? published : `unknown: the list of your module proxy ends at ${published}`;
 }
 
+/** The numbered instructions for a maintainer to adopt newer etcd patches. */
 const stepsFor = (newer: readonly RowWithNewerPatch[]): readonly string[] => [
   '1. Read what has changed in etcd, and check that the images are published. Go knows only the source.',
   '2. Change `newest` in src/etcd/versions.ts, `etcd` in tools/versions.json, "newest known" in docs/versions.md,',
@@ -73,6 +79,7 @@ const stepsFor = (newer: readonly RowWithNewerPatch[]): readonly string[] => [
   ].map((command) => `     ${command}`),
 ];
 
+/** The `go get` commands that update our Go modules to a newer etcd patch. */
 function goCommands({ minor, published }: RowWithNewerPatch): readonly string[] {
   const get = (folder: string, parts: readonly string[]) =>
     `(cd ${folder} && go get ${parts.map((part) => `go.etcd.io/etcd/${part}/v3@v${published}`).join(' ')} && go mod tidy)`;

@@ -12,15 +12,19 @@ import {
 import { operatorSettings, withBundledFiles } from '../build/operator-image.ts';
 import { readBaseImage, type BaseImageSource, type Platform } from './base.ts';
 
+/** The CPU architectures that the operator's image is released for. */
 export const allArchitectures = ['amd64', 'arm64'];
 
+/** This machine's CPU architecture, as OCI images name it. */
 export const ownArchitecture = process.arch === 'x64' ? 'amd64' : process.arch;
 
+/** The operator's image for one platform. */
 interface PlatformImage {
   readonly platform: Platform;
   readonly image: Artifact;
 }
 
+/** The operator's multi-platform image: the OCI index, the image of each architecture, and the bundled npm packages. */
 export interface Images {
   /** Names the image of each processor, so that one name works on every node. */
   readonly index: Content;
@@ -29,6 +33,7 @@ export interface Images {
   readonly packages: readonly string[];
 }
 
+/** Builds the operator's image for each architecture, as one layer on the base image, and their OCI index. */
 export async function releaseImages(
   base: BaseImageSource,
   architectures: readonly string[],
@@ -47,6 +52,7 @@ export async function releaseImages(
   });
 }
 
+/** The OCI index that lists the image of each platform. */
 function indexOf(images: readonly PlatformImage[]): Content {
   const mediaType = 'application/vnd.oci.image.index.v1+json';
   const manifests = images.map(({ platform, image }) => ({ ...descriptorOf(image.manifest), platform }));

@@ -2,9 +2,10 @@
 import { stringify } from 'yaml';
 import { operatorVersion } from '../../src/version.ts';
 
+/** Matches the file name of a kubectl plugin archive, and captures its operating system and architecture. */
 const archive = /^kubectl-etcdc-(?<os>\w+)-(?<arch>\w+)\.tar\.gz$/;
 
-/** `sums` has the SHA-256 of each file of the release. */
+/** Generates the krew manifest of the kubectl plugin. `sums` has the SHA-256 of each file of the release. */
 export function krewManifest(github: string, sums: ReadonlyMap<string, string>): string {
   const platforms = [...sums].flatMap(([file, sha256]) => {
     const { os, arch } = archive.exec(file)?.groups ?? {};

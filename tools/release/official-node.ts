@@ -9,15 +9,17 @@ import { nodeProgram, platformNames, platforms, type PlatformName } from '../bui
 import { exec } from '../cluster/exec.ts';
 import { messageOf } from './pull.ts';
 
-/** A file that Node publishes: an archive with the program, or the program itself. */
+/** The path and checksum of a download from nodejs.org: an archive with the Node.js binary, or the binary itself. */
 export interface OfficialFile {
   /** Relative to the download site. */
   readonly path: string;
   readonly sha256: string;
 }
 
+/** The file with the pinned SHA-256 checksums of the official Node.js downloads. */
 const checksumsFile = 'tools/plugin/node-checksums.txt';
 
+/** Throws unless the Node.js binary in the kubectl plugin equals the official one, on each platform. */
 export async function verifyPluginNodes(report: Report): Promise<void> {
   for (const name of platformNames) {
     const official = await officialFile(name);
@@ -26,7 +28,7 @@ export async function verifyPluginNodes(report: Report): Promise<void> {
   }
 }
 
-/** For the version that tools/plugin pins. Throws if its checksum is not pinned. */
+/** The official Node.js download for a platform, in the version that tools/plugin pins. Throws if its checksum is not pinned. */
 export async function officialFile(name: PlatformName): Promise<OfficialFile> {
   const { os, cpu, node } = platforms[name];
   const { optionalDependencies }: { optionalDependencies: Readonly<Record<string, string>> } = JSON.parse(
@@ -41,14 +43,14 @@ export async function officialFile(name: PlatformName): Promise<OfficialFile> {
   return { path, sha256 };
 }
 
-/** Throws if the program differs from the official one. It is never run. */
+/** Throws if a Node.js binary differs from the official one. The binary is never run. */
 export async function verifyNode(program: string, official: OfficialFile, site: string): Promise<void> {
   const expected = official.path.endsWith('.tar.gz') ? await checksumInArchive(official, site) : official.sha256;
   if (sha256Of(await readFile(program)) !== expected)
     throw new Error(`${program} differs from the Node of ${site}/${official.path}. Do not release this plugin`);
 }
 
-/** For Linux and macOS, Node publishes only the checksum of the archive. */
+/** Downloads and verifies an official Node.js archive, and returns the SHA-256 of its binary. For Linux and macOS, only the archive's is published. */
 async function checksumInArchive({ path, sha256 }: OfficialFile, site: string): Promise<string> {
   const archive = await download(`${site}/${path}`);
   if (sha256Of(archive) !== sha256) throw new Error(`${site}/${path} does not have the checksum in ${checksumsFile}`);
@@ -63,6 +65,7 @@ async function checksumInArchive({ path, sha256 }: OfficialFile, site: string): 
   }
 }
 
+/** Fetches a URL into a buffer. Throws with the URL and the cause if that fails. */
 async function download(url: string): Promise<Buffer> {
   const answer = await fetch(url).catch((error: unknown) => {
     throw new Error(`GET ${url}: ${messageOf(error instanceof Error ? (error.cause ?? error) : error)}`, {

@@ -4,6 +4,7 @@ import { ownArchitecture } from './images.ts';
 import { parseImageReference } from './reference.ts';
 import type { ReleaseOptions } from './release.ts';
 
+/** The `parseArgs` definitions of the options of `npm run release`. */
 const options = {
   push: { type: 'string' },
   stage: { type: 'string' },
@@ -15,12 +16,13 @@ const options = {
   'no-plugin': { type: 'boolean' },
 } as const;
 
+/** The parsed command line of `npm run release`. */
 export interface CommandOptions extends ReleaseOptions {
   /** First checks what the release takes from others. */
   readonly verify?: boolean | undefined;
 }
 
-/** Parses the arguments. Throws a message for the user if one is invalid. */
+/** Parses the arguments of `npm run release`. Throws a message for the user if one is invalid. */
 export function parseReleaseOptions(args: readonly string[], usualBase: string): CommandOptions {
   const { values } = parseArgs({ args: [...args], options });
   const { push, stage, base = usualBase, github, local, verify } = values;

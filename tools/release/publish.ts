@@ -6,7 +6,7 @@ import { credentialsFor } from './credentials.ts';
 import { parseImageReference } from './reference.ts';
 import { Repository } from './registry.ts';
 
-/** The content of one repository. */
+/** What a release pushes to one OCI repository: the image or a chart, with the manifest that gets the version tag. */
 export interface Publication {
   /** With the registry, without tag and digest. */
   readonly name: string;
@@ -15,9 +15,10 @@ export interface Publication {
   readonly artifacts: readonly Artifact[];
 }
 
+/** The reference `repository@digest` of a released image or chart. */
 export const nameWithDigest = ({ name, root }: Publication): string => `${name}@${root.digest}`;
 
-/** Sets the tags only after all uploads, so that a failed upload leaves no partial release under the version. */
+/** Pushes a release's image and charts. Sets the tags only after all uploads, so that a failed upload leaves no partial release under the version. */
 export async function publish(publications: readonly Publication[], plainHttp: boolean, report: Report): Promise<void> {
   const uploaded = new Map<Repository, Content>();
   for (const { name, root, artifacts } of publications) {

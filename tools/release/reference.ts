@@ -1,5 +1,6 @@
 // Names of images, such as registry.example.com/team/etcd-operator:0.1.0@sha256:… Pure.
 
+/** A parsed container image name: registry, repository, and digest or tag. */
 export interface ImageReference {
   /** With the port, if there is one. */
   readonly registry: string;
@@ -8,9 +9,13 @@ export interface ImageReference {
   readonly version: string;
 }
 
+/** Matches the registry's host and port in an image reference. */
 const registry = /(?<registry>localhost|[\w-]+(?=[.:])[\w.-]*)(?<port>:\d+)?/;
+/** Matches the repository path in an image reference. */
 const repository = /(?<repository>[a-z0-9]+(?:[._/-]+[a-z0-9]+)*)/;
+/** Matches the optional tag and digest in an image reference. */
 const version = /(?::(?<tag>[\w.-]+))?(?:@(?<digest>sha256:[0-9a-f]{64}))?/;
+/** Matches a complete image reference: registry, repository, and optional tag and digest. */
 const pattern = new RegExp(`^${registry.source}/${repository.source}${version.source}$`);
 
 /** Parses an image name. Throws if the registry is left out: there is no default. */

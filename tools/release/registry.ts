@@ -3,6 +3,7 @@ import { contentOf, type Artifact, type Content, type Descriptor } from '../buil
 import type { Credentials } from './credentials.ts';
 import type { ImageReference } from './reference.ts';
 
+/** The media type and digest that identify an OCI blob. */
 type BlobRef = Pick<Descriptor, 'mediaType' | 'digest'>;
 
 /** Where the parts of an image are read from. */
@@ -12,6 +13,7 @@ export interface ImageSource {
   blob(named: BlobRef): Promise<Content>;
 }
 
+/** The options of a registry client: pull or push access, plain HTTP, and credentials. */
 export interface RepositoryOptions {
   readonly access: 'pull' | 'pull,push';
   /** http instead of https. Always so on this machine. */
@@ -19,6 +21,7 @@ export interface RepositoryOptions {
   readonly credentials?: Credentials | undefined;
 }
 
+/** The OCI and Docker media types of manifests and indexes that we accept from a registry. */
 const manifestTypes = [
   'application/vnd.oci.image.index.v1+json',
   'application/vnd.oci.image.manifest.v1+json',
@@ -26,7 +29,7 @@ const manifestTypes = [
   'application/vnd.docker.distribution.manifest.v2+json',
 ];
 
-/** One repository of a registry, for example team/etcd-operator. */
+/** A client that pulls from and pushes to one repository of an OCI registry, for example team/etcd-operator. */
 export class Repository implements ImageSource {
   readonly #base: URL;
   readonly #scope: string;
@@ -120,7 +123,7 @@ export class Repository implements ImageSource {
   }
 }
 
-/** Returns the content. Throws if it has another digest. */
+/** Returns an OCI blob if it has the expected digest, and throws otherwise. */
 export function verifyDigest(content: Content, digest: string): Content {
   if (content.digest === digest) return content;
   throw new Error(`the content of ${digest} has the digest ${content.digest}`);
@@ -135,6 +138,7 @@ function formatRequest({ origin, pathname }: URL, { method = 'GET' }: RequestIni
   return `${method} ${origin}${pathname}`;
 }
 
+/** The status and the start of the body of a failed HTTP response, for an error message. */
 async function formatErrorResponse(answer: Response): Promise<string> {
   return `${answer.status} ${answer.statusText} ${(await answer.text()).trim().slice(0, 300)}`.trim();
 }

@@ -14,6 +14,7 @@ import { nameWithDigest, publish, type Publication } from './publish.ts';
 import { billOfMaterials } from './sbom.ts';
 import { stagedFolder, writeStaged } from './staged.ts';
 
+/** How a release is built and where it is pushed: registry, base image, architectures, and whether it has the plugin. */
 export interface ReleaseOptions {
   /** A registry with an optional path, such as registry.example.com/team. Absent: the image goes into archives. */
   readonly push?: string | undefined;
@@ -29,11 +30,12 @@ export interface ReleaseOptions {
   readonly noPlugin?: boolean | undefined;
 }
 
+/** The contents of release files, by file name. */
 type Files = Readonly<Record<string, string | readonly Buffer[]>>;
 
 /**
- * Replaces the folder, and pushes only when all files are built. `writePlugin` adds the archives of the kubectl plugin.
- * Resolves to what was pushed, by digest.
+ * Builds all files of a release into the folder, which it replaces, and only then pushes the image and charts if a registry is
+ * named. `writePlugin` adds the archives of the kubectl plugin. Resolves to what was pushed, by digest.
  */
 export async function makeRelease(
   folder: string,
@@ -60,7 +62,7 @@ export async function makeRelease(
   return names;
 }
 
-/** Everything except the plugin, in memory. */
+/** Builds a release in memory, except the kubectl plugin: images, charts, install.yaml and the SBOM. */
 async function build(
   options: ReleaseOptions,
   report: Report,
@@ -95,11 +97,12 @@ async function build(
   return { files, imageArchives: imageArchivesOf(images, image), publications };
 }
 
+/** Writes each content into the folder, under its file name. */
 async function writeFiles(folder: string, files: Files): Promise<void> {
   for (const [file, content] of Object.entries(files)) await writeFile(join(folder, file), content);
 }
 
-/** Also writes the manifest for krew, which has the checksums of the plugin. */
+/** Writes a release's SHA256SUMS. For a GitHub release with the plugin, also the krew manifest, which has the plugin's checksums. */
 async function writeChecksums(folder: string, options: ReleaseOptions): Promise<void> {
   const sums = await checksums(folder);
   if (options.github !== undefined && options.noPlugin !== true) {
@@ -112,7 +115,7 @@ async function writeChecksums(folder: string, options: ReleaseOptions): Promise<
   await writeFile(join(folder, 'SHA256SUMS'), linesOf(lines));
 }
 
-/** For nodes without a registry. Each has the image for one processor, because Docker reads only such archives. */
+/** The operator's image as tar archives, for nodes without a registry. One for each architecture, because Docker reads only such archives. */
 function imageArchivesOf({ images }: Images, { repository }: ReleasedImage): Files {
   const name = `${repository}:${operatorVersion}`;
   return Object.fromEntries(
@@ -129,6 +132,7 @@ async function installManifest({ repository, digest }: ReleasedImage): Promise<s
   return yamlOf((await operatorObjects()).map((object) => withImages(object, { image })));
 }
 
+/** The SHA-256 of each file in a folder, by file name. */
 async function checksums(folder: string): Promise<Map<string, string>> {
   const files = await readdir(folder);
   return new Map(
@@ -136,6 +140,8 @@ async function checksums(folder: string): Promise<Map<string, string>> {
   );
 }
 
+/** The SHA-256 of the content, in hex. */
 const checksum = (content: string | Buffer): string => createHash('sha256').update(content).digest('hex');
 
+/** Joins lines into a text, with a newline after each. */
 const linesOf = (lines: readonly string[]): string => lines.map((line) => `${line}\n`).join('');

@@ -5,7 +5,7 @@ import { checkout } from '../build/catalog.mjs';
 import { exec } from '../cluster/exec.ts';
 import { npmCommand } from '../preflight/modules.mjs';
 
-/** The parts of npm's document that we use. */
+/** The parts that we use of the CycloneDX document from `npm sbom`. */
 interface Sbom {
   readonly bomFormat: string;
   readonly specVersion: string;
@@ -14,11 +14,13 @@ interface Sbom {
   readonly dependencies: readonly { readonly ref: string; readonly dependsOn: readonly string[] }[];
 }
 
+/** A component of a CycloneDX SBOM, such as an npm package. */
 interface Component {
   readonly 'bom-ref': string;
   readonly [field: string]: unknown;
 }
 
+/** The name and digest of the base image, for the SBOM. */
 export interface BaseImage {
   readonly name: string;
   readonly digest: string;
@@ -32,7 +34,7 @@ export async function billOfMaterials(packages: readonly string[], base: BaseIma
   return restrictToBundle(bill, await Promise.all(packages.map(idOf)), base);
 }
 
-/** As npm's document names a package. */
+/** The `name@version` of the npm package in a folder, which identifies it in npm's SBOM. */
 async function idOf(folder: string): Promise<string> {
   const manifest: Record<'name' | 'version', string> = JSON.parse(
     await readFile(join(checkout, folder, 'package.json'), 'utf8'),
@@ -40,10 +42,10 @@ async function idOf(folder: string): Promise<string> {
   return `${manifest.name}@${manifest.version}`;
 }
 
-/** The libraries of the agent are `devDependencies`, so npm marks them as optional and for development. The image needs them. */
+/** Marks an SBOM component as required. The agent's libraries are `devDependencies`, which npm marks as optional, but the image needs them. */
 const asRequired = (component: Component): Component => ({ ...component, scope: 'required', properties: [] });
 
-/** Keeps only the bundled packages, adds the base image, and drops what differs between runs: a time, a random number, the folder's name. */
+/** Reduces npm's SBOM to the bundled packages, adds the base image, and drops what differs between runs: a time, a random number, the folder's name. */
 export function restrictToBundle(bill: Sbom, packages: readonly string[], { name, digest }: BaseImage): Sbom {
   const { component } = bill.metadata;
   const included = new Set([component['bom-ref'], ...packages]);

@@ -6,11 +6,13 @@ import { ociLayoutSource } from './base.ts';
 import type { Publication } from './publish.ts';
 import type { ImageSource } from './registry.ts';
 
-/** In the order of digests.txt, which the release workflow relies on. */
+/** The OCI repositories of a release's image and charts, in the order of digests.txt, which the release workflow relies on. */
 const repositories = ['etcd-operator', 'charts/etcd-operator', 'charts/etcd-operator-crds'];
 
+/** The folder of a release that holds its image and charts until another job pushes them. */
 export const stagedFolder = (release: string): string => join(release, 'staged');
 
+/** Writes all blobs of a release's image and charts to disk, so that another job can push them. */
 export async function writeStaged(release: string, publications: readonly Publication[]): Promise<void> {
   const folder = stagedFolder(release);
   await mkdir(join(folder, 'blobs/sha256'), { recursive: true });
@@ -22,8 +24,8 @@ export async function writeStaged(release: string, publications: readonly Public
 }
 
 /**
- * Reads everything, and checks each digest. The caller names the registry: digests.txt comes from the build, and must
- * not decide what else gets pushed or signed.
+ * Reads a staged release's image and charts from disk, and checks each digest. The caller names the registry: digests.txt comes
+ * from the build, and must not decide what else gets pushed or signed.
  */
 export async function readStaged(release: string, registry: string): Promise<readonly Publication[]> {
   const text = await readFile(join(release, 'digests.txt'), 'utf8');
@@ -37,12 +39,13 @@ export async function readStaged(release: string, registry: string): Promise<rea
   return Promise.all(roots.map(async ({ name, digest }) => ({ name, ...(await readTree(source, digest)) })));
 }
 
+/** An OCI index or image manifest, as parsed from JSON. */
 type Manifest = { readonly mediaType: string } & (
   | { readonly manifests: readonly Descriptor[] }
   | { readonly config: Descriptor; readonly layers: readonly Descriptor[] }
 );
 
-/** A manifest or an index, and all that it names. */
+/** Reads an OCI manifest or index by its digest, with all manifests and blobs that it refers to. */
 async function readTree(
   source: ImageSource,
   digest: string,

@@ -7,7 +7,7 @@ import { basename, dirname, extname, join, relative } from 'node:path';
 import { checkout } from '../build/catalog.mjs';
 import { pinnedPackages } from '../build/pinned-packages.ts';
 
-/** Other files in the folder stay. VitePress would delete them, so it builds somewhere else. */
+/** Builds the documentation website into the folder. Other files there stay: VitePress would delete them, so it builds somewhere else. */
 export async function buildSite(folder: string): Promise<void> {
   const modules = await pinnedPackages('site');
   const root = await mkdtemp(join(tmpdir(), 'etcd-operator-site-'));
@@ -30,7 +30,7 @@ export async function buildSite(folder: string): Promise<void> {
   }
 }
 
-/** What VitePress reads, by its path. Follows the links from page to page, and throws if one leads to no file. */
+/** The source files of the documentation website, by path. Follows the links from page to page, and throws if one leads to no file. */
 export function siteSources(): ReadonlyMap<string, string | Buffer> {
   const files = new Map<string, string | Buffer>();
   // The loop also visits what is added meanwhile.
@@ -53,14 +53,14 @@ export function siteSources(): ReadonlyMap<string, string | Buffer> {
   return files;
 }
 
-/** A folder becomes a list of its files. Comments go, because VitePress would show them. */
+/** The website's Markdown for a page, or for a folder a list of its files. Removes HTML comments, because VitePress would show them. */
 function markdownOf(path: string): string {
   if (!isFolder(path)) return readFileSync(join(checkout, path), 'utf8').replaceAll(/^<!--[^]*?-->/gm, '');
   const names = readdirSync(join(checkout, path)).sort();
   return `# ${path}\n\n${names.map((name) => `- [${name}](${name})\n`).join('')}`;
 }
 
-/** A sample or a source file becomes a page that the search leaves out. */
+/** A Markdown page that shows a sample or source file as a code block. The website's search leaves it out. */
 function listingOf(path: string): string {
   // Longer than each fence that the text can have.
   const fence = '`'.repeat(9);
@@ -75,6 +75,7 @@ function sitePathOf(path: string): string {
   return isPicture(path) || extname(path) === '.md' ? path : `${path}.md`;
 }
 
+/** Whether a path is that of an SVG or PNG file. */
 const isPicture = (path: string): boolean => ['.svg', '.png'].includes(extname(path));
 
 const isFolder = (path: string): boolean => statSync(join(checkout, path)).isDirectory();

@@ -1,16 +1,21 @@
 // The output of a terminal as a picture, with the colours that Node's `styleText` writes. The background is dark, so the picture fits
 // light and dark pages. Pure.
 
-/** What a terminal shows, and for how many seconds. */
+/** One frame of a terminal animation: its text, and for how many seconds it shows. */
 export interface Frame {
   readonly text: string;
   readonly seconds: number;
 }
 
+/** The width of the terminal in the SVG, in characters. */
 const columns = 100;
+/** The font size of the terminal SVG, in pixels. */
 const fontSize = 14;
+/** The line height of the terminal SVG, in pixels. */
 const lineHeight = 20;
+/** The margin around the text of the terminal SVG, in pixels. */
 const margin = 16;
+/** The width of the terminal SVG, in pixels. */
 const width = Math.round(columns * fontSize * 0.602 + 2 * margin);
 
 /** The SVG styles, by the ANSI code that switches them on. */
@@ -21,12 +26,13 @@ const styles: Readonly<Record<string, string>> = {
   '33': 'fill:#f2cc60',
 };
 
+/** Renders terminal output with ANSI colours as an SVG picture. */
 export function renderSvg(text: string): string {
   const height = heightOf([text]);
   return svg(height, '', linesOf(text));
 }
 
-/** The frames stand below each other, and the animation moves them up, one at a time. It needs no script, so it also works on GitHub. */
+/** Renders terminal frames as an animated SVG: they are stacked, and CSS moves them up one at a time. It needs no script, so it also works on GitHub. */
 export function renderAnimatedSvg(frames: readonly Frame[]): string {
   const height = heightOf(frames.map(({ text }) => text));
   const total = frames.reduce((sum, { seconds }) => sum + seconds, 0);
@@ -45,9 +51,11 @@ export function renderAnimatedSvg(frames: readonly Frame[]): string {
   return svg(height, style, `<g class="film">\n${strip.join('\n')}\n</g>`);
 }
 
+/** The height in pixels of a terminal SVG that fits the longest of these texts. */
 const heightOf = (texts: readonly string[]): number =>
   Math.max(...texts.map((text) => text.trimEnd().split('\n').length)) * lineHeight + 2 * margin;
 
+/** Wraps content in the SVG document of a terminal: size, font and dark background. */
 const svg = (height: number, style: string, content: string): string => {
   const size = `width="${String(width)}" height="${String(height)}"`;
   return `<svg xmlns="http://www.w3.org/2000/svg" ${size} viewBox="0 0 ${String(width)} ${String(height)}">
@@ -59,6 +67,7 @@ ${content}
 `;
 };
 
+/** Converts terminal output into SVG `<text>` elements, one for each line. */
 const linesOf = (text: string): string =>
   text
     .trimEnd()
@@ -71,7 +80,7 @@ const linesOf = (text: string): string =>
     })
     .join('\n');
 
-/** `\u{1b}[32mWORKS\u{1b}[39m`: a code switches a style on, and another one ends it. */
+/** Converts the ANSI colours of a line, such as `\u{1b}[32mWORKS\u{1b}[39m`, into SVG `<tspan>` elements. */
 function spansOf(line: string): string {
   const [start = '', ...parts] = line.split('\u{1b}[');
   const spans = parts.map((part) => {

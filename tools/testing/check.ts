@@ -6,6 +6,7 @@ import { generatedFiles } from '../generate/crds.ts';
 import { runJest, runProgram } from './programs.ts';
 import type { Step, StepResult, Steps } from './stage.ts';
 
+/** The advice that is printed when formatting or generated files are out of date. */
 const rewriteHint = 'To rewrite what can be: npm run check -- --write';
 
 /**
@@ -23,20 +24,22 @@ export function checkSteps(write: boolean): Steps {
   return write ? [generated, ...others] : [generated, others];
 }
 
-/** The screens in test/fixtures are what tests print, so only a run of the tests can write them. */
+/** Runs the unit and simulation tests. With `write`, it updates snapshots and the golden files in test/fixtures, which only a test run can produce. */
 function runUnit(write: boolean): Promise<StepResult> {
   const tests = ['test/unit/', 'test/simulation/'];
   return write ? runJest(tests, ['--updateSnapshot'], { UPDATE_GOLDEN: '1' }) : runJest(tests, ['--ci']);
 }
 
-/** Incremental: only what has changed is checked again. */
+/** The arguments of tsc for an incremental type check: only what has changed is checked again. */
 const tscArgs = ['--project', '.', '--incremental', '--tsBuildInfoFile', 'node_modules/.cache/types.tsbuildinfo'];
 
+/** The arguments of Prettier to check the formatting, or with `write` to fix it. */
 function prettierArgs(write: boolean): readonly string[] {
   const known = ['--cache', '--cache-strategy=content', '--log-level=warn'];
   return write ? ['--write', ...known] : ['--check', ...known];
 }
 
+/** Fails if a generated file differs from what its sources give. With `write`, rewrites it instead. */
 async function checkGenerated(write: boolean): Promise<StepResult> {
   const outdated: string[] = [];
   for (const [path, wanted] of generatedFiles()) {

@@ -5,6 +5,7 @@ import type { ScenarioLevel } from '../../test/support/e2e/scenario.ts';
 import { buildNames, checkout, type BuildName } from '../build/catalog.mjs';
 import { requirements, type Requirement } from './requirements.ts';
 
+/** A contract test file, with the level, binaries and machine requirements that its first comment declares. */
 export interface ContractTest {
   /** Below the checkout. */
   readonly file: string;
@@ -15,8 +16,10 @@ export interface ContractTest {
   readonly once?: boolean;
 }
 
+/** The folder of the contract tests. */
 const folder = 'test/contract';
 
+/** Finds all contract test files, and reads the tags of each. */
 export async function contractTests(): Promise<readonly ContractTest[]> {
   const files = (await readdir(join(checkout, folder), { recursive: true }))
     .filter((name) => name.endsWith('.test.ts'))
@@ -29,9 +32,11 @@ export async function contractTests(): Promise<readonly ContractTest[]> {
   );
 }
 
+/** The comma-separated values of a tag such as `@builds` in a test file's doc comment. */
 const parseTagList = (comment: string, tag: string): readonly string[] =>
   new RegExp(`^ \\* @${tag} (.+)$`, 'm').exec(comment)?.[1]?.split(', ') ?? [];
 
+/** Whether a word is a machine requirement that a test may declare, such as `root` or `go`. */
 const isRequirement = (word: string): word is Requirement => requirements.some((known) => known === word);
 
 /** Reads `@level core`, `@builds etcd-3.6, helm`, `@needs root, go` and `@once`. Throws where the level is missing, or a name is unknown. */

@@ -10,7 +10,9 @@ import type { TestSelection } from './selection.ts';
 import type { TestOptions } from './options.ts';
 import { indent, type StepResult } from './stage.ts';
 
+/** A callback that prints one line of progress. */
 type Report = (line: string) => void;
+/** The end-to-end scenarios selected for a test run, and the binaries that they need. */
 type ChosenScenarios = Pick<TestSelection, 'scenarios' | 'builds'>;
 
 /** Runs the chosen scenarios. One that could not start counts as failed. */
@@ -53,6 +55,7 @@ async function runOnClusters(
   }
 }
 
+/** Sets up one environment for end-to-end scenarios: a new local cluster, or the existing cluster with `--existing`. */
 function envFor({ existing }: TestOptions, builds: TestSelection['builds'], number: number, log: Report) {
   const etcd = etcdBuilds.filter((name) => builds.includes(name));
   return existing === undefined
@@ -61,8 +64,8 @@ function envFor({ existing }: TestOptions, builds: TestSelection['builds'], numb
 }
 
 /**
- * One for each cluster: in which order it takes scenarios. No second one is started for scenarios of one kind.
- * Disruptive scenarios begin first, because they run one after another.
+ * For each test cluster to start, the order in which it takes the groups of scenarios. No second cluster is started for
+ * scenarios of one kind. Disruptive scenarios begin first, because they run one after another.
  */
 export function laneOrdersFor(
   { existing }: TestOptions,
@@ -72,11 +75,13 @@ export function laneOrdersFor(
   return existing !== undefined || calm === 0 || calm === chosen.length ? [calmFirst] : [disruptiveFirst, calmFirst];
 }
 
+/** The message for a failure of the test environment itself, as opposed to one of a scenario. */
 function formatError(error: unknown): string {
   if (error instanceof Refusal) return error.message;
   return `the cluster itself failed: ${error instanceof Error ? error.stack : String(error)}`;
 }
 
+/** The output lines for one end-to-end scenario: ok, failed or flaky, its duration, and details. */
 function formatVerdict({ name, passed, flaky, seconds, details }: ScenarioVerdict): string {
   const line = passed ? `ok     ${name} ${seconds.toFixed(1)} s` : `FAILED ${name} ${seconds.toFixed(1)} s`;
   return [...(flaky ? [`flaky: ${name}`] : []), line, ...(details === '' ? [] : [indent(details)])].join('\n');

@@ -5,17 +5,20 @@ import type { ScenarioName } from '../../test/simulation/mutants/scenarios.ts';
 import { runScenario, type Mutant } from '../../test/simulation/mutants/mutant.ts';
 import type { StepResult } from './stage.ts';
 
+/** The options of `npm run mutants`, the mutation tests. */
 export interface MutantOptions {
   /** Only mutants whose name contains this. */
   readonly only?: string | undefined;
 }
 
+/** The result of simulating a mutant or the real rules: whether it went as expected, a summary, and the number of states explored. */
 interface Result {
   readonly isRight: boolean;
   readonly summary: string;
   readonly worlds: number;
 }
 
+/** Runs the mutation tests: in simulated clusters, the real rules must violate no invariant, and each deliberately broken version must violate one. */
 export async function runMutants({ only = '' }: MutantOptions, log: (line: string) => void): Promise<StepResult> {
   const chosen = allMutants.filter(({ breaks }) => breaks.includes(only));
   const places = [...new Set(chosen.map((mutant) => mutant.in))];
@@ -38,6 +41,7 @@ function runBaseline(place: ScenarioName): Result {
   return { isRight, summary, worlds };
 }
 
+/** Simulates one deliberately broken version of the rules. Passes if the expected invariant reports it. */
 export function runMutant({ breaks, by, in: place, found: sentence }: Mutant): Result {
   const { found, worlds } = runScenario(place, by(rules), sentence);
   const hit = found.find((what) => what.startsWith(sentence));
@@ -49,4 +53,5 @@ export function runMutant({ breaks, by, in: place, found: sentence }: Mutant): R
   };
 }
 
+/** Lists the invariant violations of a simulation in one sentence. */
 const formatViolations = (found: readonly string[]): string => `the invariants report ${found.join('; ') || 'nothing'}`;

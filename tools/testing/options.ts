@@ -2,6 +2,7 @@
 import { parseArgs } from 'node:util';
 import { existingImages, existingOptions, type Images } from '../existing-images.ts';
 
+/** The parsed command line of `npm test`. */
 export interface TestOptions {
   /** Only tests whose file or name holds this, of any level. */
   readonly only?: string | undefined;
@@ -11,9 +12,10 @@ export interface TestOptions {
   readonly existing?: Images | undefined;
 }
 
+/** The `parseArgs` definitions of the options of `npm test`. */
 const options = { only: { type: 'string' }, all: { type: 'boolean' }, ...existingOptions } as const;
 
-/** Parses the arguments. Throws a message for the user if one is invalid. */
+/** Parses the arguments of `npm test`. Throws a message for the user if one is invalid. */
 export function parseTestOptions(args: readonly string[]): TestOptions {
   const { values } = parseArgs({ args: [...args], options });
   const only = values.only?.replace(/^\.\//, '');

@@ -8,7 +8,7 @@ import { checkout } from '../build/catalog.mjs';
 import type { StepResult } from './stage.ts';
 import { countOfJest, failedJestTests, type JestResult } from './tally.ts';
 
-/** Passes when the program exits with 0; its output is told only when it does not. */
+/** Runs a tool from node_modules as a check step. Passes when it exits with 0; its output is reported only when it does not. */
 export async function runProgram(script: string, args: readonly string[], advice: string): Promise<StepResult> {
   const child = spawn(process.execPath, [join(checkout, 'node_modules', script), ...args], {
     cwd: checkout,
@@ -34,9 +34,10 @@ export async function runJest(
   return { ...countOfJest(result), details: failedJestTests(result).join('\n') };
 }
 
+/** The Node.js flag that silences warnings about experimental features. */
 const noWarningsFlag = '--disable-warning=ExperimentalWarning';
 
-/** Starts Jest with ES modules, in the Node that runs us. */
+/** Starts Jest with ES modules, in the same Node.js as this process. */
 const startJest = (args: readonly string[], stdio: StdioOptions, env: NodeJS.ProcessEnv = {}): ChildProcess =>
   spawn(process.execPath, [noWarningsFlag, '--experimental-vm-modules', jestProgram, ...args], {
     cwd: checkout,
@@ -46,8 +47,10 @@ const startJest = (args: readonly string[], stdio: StdioOptions, env: NodeJS.Pro
     timeout: 3_600_000,
   });
 
+/** The path of Jest's command-line script. */
 const jestProgram = join(checkout, 'node_modules/jest/bin/jest.js');
 
+/** Runs Jest to its end. Resolves to its exit code and its JSON results, which are undefined if it wrote none. */
 async function runJestProcess(args: readonly string[], env: NodeJS.ProcessEnv) {
   const folder = await mkdtemp(join(tmpdir(), 'jest-'));
   const results = join(folder, 'results.json');

@@ -7,6 +7,7 @@ import type { ContractTest } from './contract.ts';
 import type { TestOptions } from './options.ts';
 import { skipReason, type Capabilities, type SkippedTest, type TestNeeds } from './requirements.ts';
 
+/** The contract tests and scenarios that `npm test` runs, those that it leaves out, and the binaries that they need. */
 export interface TestSelection {
   /** The files of contract tests. */
   readonly files: readonly string[];
@@ -55,10 +56,13 @@ export function selectTests(
   };
 }
 
+/** The file paths of these contract tests. */
 const filesOf = (tests: readonly ContractTest[]): readonly string[] => tests.map(({ file }) => file);
 
+/** Whether a contract test starts a local cluster with nodes. */
 const startsNodes = ({ needs = [] }: ContractTest): boolean => needs.includes('nodes');
 
+/** The contract tests and scenarios that this machine cannot run, each with the reason. */
 function skippedOn(machine: Capabilities, tests: readonly ContractTest[], local: readonly Scenario[]): SkippedTest[] {
   const all: readonly (TestNeeds & { readonly name: string })[] = [
     ...tests.map((test) => ({ ...test, name: test.file })),
@@ -74,6 +78,7 @@ function skippedOn(machine: Capabilities, tests: readonly ContractTest[], local:
   });
 }
 
+/** The names of the contract tests and scenarios that need a local cluster's nodes, and so cannot run on an existing cluster. */
 const needingNodes = (tests: readonly ContractTest[], found: readonly Scenario[]): readonly string[] => [
   ...filesOf(tests.filter(startsNodes)),
   ...found.filter(({ lane, onlyLocal }) => lane === 'nodes' || onlyLocal).map(({ name }) => name),

@@ -1,17 +1,19 @@
 // A stage of a run with a name and a wall time, so that every line of `npm run check` and `npm test` looks alike.
 import { oneFailure, sum, type Count } from './tally.ts';
 
+/** A named step of `npm run check` or `npm test`, such as lint or e2e. */
 export interface Step {
   readonly name: string;
   readonly run: () => Promise<StepResult>;
 }
 
+/** The result of a check or test step: the numbers passed and failed, and details of the failures. */
 export interface StepResult extends Count {
   /** For a person: what is wrong and what to do. Empty when nothing is. */
   readonly details: string;
 }
 
-/** Steps in order. Those in a nested list run concurrently. */
+/** The steps of a check or test run, in order. Those in a nested list run concurrently. */
 export type Steps = readonly (Step | readonly Step[])[];
 
 /** Runs steps one after another, also after one that failed; a step that throws has failed. Tells each one's time, and all again at the end. */
@@ -23,10 +25,12 @@ export async function runSteps(steps: Steps, log: (line: string) => void): Promi
   return sum(results);
 }
 
+/** The result of a check or test step, with the summary that was printed for it. */
 interface ReportedResult extends StepResult {
   readonly summary: string;
 }
 
+/** Runs one check or test step, and prints its result and duration. An exception counts as one failure. */
 async function runStep({ name, run }: Step, log: (line: string) => void): Promise<ReportedResult> {
   const startedAt = performance.now();
   const result = await run().catch((error: unknown) => ({ ...oneFailure, details: formatError(error) }));
@@ -37,10 +41,12 @@ async function runStep({ name, run }: Step, log: (line: string) => void): Promis
   return { ...result, summary };
 }
 
+/** Indents each line of a text, to align it below a step's name in the test output. */
 export function indent(text: string): string {
   return text.replace(/^/gm, '       ').trimEnd();
 }
 
+/** The stack trace of an error, or else its message or text. */
 function formatError(error: unknown): string {
   return error instanceof Error ? (error.stack ?? error.message) : String(error);
 }

@@ -1,12 +1,15 @@
 // Counts what passed and failed over all stages of a run, and formats it. The last line is for machines as well: `N passed, N failed`.
 
+/** The numbers of passed and failed tests. */
 export interface Count {
   readonly passed: number;
   readonly failed: number;
 }
 
+/** The test count of a step that failed as a whole: none passed, one failed. */
 export const oneFailure: Count = { passed: 0, failed: 1 };
 
+/** Adds up the numbers of passed and failed tests. */
 export function sum(counts: readonly Count[]): Count {
   return counts.reduce((a, b) => ({ passed: a.passed + b.passed, failed: a.failed + b.failed }), {
     passed: 0,
@@ -14,6 +17,7 @@ export function sum(counts: readonly Count[]): Count {
   });
 }
 
+/** The last line of a test run: `N passed, N failed`. */
 export function formatSummary({ passed, failed }: Count): string {
   return `${passed} passed, ${failed} failed`;
 }
