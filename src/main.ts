@@ -57,6 +57,7 @@ interface RunningOperator {
 /** The deadline of a write. A write begins only if it ends before another replica can own the namespace. */
 const writeDeadlineMs = 4_000;
 
+/** The entry point of the operator process. */
 async function main(): Promise<void> {
   tuneHeap();
   const config = readConfig(process.argv.slice(2), process.env);
@@ -102,6 +103,7 @@ async function main(): Promise<void> {
   process.exit(0);
 }
 
+/** Rethrows a failure to load the kubeconfig as a ConfigError with advice, without quoting the file. */
 function throwKubeconfigError(error: unknown): never {
   // The other lines of a YAML error quote the file, which has credentials.
   const [why = ''] = errorMessage(error).split('\n');
@@ -183,6 +185,7 @@ function createOwnedShards({ log, metrics, kube }: ProcessContext): OwnedShards 
   return shards;
 }
 
+/** The running controllers of an operator replica, and its namespace Leases. */
 interface StartedControllers {
   readonly namespaces: NamespaceLeases;
   readonly clusters: ClusterController;
@@ -231,7 +234,7 @@ function startControllers(
   return { namespaces, clusters, all: [clusters, ...others] };
 }
 
-/** The image and command for agent Pods. Agents run in the operator's image, so Node and the agent have the same paths as in this process. */
+/** The image and command for agent Pods. Agents run in the operator's image, so Node.js and the agent have the same paths as in this process. */
 const agentSourceOf = ({ ownPod, agentImage, settings }: Config): AgentImageSource => ({
   command: [process.execPath, ...agentNodeFlags(process.execArgv), join(import.meta.dirname, 'agent.js')],
   pullSecrets: settings.etcdImagePullSecrets,

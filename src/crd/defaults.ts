@@ -7,7 +7,7 @@ import { withoutUndefined } from '../values/without-undefined.ts';
 import type { EtcdClusterSpec } from './schema/etcdcluster.ts';
 import { specDefaults } from './gen/defaults.ts';
 
-/** What a schema says about defaults. */
+/** The part of a CRD schema that holds default values: of a field, its properties and its items. */
 export interface Defaults {
   readonly default?: unknown;
   readonly properties?: Readonly<Record<string, Defaults>>;
@@ -20,6 +20,7 @@ export function withDefaults(stored: object): EtcdClusterSpec {
   return normalizeSpelling(withQuantitiesAsText(JSON.parse(JSON.stringify(applyDefaults(stored, specDefaults)))));
 }
 
+/** Fills the missing fields of a value with the defaults of its CRD schema, recursively. */
 function applyDefaults(given: unknown, { default: byDefault, properties = {}, items = {} }: Defaults): unknown {
   const value = given ?? byDefault;
   if (Array.isArray(value)) return value.map((item) => applyDefaults(item, items));

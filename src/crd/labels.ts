@@ -148,16 +148,16 @@ export const isCARotationHeld = ({ metadata }: KubeObject): boolean =>
 export const isDataMissing = ({ metadata }: KubeObject): boolean =>
   metadata?.annotations?.[annotations.dataMissing] !== undefined;
 
-/** On an EtcdCluster with `whenDeleted: Delete`: the cluster exists until the operator has deleted its PVCs. */
+/** The finalizer that keeps an EtcdCluster with `whenDeleted: Delete` until the operator has deleted its PVCs. */
 export const retentionFinalizer = `${group}/retention`;
 
-/** On an EtcdCluster during a switch: the cluster exists until the switch is complete, or is taken back. */
+/** The finalizer that keeps an EtcdCluster during a cutover, until that is complete or rolled back. */
 export const switchFinalizer = `${group}/switch`;
 
-/** On an EtcdSnapshot with `deletionPolicy: Delete`: the EtcdSnapshot exists until its data is deleted. */
+/** The finalizer that keeps an EtcdSnapshot with `deletionPolicy: Delete` until its data is deleted. */
 export const snapshotFinalizer = `${group}/stored-data`;
 
-/** On the ValidatingAdmissionPolicy that protects clusters from deletion, and on its binding. Tools such as kustomize change their names. */
+/** The label that identifies the ValidatingAdmissionPolicy against the deletion of clusters, and its binding. Tools such as kustomize change their names. */
 export const protectionPolicy = { [`${group}/policy`]: 'deletion-protection' };
 
 /** Readiness gate of the Pods of members. The operator sets it. */

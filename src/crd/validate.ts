@@ -59,7 +59,7 @@ function resourceProblems({ resources: { requests = {}, limits = {} } }: EtcdClu
 /** Whether Kubernetes knows this resource name. With another one, a member that restarts gets no Pod. */
 const isResourceName = (name: string): boolean => /^(?:cpu|memory|ephemeral-storage|hugepages-.+|.+\/.+)$/.test(name);
 
-/** Quantities that the operator cannot parse. Kubernetes reads more forms, such as 1e009. */
+/** The validation messages for quantities in a spec that the operator cannot parse. Kubernetes reads more forms, such as 1e009. */
 const quantityProblems = ({ etcd, maintenance, storage }: EtcdClusterSpec): string[] => [
   ...problemIf(isInvalidQuantity(storage.maxSize), messages.maxSize),
   ...problemIf(isInvalidQuantity(etcd.backendQuota), messages.backendQuota),

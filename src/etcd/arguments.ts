@@ -74,8 +74,10 @@ export interface EtcdArguments {
   readonly unsupported: readonly string[];
 }
 
+/** The values of etcd's command-line flags, by name. */
 type FlagValues = Readonly<Record<string, string | number | undefined>>;
 
+/** Builds the command line and environment variables that start one etcd member, for its version. */
 export function etcdArguments(member: MemberArguments): EtcdArguments {
   const minor = minorOf(member.version);
   const { options } = member;
@@ -123,6 +125,7 @@ export function probesFor(version: string): { readonly liveness: ProbeSpec; read
 }
 
 const MiB = 1024 * 1024;
+/** The largest backend quota that is derived from the size of a volume. */
 export const maxQuotaBytes = 8 * 1024 * MiB; // etcd warns above 8 GiB: a larger file slows down start, snapshot and repair
 
 /**
@@ -204,6 +207,7 @@ const experimentalCheckFlags: CorruptionCheckFlags = {
   interval: 'experimental-corrupt-check-time',
 };
 
+/** The etcd feature gate that turns on the corruption check at boot. */
 const initialCorruptCheckGate = 'InitialCorruptCheck=true';
 
 /** The corruption check flags from 3.6 on. 3.6 accepts both forms, but not together. */
@@ -221,6 +225,7 @@ const checkFlagsByMinor: Readonly<Record<Minor, CorruptionCheckFlags>> = {
   '3.7': stableCheckFlags,
 };
 
+/** The etcd flags that turn on a member's corruption checks, at boot and periodically, as its options ask. */
 const corruptionCheckOptions = (
   { checkAtBoot, checkInterval }: EtcdOptions,
   { atBoot, interval, defaultInterval = '0s' }: CorruptionCheckFlags,
@@ -239,6 +244,7 @@ function snapshotCountOptions(
   return minor === '3.6' && leadsTo37 === true ? { 'snapshot-count': '1000' } : {};
 }
 
+/** The etcd flag that makes a member defragment at its start, if that frees at least this many megabytes. */
 const defragThresholdFlag = 'bootstrap-defrag-threshold-megabytes';
 
 /** The option that makes a member defragment its database when it starts, under the name that this version has. */
@@ -260,7 +266,7 @@ export const toEtcdVariables = (options: Readonly<Record<string, string>>): Read
 /** The environment variables of an etcd member, by name. */
 type Variables = EtcdArguments['variables'];
 
-/** One variable has all feature gates: ours, and those for extraArgs. */
+/** The environment variable with all of etcd's feature gates: ours, and those for extraArgs. */
 const featureGatesVariable = 'ETCD_FEATURE_GATES';
 
 const parseFeatureGates = (variables: Variables): readonly string[] =>
@@ -271,7 +277,7 @@ function withFeatureGates(variables: Variables, gates: readonly string[]): Varia
   return gates.length === 0 ? others : { ...variables, [featureGatesVariable]: gates.join() };
 }
 
-/** The feature gates for extraArgs. */
+/** The feature gates in a member's environment that come from the user's extraArgs. */
 export const extraFeatureGatesOf = (variables: Variables): readonly string[] =>
   parseFeatureGates(variables).filter((gate) => gate !== initialCorruptCheckGate);
 
@@ -287,6 +293,7 @@ export function withoutInitialCorruptCheck(variables: Variables): Variables {
   return withFeatureGates(Object.fromEntries(others), extraFeatureGatesOf(variables));
 }
 
+/** The names of the environment variables that make etcd defragment at its start, with and without `experimental`. */
 const defragThresholdVariables = Object.keys(
   toEtcdVariables({ [defragThresholdFlag]: '', [`experimental-${defragThresholdFlag}`]: '' }),
 );

@@ -1,28 +1,30 @@
 // Writes protobuf into one buffer, where lengths are known in advance. The writer of protobuf-es keeps an array for each field, which a revision
 // with a million keys cannot afford.
 
-/** The tag of a field with bytes or with a message. */
+/** The protobuf tag of a field with bytes or with a message. */
 export const bytesTag = (field: number): number => (field << 3) | 2;
 
-/** The tag of a field with an integer, a boolean or an enum. */
+/** The protobuf tag of a field with an integer, a boolean or an enum. */
 export const varintTag = (field: number): number => field << 3;
 
-/** The encoded size of a field up to number 15 whose content has `length` bytes. */
+/** The encoded size of a protobuf field up to number 15 whose content has `length` bytes. */
 export const fieldSize = (length: number): number => 1 + Math.ceil((32 - Math.clz32(length | 1)) / 7) + length;
 
-/** The encoded size of an int64 field up to number 15. */
+/** The encoded size of a protobuf int64 field up to number 15. */
 export const int64FieldSize = (value: bigint): number =>
   1 + Math.ceil(BigInt.asUintN(64, value).toString(2).length / 7);
 
+/** The sum of the lengths of these byte arrays. */
 export const totalBytes = (chunks: readonly Uint8Array[]): number =>
   chunks.reduce((sum, { length }) => sum + length, 0);
 
+/** The size with which the protobuf write buffer starts. */
 const initialBytes = 2 ** 16;
 
-/** The buffer grows by this factor, so that little is copied. Pages that are never written take no memory. */
+/** The factor by which the protobuf write buffer grows. Large, so that little is copied: pages that are never written take no memory. */
 const growthFactor = 16;
 
-/** Stays free at the start of the buffer, for the tag and the length that `takeAsField` adds. */
+/** The bytes that stay free at the start of the protobuf write buffer, for the tag and the length that `takeAsField` adds. */
 const headroomBytes = 6;
 
 /** A reusable, growing buffer for protobuf. */

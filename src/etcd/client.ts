@@ -45,6 +45,7 @@ export interface Deadlines {
   readonly anew: number;
 }
 
+/** The default deadlines of calls to etcd and timers of connections, in milliseconds. */
 const defaultDeadlines: Deadlines = {
   // A member answers in milliseconds. Three seconds are longer than an election, so an election does not look like a dead member.
   read: 3_000,
@@ -314,7 +315,7 @@ class EtcdClient implements Etcd {
 /** Whether the error is an EtcdError with this code. */
 const hasCode = (error: unknown, code: EtcdCode): boolean => error instanceof EtcdError && error.code === code;
 
-/** The range ends before it starts, so it never contains a key. */
+/** An etcd key range that never contains a key: it ends before it starts. Deleting it writes a raft entry, and changes no data. */
 const emptyRange = { key: new Uint8Array([2]), rangeEnd: new Uint8Array([1]) };
 /** How many writes to etcd one call has in flight at a time. */
 const writeConcurrency = 200;

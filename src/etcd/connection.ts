@@ -110,6 +110,7 @@ const maxTLSConnectionAgeMs = 600_000;
 /** Up to this many clusters with TLS, each member is probed with a new connection in each interval: about 30 handshakes a second. */
 const maxClustersProbedPerMember = 100;
 
+/** A gRPC connection to one etcd member in the pool, with its endpoint, certificate, and the time of the last connection attempt. */
 interface PooledConnection {
   readonly at: Endpoint;
   readonly connection: EtcdConnection;

@@ -1,7 +1,7 @@
 // The etcd arguments that extraArgs must not set, as data for a CEL rule and for arguments.ts.
 // The operator sets these arguments itself, or they endanger the identity, the data or the quorum of a member.
 
-/** All arguments that start with one of these. */
+/** The prefixes of the etcd flags that users cannot set in extraArgs. */
 export const deniedPrefixes: readonly string[] = [
   'initial-', // initial-cluster, -state, -token, -advertise-peer-urls
   'listen-',
@@ -18,7 +18,7 @@ export const deniedPrefixes: readonly string[] = [
   'compact-hash-check-',
 ];
 
-/** These arguments exactly. The form with `experimental-` in front is denied as well, also for the prefixes. */
+/** The etcd flags that users cannot set in extraArgs. The form with `experimental-` in front is denied as well, also for `deniedPrefixes`. */
 export const deniedArguments: readonly string[] = [
   'name',
   'data-dir',
@@ -57,7 +57,7 @@ export const deniedArguments: readonly string[] = [
 /** The form of a name in extraArgs: an `=` or a blank would add a second argument. */
 export const argumentNamePattern = '^-{0,2}[a-zA-Z0-9][a-zA-Z0-9_-]*$';
 
-/** RE2, for names in lower case with `-` instead of `_`. Matches the denied ones. */
+/** RE2 expression for the etcd flags that users cannot set in extraArgs. It takes names in lower case, with `-` instead of `_`. */
 export const deniedArgumentPattern = `^-*(experimental-)?(${deniedArguments.join('|')}|(${deniedPrefixes.join('|')}).*)$`;
 
 /** The name as etcd knows it: no leading dashes, lower case, `-` instead of `_`. */
@@ -65,6 +65,7 @@ export function normalizeArgumentName(name: string): string {
   return name.replace(/^-+/, '').toLowerCase().replaceAll('_', '-');
 }
 
+/** Whether users cannot set this etcd flag in extraArgs. */
 export function isDeniedArgument(name: string): boolean {
   return (
     !new RegExp(argumentNamePattern).test(name) || new RegExp(deniedArgumentPattern).test(normalizeArgumentName(name))

@@ -25,6 +25,7 @@ export interface MemberTarget {
   readonly lacksQuorum?: true;
 }
 
+/** Converts a member's address and hexadecimal IDs to the endpoint that the etcd client takes. */
 export const toEtcdEndpoint = (a: MemberTarget): Endpoint => ({
   host: a.host,
   serverName: a.serverName,

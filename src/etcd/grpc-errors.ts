@@ -18,7 +18,10 @@ export function toEtcdError(what: string, error: unknown): EtcdError {
 /** OpenSSL puts its reason between numbers and the name of a source file. */
 const openSSLErrorPattern = /\w+:error:\w+:SSL routines:[^:]*:([^:]*).*/s;
 
-/** Removes times from a message: the same error must have the same text in every reconcile. Node also gives advice that only helps its developers. */
+/**
+ * Removes times from an error message: the same error must have the same text in every reconcile.
+ * Also removes advice of Node.js that only helps its developers.
+ */
 const stabilizeMessage = (text: string): string =>
   text
     .replace(/; if the root CA is installed locally, .*$/s, '')

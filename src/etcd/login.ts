@@ -5,6 +5,7 @@ import { EtcdError } from '../errors.ts';
 import type { EtcdCredentials } from './credentials.ts';
 import { toEtcdError } from './grpc-errors.ts';
 
+/** The token from a login at etcd, and whether it came from a fallback password. */
 export interface AuthToken {
   readonly value: string;
   /** The client logged in with a fallback password, not its own. */

@@ -83,6 +83,7 @@ export function parseClusterVersion(answer: string): string | undefined {
   return /^\d+\.\d+(?=\.)/.exec(etcdcluster)?.[0];
 }
 
+/** The values from a member's /metrics page, with the ID of the member that reports them. */
 interface ParsedMemberMetrics extends MemberMetrics {
   /** The member that reports. Undefined if it never had a peer. */
   readonly local?: bigint;
@@ -177,6 +178,7 @@ function httpGet(options: RequestOptions, servername: string, identity?: ClientI
   return promise;
 }
 
+/** The TLS options of an HTTPS request to a member with this client identity. */
 const tlsOptions = (identity: ClientIdentity) => ({ secureContext: secureContextOf(identity) });
 
 const isHexID = (text = ''): boolean => /^[0-9a-f]+$/.test(text);

@@ -7,24 +7,24 @@ import { unescape } from 'node:querystring';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Metadata, status, type Client } from '@grpc/grpc-js';
 
-/** A flag and the length, before each message. */
+/** The size of the prefix before each gRPC message: a compression flag and the length. */
 export const grpcPrefixBytes = 5;
 
-/** A stream holds so many bytes for its reader. Then flow control stops the server. */
+/** How many bytes a gRPC stream buffers for its reader, before flow control stops the server. */
 const readAheadBytes = 2 ** 20;
 
-/** What goes into the headers of a request. `method`: such as `KV/Txn`. */
+/** The method, such as `KV/Txn`, and the auth token for the headers of a raw gRPC request. */
 interface RawCall {
   readonly method: string;
   readonly token: string | undefined;
 }
 
-/** One encoded request. */
+/** One gRPC request to etcd that is already encoded as protobuf. */
 export interface RawRequest extends RawCall {
   readonly message: Uint8Array;
 }
 
-/** Several encoded requests to the same method. */
+/** Several gRPC requests to the same etcd method that are already encoded as protobuf. */
 export interface RawBatch extends RawCall {
   readonly messages: readonly Uint8Array[];
 }
@@ -35,7 +35,7 @@ export interface CallLimits {
   readonly maxResponseBytes?: number;
 }
 
-/** A response has more than `maxResponseBytes`. */
+/** The error for a gRPC response with more than `maxResponseBytes`. */
 export class ResponseTooLarge extends Error {
   override readonly name = 'ResponseTooLarge';
 }
@@ -51,8 +51,9 @@ export class GrpcStatusError extends Error {
   }
 }
 
-/** Node publishes each new HTTP/2 stream here. grpc-js has no other public way to its session. */
+/** The diagnostics channel on which Node.js publishes each new HTTP/2 stream. grpc-js has no other public way to its session. */
 const streamCreatedChannel = 'http2.client.stream.created';
+/** The header with a random ID by which our own HTTP/2 stream is recognized, to get the session of grpc-js. */
 const markerHeader = 'x-request-id';
 
 /** Sends encoded requests over one socket, and never reconnects. Each request fails if the member has no leader. */
@@ -233,6 +234,7 @@ export class RawGrpcSession implements Disposable {
 
 const ignoreError = (): void => undefined;
 
+/** Whether HTTP/2 headers or trailers have a gRPC status other than OK. */
 const hasErrorStatus = (headers: IncomingHttpHeaders): boolean => (headers['grpc-status'] ?? '0') !== '0';
 
 /** Whether the body of a response is one message, with all the bytes that its prefix announces. */
@@ -246,8 +248,10 @@ function cancel(stream: ClientHttp2Stream): void {
   stream.destroy();
 }
 
+/** Creates the gRPC error DEADLINE_EXCEEDED. */
 const deadlineError = () => new GrpcStatusError(status.DEADLINE_EXCEEDED, 'no answer within the deadline');
 
+/** The numbers of all gRPC status codes. */
 const statusCodes = Object.values(status).filter((code) => typeof code === 'number');
 
 /** The error in the trailers of a stream. Without a status, the stream was cut off. */

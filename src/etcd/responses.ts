@@ -24,7 +24,7 @@ export function toEtcdStatus(answer: StatusResponse): EtcdStatus {
   };
 }
 
-/** `3.6` for `3.6.0`. */
+/** The major and minor part of a version: `3.6` for `3.6.0`. */
 const majorMinorOf = (version: string): string => version.replace(/^(\d+\.\d+)\..*$/, '$1');
 
 export function toEtcdMember({ ID, name, peerURLs, clientURLs, isLearner }: MemberMessage): MemberListEntry {

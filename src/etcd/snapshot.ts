@@ -8,6 +8,7 @@ import { Maintenance } from './gen/rpc_pb.ts';
 import { toEtcdError } from './grpc-errors.ts';
 import { serverStream } from './wire.ts';
 
+/** An open stream of a member's database file, with the revision that it must contain, and a way to cancel it. */
 export interface SnapshotStream {
   /** The revision of the member right before the stream, after a linearizable read. The snapshot must contain this revision. */
   readonly revision: bigint;

@@ -12,7 +12,7 @@ export interface Ticket {
   readonly options?: Readonly<Record<string, string>>;
 }
 
-/** The keys for creating or joining a cluster. */
+/** The names of etcd's bootstrap environment variables: initial cluster, cluster state and token. */
 export const ticketKeys = {
   initialCluster: 'ETCD_INITIAL_CLUSTER',
   state: 'ETCD_INITIAL_CLUSTER_STATE',
@@ -30,8 +30,8 @@ export function ticketVariables({ state, members, token, options }: Ticket): Rea
 }
 
 /**
- * The ticket of a member that has run. With its data, etcd ignores the list. On an empty disk, etcd refuses to start:
- * otherwise it would use the same IDs and forget acknowledged writes.
+ * Bootstrap settings with which a member that has run cannot bootstrap again.
+ * With its data, etcd ignores the member list. On an empty disk, etcd refuses to start: otherwise it would use the same IDs and forget acknowledged writes.
  */
 export function toVoidedTicket(member: Ticket['members'][number], rest: Pick<Ticket, 'token' | 'options'>): Ticket {
   return { state: 'existing', members: [member], ...rest };

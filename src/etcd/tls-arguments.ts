@@ -31,7 +31,7 @@ export interface TLSOptions extends MemberTLS {
   readonly cipherSuites?: readonly string[] | undefined;
 }
 
-/** The files of a client, with the names that Secrets with certificates have. */
+/** The paths of a client's CA, certificate and key in a folder, with the file names of a TLS Secret. */
 export const identityPaths = (folder: string) =>
   ({ authorities: `${folder}/ca.crt`, certificate: `${folder}/tls.crt`, key: `${folder}/tls.key` }) as const;
 
@@ -45,6 +45,7 @@ export const clientSchemes: Readonly<Record<MemberTLS['client'], readonly string
   Require: ['https:'],
 };
 
+/** All etcd flags for a member's TLS: for peers, for clients, and the protocol settings. */
 export const tlsArguments = (version: string, tls: TLSOptions | undefined): Readonly<Record<string, string>> =>
   tls === undefined ? {} : { ...peerArguments(tls), ...clientArguments(tls), ...protocolArguments(version, tls) };
 
@@ -60,7 +61,7 @@ const cipherNameFor = (version: string) => (cipher: string) =>
 
 const supportsTLSMinVersion = (version: string): boolean => isVersionAtLeast(version, '3.4.25');
 
-/** One sentence for each setting that this version does not have. */
+/** A warning for each TLS setting that this etcd version does not have. */
 export const unsupportedTLSWarnings = (version: string, tls: TLSOptions | undefined): readonly string[] =>
   tls?.minVersion === undefined || supportsTLSMinVersion(version)
     ? []
@@ -99,6 +100,7 @@ export function skipPeerSANCheckOptions(version: string): Readonly<Record<string
   return minor === undefined ? {} : { [skipSANFlagByMinor[minor]]: 'true' };
 }
 
+/** For each etcd minor, the name of the flag that skips the check of a peer certificate's SANs. */
 const skipSANFlagByMinor: Readonly<Record<Minor, string>> = {
   '3.4': 'experimental-peer-skip-client-san-verification',
   '3.5': 'experimental-peer-skip-client-san-verification',

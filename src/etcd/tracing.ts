@@ -15,7 +15,7 @@ export interface Tracing {
 
 export const supportsTracing = (version: string): boolean => isVersionAtLeast(version, '3.5.0');
 
-/** The tracing variables, under the names that this version has. None for 3.4. */
+/** The environment variables that turn on OpenTelemetry tracing, under the names that this etcd version has. None for 3.4. */
 export function tracingVariables(version: string, tracing: Tracing): Readonly<Record<string, string>> {
   const flags = {
     'enable-distributed-tracing': 'true',

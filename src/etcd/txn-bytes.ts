@@ -25,9 +25,10 @@ export interface KeyValueView extends LeasedValue {
   readonly version: bigint;
 }
 
+/** An empty byte array. */
 const noBytes: Uint8Array = new Uint8Array();
 
-/** A reader whose views are plain typed arrays. Those of a Buffer take twice as long to create. */
+/** Creates a protobuf reader whose views are plain typed arrays. Those of a Buffer take twice as long to create. */
 export const readerOf = ({ buffer, byteOffset, length }: Uint8Array): BinaryReader =>
   new BinaryReader(new Uint8Array(buffer, byteOffset, length));
 
@@ -70,7 +71,7 @@ export function readKeyValue(reader: BinaryReader, end: number): KeyValueView {
   return found;
 }
 
-/** Who has sent a response, and at which revision. */
+/** The cluster ID, member ID and revision from the header of an etcd response. */
 export interface HeaderView {
   readonly clusterID: bigint;
   readonly memberID: bigint;
@@ -90,13 +91,13 @@ export function readHeader(reader: BinaryReader, end: number): HeaderView {
   return found;
 }
 
-/** The field `txn` of an InternalRaftRequest. */
+/** The protobuf field number of `txn` in an InternalRaftRequest. */
 export const raftTxnField = 6;
 
-/** The field `success` of a TxnRequest. */
+/** The protobuf field number of `success` in a TxnRequest. */
 const successField = 2;
 
-/** The fields of a RequestOp. */
+/** The protobuf field numbers of the operations in etcd's RequestOp. */
 const operationFields = { get: 1, put: 2, delete: 3 } as const;
 
 /** Appends a get or a delete of one key to a TxnRequest. */

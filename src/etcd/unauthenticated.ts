@@ -7,6 +7,7 @@ import type { Endpoint, MemberListEntry, UnauthenticatedStatus, EtcdStatus } fro
 import { toEtcdError } from './grpc-errors.ts';
 import { fetchPage } from './member-metrics.ts';
 
+/** Reads a member's status from its HTTP pages, which need no login while authentication is on. */
 export async function fetchUnauthenticatedStatus(at: Endpoint, milliseconds: number): Promise<UnauthenticatedStatus> {
   const { clusterID, metricsPort: port = metricsPort } = at;
   // No page names the cluster.

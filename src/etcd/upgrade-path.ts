@@ -1,7 +1,7 @@
 // The versions between the current ones and the target. etcd goes up minor by minor, and down one minor at a time. Pure.
 import { compareVersions, isVersionAtLeast, minorOf, minors, parseVersion, type Minor } from './versions.ts';
 
-/** The next versions; the last one is the target. Empty if all members run the target, undefined if there is no path. */
+/** The etcd versions that the members must go through, with the target last. Empty if all run the target, undefined if there is no path. */
 export function upgradePathTo(versions: readonly string[], target: string): readonly string[] | undefined {
   const [lowest, ...others] = [...new Set(versions)].sort(compareVersionStrings);
   if (lowest === undefined) return [];
@@ -64,6 +64,7 @@ export function minorNumber(version: string): number | undefined {
   return minorOf(version) === undefined ? undefined : parseVersion(version)?.minor;
 }
 
+/** Whether the first etcd version has a higher minor than the second. */
 export const isMinorAbove = (version: string, other: string): boolean =>
   (minorNumber(version) ?? 0) > (minorNumber(other) ?? 0);
 

@@ -2,7 +2,7 @@
 // test/contract/etcd/tenants.test.ts checks this table against real etcd, and docs/security.md has a row for each entry.
 import { isVersionAtLeast, minorOf, type Minor } from './versions.ts';
 
-/** The first patch of each minor that is not affected. A minor without an entry has no such patch. */
+/** For one etcd vulnerability: the first patch of each minor that is not affected. A minor without an entry has no such patch. */
 type Fixes = Readonly<Partial<Record<Minor, string>>>;
 
 /** For each authorization bypass of etcd, the first patch of each minor that fixes it. */

@@ -78,7 +78,7 @@ function formatMismatchMessage({ format: theirs, operator }: Readonly<Record<str
   );
 }
 
-/** Fields that the rules read without checking that they exist. */
+/** A type check for each field of a dump's observation that the rules read without checking that it exists. */
 const requiredFieldChecks: Readonly<Record<string, (value: unknown) => boolean>> = {
   now: (value) => typeof value === 'number',
   settings: isRecord,
@@ -102,5 +102,6 @@ function firstFieldProblem(observed: unknown): string | undefined {
   return wrong === undefined ? undefined : `observed.${wrong[0]} is missing or has a wrong type`;
 }
 
+/** Whether parsed JSON has the operator version and the time of a `Dump`, the saved observation of a cluster. */
 const isDump = (found: object): found is Dump =>
   'operator' in found && typeof found.operator === 'string' && 'at' in found && typeof found.at === 'string';

@@ -33,7 +33,7 @@ export function explainEdit({ observed: before }: Dump, edited: EtcdCluster): st
   return printableParagraphs(sections);
 }
 
-/** The observation after the edit, if nothing else changes. */
+/** The observation of a cluster as it would be after an edit of its spec, if nothing else changes. */
 export const withEdit = (o: Observed, { metadata, spec }: EtcdCluster): Observed => ({
   ...o,
   members: o.members.map((m) => withConnections(o, m)),

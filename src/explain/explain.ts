@@ -51,11 +51,13 @@ function titleLines(o: Observed, operator: string, at: string): readonly string[
   return [seen, `Explained by operator ${operatorVersion}: its rules are possibly different.`];
 }
 
+/** The word that `explain` prints for each kind of plan. */
 const planKindLabels = { act: 'Act', wait: 'Wait', stalled: 'Stalled', settled: 'Settled' } as const satisfies Record<
   Plan['kind'],
   string
 >;
 
+/** The lines of `explain` about the operator's plan: its kind, reason and message, and what comes next. */
 export function explainPlan(o: Observed, plan: Plan): string[] {
   const until = 'until' in plan ? plan.until : undefined;
   return [
@@ -93,7 +95,7 @@ const conditionLines = ({ conditions, membersReady, failuresTolerated }: EtcdClu
 const conditionRows = ({ type, status, reason, message }: Condition): string[][] =>
   message.split('\n').map((line, index) => (index === 0 ? [type, status, reason, line] : ['', '', '', line]));
 
-/** Facts that decisions depend on, and that no other section has. */
+/** The lines of `explain` with facts that decisions depend on and that no other section has, such as etcd's member list. */
 const otherFacts = (o: Observed): string[] => [
   o.membership.known
     ? `Membership list: ${o.membership.members.map(formatListedMember).join(', ')}`

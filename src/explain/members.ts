@@ -14,6 +14,7 @@ import type { MemberStatus } from '../crd/schema/etcdcluster.ts';
 import { ticketKeys } from '../etcd/ticket.ts';
 import { indented, formatTable } from '../values/table.ts';
 
+/** The member table of `explain`, as lines of text. */
 export function explainMembers(o: Observed, plan: Plan): string[] {
   if (o.members.length === 0) return ['none'];
   // The status leaves out members that have left.
@@ -28,6 +29,7 @@ export function explainMembers(o: Observed, plan: Plan): string[] {
 /** The headings of the member table of `explain`. */
 const columnHeadings = ['name', 'id', 'role', 'leader', 'healthy', 'pod', 'pvc', 'ticket', 'notes'];
 
+/** One member's row in the table of `explain`: its name, membership, Pod, PVC, bootstrap settings and recorded facts. */
 function memberRow(o: Observed, m: ObservedMember, status: MemberStatus | undefined): string[] {
   return [
     m.name,
@@ -83,7 +85,7 @@ function formatClaim({ claim, claimGone }: ObservedMember): string {
 const formatTicket = ({ ticket }: ObservedMember): string =>
   ticket === undefined ? 'none' : ticket.voided ? 'voided' : (ticket.data[ticketKeys.state] ?? 'empty');
 
-/** Which fields of the latch the PVC has. The dump has their values. */
+/** The table cell that says which durable facts about a member (its latch) are recorded on its PVC. The dump has their values. */
 function formatLatch({ claimUID, clusterID, memberID, started, version, removed }: Latch): string {
   const parts = [
     ...(claimUID === undefined ? [] : ['place']),
@@ -105,7 +107,7 @@ function problemLines(o: Observed, m: ObservedMember): string[] {
   ];
 }
 
-/** Parts of the answer that decisions depend on. */
+/** The facts from a member's status response that decisions depend on, such as its lag and its peer connections, as text. */
 function answerFacts(o: Observed, m: ObservedMember): string[] {
   const answer = reachableAnswerOf(m);
   if (answer === undefined) return m.answer.reachable ? ['another member answers at its address'] : [];

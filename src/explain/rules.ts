@@ -17,12 +17,14 @@ import { formatList } from '../values/sentence.ts';
 /** What one rule decides for an observation. Undefined: the rule has nothing to do. `fault`: the rule threw. */
 type RuleAnswer = RuleVerdict | undefined | { readonly kind: 'fault'; readonly message: string };
 
+/** The plan for an observed cluster, and each rule's decision as text. */
 export interface RulesExplanation {
   readonly plan: Plan;
   /** A row for each rule, in their order: its name and its answer. */
   readonly answers: readonly (readonly [string, string])[];
 }
 
+/** Runs the planner on an observed cluster, and returns the plan with a description of each rule's decision. */
 export function explainRules(o: Observed): RulesExplanation {
   const asked = new Map<string, RuleAnswer>();
   const recorded = rules.map((rule): StagedRule => ({
@@ -50,6 +52,7 @@ function explainBackgroundRule(rule: Rule, o: Observed, plan: Plan): string {
   return isAsked ? formatAnswer(answer) : `not asked: ${plan.reason} goes first; alone it ${formatAnswer(answer)}`;
 }
 
+/** Runs one planner rule on an observed cluster. If it throws, returns the error as a fault. */
 function evaluateRule(rule: Rule, o: Observed): RuleAnswer {
   try {
     return rule.decide(o);
@@ -67,6 +70,7 @@ function planOrFault(recorded: readonly StagedRule[], o: Observed): Plan {
   }
 }
 
+/** Describes one planner rule's decision, or why it was not evaluated and what it would decide alone. */
 function explainRule(rule: Rule, o: Observed, plan: Plan, asked: ReadonlyMap<string, RuleAnswer>): string {
   if (asked.has(rule.name)) return explainEvaluatedRule(asked.get(rule.name), o, plan);
   const answer = evaluateRule(rule, o);

@@ -36,6 +36,7 @@ export function explainFeeder({ standby }: Observed): readonly string[] {
 const optionalLine = <T>(fact: T | undefined, format: (fact: T) => string): string[] =>
   fact === undefined ? [] : [format(fact)];
 
+/** The state of a standby's feeder (replication agent), as lines of text. */
 const formatFeederState = ({
   source,
   answering,

@@ -37,6 +37,7 @@ const serviceAccountFolder = '/var/run/secrets/kubernetes.io/serviceaccount';
 /** How often the ServiceAccount token is read again. The kubelet renews it in time, and writes it to the same file. */
 const tokenRereadMs = 60_000;
 
+/** The API server's address and the ServiceAccount credentials, for a process that runs in a Pod. */
 function inClusterAccess(host: string, port: string, folder: string): ApiServerAccess {
   let read: { readonly at: number; readonly token: string; readonly ca: string } | undefined;
   return {

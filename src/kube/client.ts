@@ -318,11 +318,13 @@ async function* countBytes(chunks: AsyncIterable<Uint8Array>, size: { bytes: num
   }
 }
 
+/** The namespace and name of a Kubernetes object. Without a name, its `generateName`. */
 function objectNameOf(object: KubeObject): Name {
   const { namespace, name = '', generateName } = object.metadata ?? {};
   return { name: name || (generateName ?? ''), ...(namespace !== undefined && { namespace }) };
 }
 
+/** The Kubernetes object with its `apiVersion` and `kind` set. */
 function withTypeMeta<T extends KubeObject>({ apiVersion, kind }: Kind<T>, object: T): T {
   return { ...object, apiVersion, kind };
 }

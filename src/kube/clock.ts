@@ -8,7 +8,7 @@ export interface Clock {
   after(ms: number, call: () => void): () => void;
 }
 
-/** The longest delay of a Node timer. Above this, it fires after 1 ms. */
+/** The longest delay of a Node.js timer. Above this, it fires after 1 ms. */
 const maxTimerMs = 2 ** 31 - 1;
 
 export const monotonicClock: Clock = {

@@ -39,7 +39,7 @@ export interface EventRecorderOptions {
 /** A repeated Event is written at most this often. */
 const repeatWriteIntervalMs = 60_000;
 
-/** After this time, a repeat becomes a new Event. */
+/** The time after which a repeated Kubernetes Event becomes a new Event, instead of adding to its series. */
 const seriesExpiryMs = 600_000;
 
 /** Token bucket for new Events of one type about one object: this many at once, then one per `refillMs`. */
@@ -59,6 +59,7 @@ const maxNameLength = 253;
 /** The longest message that the API server accepts, in bytes. */
 export const maxEventNoteBytes = 1024;
 
+/** The operator's name in the field `reportingController` of its Kubernetes Events. */
 const reportingControllerName = 'etcdoperator.dev/etcd-operator';
 
 export function createEventRecorder(options: EventRecorderOptions): EventRecorder {

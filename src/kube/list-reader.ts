@@ -22,7 +22,7 @@ export interface PagedList<T> {
   readonly page: (chunks: AsyncIterable<Uint8Array>) => Promise<ListMeta>;
 }
 
-/** An answer of this size is slow also on a fast API server. */
+/** The size from which a response of the API server counts as large: it is slow also on a fast server. */
 export const largeResponseBytes = MiB;
 
 /** How long a large list is remembered. During this time, a list that was too large is refused without a request. */

@@ -4,7 +4,7 @@
 const quote = 0x22;
 const [backslash, openArray, closeArray, openObject, closeObject] = Buffer.from('\\[]{}');
 
-/** The nesting inside the only array of a list object, which is `items`. */
+/** The JSON nesting depth inside `items`, the only array of a Kubernetes list object. */
 const itemsDepth = 2;
 
 /** A streaming JSON scanner that yields the items of a Kubernetes list one by one. */

@@ -9,7 +9,7 @@ export interface ProbeResponse {
   readonly text: string;
 }
 
-/** After a startup of this length, Forbidden is taken as real. A server can stay unready for other causes, and still serve. */
+/** The longest time for which Forbidden is blamed on a starting API server. A server can stay unready for other causes, and still serve. */
 const maxStartupMs = 300_000;
 
 /** Detects that a Forbidden comes from an API server that is still starting. */

@@ -80,7 +80,7 @@ const codeOverrides: Readonly<Record<number, (status: Status) => KubeCode | unde
 
 const isResourceVersionTooLarge = ({ reason }: Cause): boolean => reason === 'ResourceVersionTooLarge';
 
-/** Lasting errors with HTTP 500: an unknown field or wrong type in an apply, or an eviction with two budgets. */
+/** The texts by which lasting API server errors with HTTP 500 are recognized: an unknown field or wrong type in an apply, or an eviction with two budgets. */
 const permanentErrorMessages = ['failed to create typed patch object', 'more than one PodDisruptionBudget'];
 
 /** Parses the body of an error response as a Kubernetes Status. Empty if it is no JSON object. */

@@ -14,6 +14,7 @@ export interface CAState {
   readonly formerUntil?: number;
 }
 
+/** The facts that decide the next step of a CA rotation, such as which CAs each member trusts. */
 export interface CARotationInputs {
   readonly now: number;
   /** The digests of the CAs that each member trusts: one list for each member that runs with certificates. */

@@ -24,7 +24,7 @@ export interface CertificateFacts {
   readonly endsAt: number;
 }
 
-/** The first certificate of the text: a chain begins with the leaf. Undefined if the text has no certificate. */
+/** The public summary of the first certificate in a PEM text: a chain begins with the leaf. Undefined if the text has no certificate. */
 export const certificateFacts = (pem: string): CertificateFacts | undefined => parseCertificateBundle(pem)[0];
 
 /** The facts of all certificates of a PEM bundle. Other parts, such as comments, are left out. */
@@ -70,6 +70,7 @@ export function keyMatchesCertificate({ certificate, key }: KeyPair): boolean {
   }
 }
 
+/** The digest, subject, issuer, names and validity of one PEM certificate, as a list of one. Empty if it is invalid. */
 function parseCertificateFacts(block: string): readonly CertificateFacts[] {
   const found = tryParseCertificate(block);
   if (found === undefined) return [];
@@ -93,7 +94,7 @@ function tryParseCertificate(block: string): X509Certificate | undefined {
   }
 }
 
-/** Parses subject alternative names, which Node writes as `DNS:a, IP Address:10.0.0.1`. */
+/** Parses subject alternative names, which Node.js writes as `DNS:a, IP Address:10.0.0.1`. */
 export const parseAltNames = (text: string): readonly string[] =>
   text
     .split(', ')

@@ -6,7 +6,7 @@ import { oidOf, derChildrenOf, type DERElement } from './der.ts';
 import { dnsName, extensionIDs, findExtension, parseCertificateFields, ipAddress } from './fields.ts';
 import { certificateDisplayName } from './unreadable.ts';
 
-/** Begins with the certificate of the server. Each certificate was issued by the next one. */
+/** An X.509 chain that begins with the certificate of the server. Each certificate was issued by the next one. */
 export type CertificateChain = readonly X509Certificate[];
 
 /** A limit on the length of a chain. No real CA has so many levels. */
@@ -61,7 +61,7 @@ function validityProblem({ validFrom, validTo }: X509Certificate, now: number): 
   return Date.parse(validTo) > now ? undefined : 'has expired';
 }
 
-/** RSA with PSS, SHA-256, SHA-384 or SHA-512. ECDSA with these three hashes. Ed25519. */
+/** Matches the OIDs of the accepted signature algorithms: RSA with PSS, SHA-256, SHA-384 or SHA-512, ECDSA with these three hashes, and Ed25519. */
 const acceptedSignatureOIDs = /^(?:1\.2\.840\.113549\.1\.1\.1[0-3]|1\.2\.840\.10045\.4\.3\.[2-4]|1\.3\.101\.112)$/;
 
 /** Why the key or the signature is unacceptable. Nobody checks the signature of a CA that they trust. */

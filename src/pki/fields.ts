@@ -9,7 +9,7 @@ export interface Extension {
   readonly value: DERElement | undefined;
 }
 
-/** The raw fields of a certificate that Node does not show, and that Go checks. */
+/** The raw fields of a certificate that Node.js does not show, and that Go checks. */
 export interface CertificateFields {
   /** The format has no extensions before version 3. */
   readonly hasVersion: boolean;

@@ -5,6 +5,7 @@ import { createPrivateKey, X509Certificate, type KeyObject } from 'node:crypto';
 /** The parsed content of a file, or why it is unusable, as a message that follows the name of the file. */
 export type ParseResult<T> = { readonly found: T } | { readonly why: string };
 
+/** Parses the X.509 certificates of a PEM or DER file, or says why the file is unusable. */
 export function readCertificates(file: Buffer): ParseResult<readonly X509Certificate[]> {
   const text = decodePEMText(file);
   const bodies = pemBlocksOf(text).flatMap(({ label, body }) => (label === 'CERTIFICATE' ? [body] : []));
@@ -91,7 +92,7 @@ const pemBlocksOf = (text: string): readonly { readonly label: string; readonly 
     body,
   }));
 
-/** Decodes base64, or gives no bytes for invalid text. Node skips invalid characters, which would move all that follows. */
+/** Decodes base64, or gives no bytes for invalid text. Node.js skips invalid characters, which would move all that follows. */
 function decodeStrictBase64(body: string): Buffer {
   const base64 = body.replaceAll(/\s/g, '');
   return Buffer.from(/^[A-Za-z0-9+/]+={0,2}$/.test(base64) ? base64 : '', 'base64');

@@ -102,11 +102,13 @@ export async function issueRevocationList(
   return Buffer.from(list.rawData);
 }
 
+/** Imports a PEM private key into Web Crypto, for signing. */
 const importSigningKey = (pem: string): Promise<webcrypto.CryptoKey> => {
   const der = Buffer.from(pem.replaceAll(/-----[^-]+-----|\s/g, ''), 'base64');
   return webcrypto.subtle.importKey('pkcs8', der, keyAlgorithm, false, ['sign']);
 };
 
+/** Combines a PEM certificate and a Web Crypto private key to a pair of PEM texts. */
 const toKeyPair = (certificate: string, key: webcrypto.CryptoKey): KeyPair => ({
   certificate: `${certificate.trim()}\n`,
   key: KeyObject.from(key).export({ type: 'pkcs8', format: 'pem' }).toString(),

@@ -2,7 +2,7 @@
 import { encodeDER, parseDER, derChildrenOf, type DERElement } from './der.ts';
 import { decodePEMText } from './files.ts';
 
-/** One list in the binary form, with the entries of all lists in the file. Undefined if some version of etcd could not read one of them. */
+/** Merges all CRLs of a file into one in DER. Undefined if some version of etcd could not read one of them. */
 export async function readRevocationLists(file: Buffer): Promise<Buffer | undefined> {
   const [, ...blocks] = decodePEMText(file).split('-----BEGIN X509 CRL-----');
   const [first = file, ...more] = blocks.map((block) =>

@@ -1,6 +1,7 @@
 // Certificates and keys in the data of Secrets, which is base64.
 import { keyMatchesCertificate, splitPEMCertificates, type KeyPair } from './certificate.ts';
 
+/** The `data` of a Kubernetes Secret: base64 values by key. */
 export type SecretData = Readonly<Record<string, string>> | undefined;
 
 export const secretFieldBytes = (data: SecretData, field: string): Buffer => Buffer.from(data?.[field] ?? '', 'base64');

@@ -9,6 +9,7 @@ import { certificateDisplayName, goParseProblem } from './unreadable.ts';
 /** One value for each file of a server's TLS Secret: `tls.crt`, `tls.key` and `ca.crt`. */
 export type ServerFiles<T> = Readonly<Record<'tls.crt' | 'tls.key' | 'ca.crt', T>>;
 
+/** What a server certificate is validated against: the current time, the required names, and the CAs that clients know. */
 export interface ServerCertificateRequirements {
   /** Milliseconds since the epoch. */
   readonly now: number;
@@ -60,12 +61,14 @@ function validateLeaf(
   return missing === undefined ? { found: leaf } : { why: `tls.crt does not have the name ${missing}` };
 }
 
+/** A valid certificate chain of a server, with the CAs that clients must trust for it. */
 interface TrustedChain {
   readonly chain: CertificateChain;
   /** What clients are to trust. */
   readonly anchors: readonly X509Certificate[];
 }
 
+/** Finds a chain from the server certificate to a trusted CA that clients accept, or says why there is none. */
 function findTrustedChain(
   leaf: X509Certificate,
   given: readonly X509Certificate[],
@@ -102,7 +105,7 @@ function chainsWithoutCAFile(
 
 /** The cache of `publicRoots`. */
 let parsedRoots: readonly X509Certificate[] | undefined;
-/** The public root CAs that come with Node, parsed at the first use. */
+/** The public root CAs that come with Node.js, parsed at the first use. */
 const publicRoots = (): readonly X509Certificate[] =>
   (parsedRoots ??= rootCertificates.map((pem) => new X509Certificate(pem)));
 

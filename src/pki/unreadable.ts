@@ -10,12 +10,13 @@ export function certificateDisplayName({ subject }: { readonly subject: string |
   return `"${(names.find((name) => name.startsWith('CN=')) ?? names.at(-1) ?? '').slice(0, 32)}"`;
 }
 
-/** P-224, P-256, P-384 and P-521. */
+/** The OIDs of the elliptic curves that Go supports: P-224, P-256, P-384 and P-521. */
 const goCurveOIDs = ['1.3.132.0.33', '1.2.840.10045.3.1.7', '1.3.132.0.34', '1.3.132.0.35'];
 
 /** Extensions that must not be critical: the identifiers of the subject's key and of the issuer's key, and where the issuer is found. */
 const neverCriticalOIDs = ['2.5.29.14', '2.5.29.35', '1.3.6.1.5.5.7.1.1'];
 
+/** Whether the certificate has an elliptic-curve public key. */
 const isElliptic = ({ publicKey }: X509Certificate): boolean => publicKey.asymmetricKeyType === 'ec';
 
 /** The defects for which Go cannot parse a certificate: the message and the test for each. */

@@ -65,7 +65,7 @@ function headline(cluster: EtcdCluster): string {
   return `${clusterDisplayKey(cluster)}  Authentication is ${state}: EVERY CLIENT THAT CAN CONNECT HAS ALL RIGHTS.`;
 }
 
-/** With these warnings, users can do more than the table says. */
+/** The warning reasons which mean that etcd users can do more than their permissions say. */
 const bypassReasons: readonly string[] = [
   'PeerPortOpen',
   'PermissionsBypassed',
@@ -130,6 +130,7 @@ function specUserRows(cluster: EtcdCluster): readonly AccessRow[] {
   ];
 }
 
+/** The row of one EtcdUser in the table of `kubectl etcdc users`. */
 function etcdUserRow(user: EtcdUser, cluster?: EtcdCluster): AccessRow {
   const { namespace = '', name = '', generation } = { ...user.metadata };
   const { username, binding, observedGeneration } = { ...user.status };

@@ -39,7 +39,7 @@ export interface Invocation {
   readonly ask?: ((question: string) => Promise<boolean>) | undefined;
 }
 
-/** The resource name for kubectl. With the group, because other operators also have a kind EtcdCluster. */
+/** The resource name of EtcdClusters for kubectl. With the group, because other operators also have a kind EtcdCluster. */
 export const clusterResource = `${etcdClusters.plural}.${group}`;
 /** The resource name of EtcdUsers for kubectl, with the group. */
 export const userResource = `${etcdUsers.plural}.${group}`;

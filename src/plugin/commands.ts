@@ -40,7 +40,7 @@ import { CliError, nameArgument, type Kubectl } from './kubectl.ts';
 import { fetchDebugPage, readOperatorHeartbeats } from './operator.ts';
 import { operatorAbsentMessage } from './status-screen.ts';
 
-/** Runs etcdctl in the container of a member, where it finds its certificates. */
+/** `kubectl etcdc ctl`: runs etcdctl in the container of a member, where it finds its certificates. */
 const ctlCommand: Command = {
   usage: 'NAME -- ARGUMENTS',
   does: 'Runs etcdctl in a healthy member, with the right certificates',
@@ -84,6 +84,7 @@ async function runningPodNames({ kubectl }: Invocation, cluster: EtcdCluster): P
 const rankOf = ({ leader, healthy, role }: MemberStatus): number =>
   leader === true ? 0 : healthy && role === 'voter' ? 1 : 2;
 
+/** `kubectl etcdc explain`: shows what the operator observes of a cluster, and what each rule decides. */
 const explainCommand: Command = {
   usage: 'NAME',
   does: 'Shows what the operator sees, and what each rule says about that',
@@ -109,6 +110,7 @@ async function explainPlannedEdit(kubectl: Kubectl, cluster: EtcdCluster): Promi
   return explainEdit(readDump(await fetchDebugPage(kubectl, '/observed', clusterDisplayKey(cluster))), cluster);
 }
 
+/** `kubectl etcdc pause`: stops all changes and repairs of a cluster by the operator. */
 const pauseCommand: Command = {
   usage: 'NAME',
   does: 'Stops all changes and repairs by the operator. The members keep running',
@@ -121,6 +123,7 @@ const pauseCommand: Command = {
   },
 };
 
+/** `kubectl etcdc resume`: lets the operator work on a paused cluster again. */
 const resumeCommand: Command = {
   usage: 'NAME',
   does: 'Ends a pause',

@@ -4,10 +4,10 @@ import { isObjectName } from '../crd/schema/patterns.ts';
 import { clusterResource, kubectlOptions, kubectlWith, userResource } from './command.ts';
 import { commands } from './commands.ts';
 
-/** Tells the shell to add no names of files. */
+/** The last line of shell completion output, which tells the shell to offer no file names. */
 const noFileCompletionDirective = ':4';
 
-/** `words`: what stands after `kubectl etcdc`. The last word is not complete. */
+/** The shell completions for a command line. `words`: what stands after `kubectl etcdc`. The last word is not complete. */
 export async function completions(words: readonly string[]): Promise<readonly string[]> {
   const [name = '', ...args] = words;
   const found = args.length === 0 ? Object.keys(commands) : await candidatesFor(name, args);
@@ -15,7 +15,7 @@ export async function completions(words: readonly string[]): Promise<readonly st
   return [...found.filter((each) => each.startsWith(words.at(-1) ?? '')), noFileCompletionDirective];
 }
 
-/** What the last argument can be: an option, or what the usage of the command has in its place. */
+/** The shell completion candidates for a command's last argument: options, or what the usage of the command has in its place. */
 async function candidatesFor(name: string, args: string[]): Promise<readonly string[] | 'files'> {
   const command = commands[name];
   if (command === undefined || args.slice(0, -1).includes('--')) return [];
@@ -30,7 +30,7 @@ async function candidatesFor(name: string, args: string[]): Promise<readonly str
   return found.join(' ').split(' ').filter(isObjectName);
 }
 
-/** The arguments of each kubectl run that prints names for a placeholder. */
+/** The arguments of each kubectl run that lists names for the shell completion of a placeholder, such as NAME or MEMBER. */
 function queriesFor(command: string, placeholder: string | undefined, [cluster = '']: readonly string[]): string[][] {
   const namesOf = (resource: string) => ['get', resource, '--output=jsonpath={.items[*].metadata.name}'];
   if (placeholder === 'MEMBER')

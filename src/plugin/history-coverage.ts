@@ -6,6 +6,7 @@ import { clockSkewToleranceMs, parseTimeMs } from '../values/time.ts';
 import { pluginCommandFor, clusterDisplayKey } from './command.ts';
 import { formatLocalTime, type LocalClock, type ParsedRecoveryTarget } from './recovery-target.ts';
 
+/** The message for a cluster without a history (continuous backup), with how to get one. */
 export const noHistoryMessage = (cluster: EtcdCluster): string =>
   `${clusterDisplayKey(cluster)} has no history. To get one from now on, set spec.backup.history. For older data, restore an EtcdSnapshot.`;
 
@@ -40,6 +41,7 @@ function whyOutsideRange(cluster: EtcdCluster, target: ParsedRecoveryTarget, clo
   return whyTooNew(cluster, target.time, until, clock) ?? whyInGap(cluster, target.time, clock);
 }
 
+/** Whether a time is within a time span, including both ends. */
 const isInSpan = ({ from, until }: { readonly from: string; readonly until: string }, time: number): boolean =>
   parseTimeMs(from) <= time && time <= parseTimeMs(until);
 

@@ -36,6 +36,7 @@ function headlineOf({ from, interruptions = [], lateSpans = [] }: BackupStatus):
   return `A restore is possible to any time between FROM and UNTIL${gaps === 0 ? '' : ', except in the gaps below'}.`;
 }
 
+/** The table rows of the history screen about the recovery window, such as its start and its end. */
 function recoveryWindowRows(cluster: EtcdCluster, clock: LocalClock): string[][] {
   const { from, until, size = '0' } = cluster.status?.backup ?? {};
   if (from === undefined || until === undefined) return [];
@@ -68,6 +69,7 @@ function trialRows({ from, trial }: BackupStatus, clock: LocalClock): string[][]
 
 const formatAgo = (time: string, { now }: LocalClock): string => `${formatAge(now - parseTimeMs(time))} ago`;
 
+/** The table row of the history screen that says why the condition BackedUp is not True, if so. */
 function backupProblemRows({ status }: EtcdCluster): string[][] {
   const backedUp = status?.conditions?.find(({ type }) => type === 'BackedUp');
   return backedUp === undefined || backedUp.status === 'True'

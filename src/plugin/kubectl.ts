@@ -46,6 +46,7 @@ interface ReadOptions {
   readonly withoutObjects?: true;
 }
 
+/** Runs kubectl as a child process, with the options that choose the context and the namespace. */
 export class Kubectl {
   readonly #globalFlags: readonly string[];
 
@@ -128,6 +129,7 @@ async function relayWithoutObjects(errors: Readable): Promise<void> {
 /** How long to wait for standard error after kubectl has ended: a browser that a credential plugin has started keeps it open. */
 const stderrDrainMs = 1_000;
 
+/** Waits for the end of a kubectl process while relaying its errors, and resolves to its exit code. */
 async function waitForExit(child: ChildProcess, relayErrors = relayStderr): Promise<number> {
   const relayed = child.stderr && relayErrors(child.stderr);
   const [code]: (number | null)[] = await once(child, 'exit').catch((error: unknown) => {

@@ -9,6 +9,7 @@ import { askYesOrNo, writeError, writeOutput } from './terminal.ts';
 // For example `head` reads only the first lines.
 process.stdout.on('error', () => process.exit());
 
+/** The entry point of the kubectl plugin: runs a command or shell completion, and resolves to the exit code. */
 async function main(args: readonly string[]): Promise<number> {
   const ask = process.stdin.isTTY && process.stderr.isTTY ? askYesOrNo : undefined;
   if (args[0] !== '__complete') return runPlugin(args, writeOutput, ask);
@@ -17,7 +18,8 @@ async function main(args: readonly string[]): Promise<number> {
 }
 
 /**
- * Prints the error, unless kubectl already has, and returns the exit code. The message of an unexpected error can quote an object, so Node must not print it.
+ * Prints the error, unless kubectl already has, and returns the exit code.
+ * The message of an unexpected error can quote an object, so Node.js must not print it.
  */
 function reportError(error: unknown): number {
   if (error instanceof KubectlError) return error.code;

@@ -9,7 +9,7 @@ import { quoteIfUnusual } from '../values/sentence.ts';
 import { CliError, KubectlError, nameArgument, type Kubectl } from './kubectl.ts';
 import { formatAge } from './text.ts';
 
-/** What the operator says on a debug page about this cluster, `namespace/name`. */
+/** Fetches the operator's page /explain or /observed for this cluster, `namespace/name`, through a port-forward. */
 export async function fetchDebugPage(
   kubectl: Kubectl,
   page: '/explain' | '/observed',
@@ -28,9 +28,10 @@ export async function fetchDebugPage(
   throw new CliError(`kubectl forwards no port to the operator, which is the Pod ${pod} in ${namespace}.`);
 }
 
+/** The port of the operator's debug pages /explain and /observed. */
 const debugPort = '8082';
 
-/** The replica that works in the namespace. */
+/** Finds the Pod of the operator replica that reconciles this namespace, by its Leases. */
 export async function findOwningReplica(kubectl: Kubectl, namespace: string) {
   const installation = await readLease(kubectl, joinKey(namespace, namespaceLeaseName));
   const holder = holderOf(installation);
@@ -51,6 +52,7 @@ export async function findOwningReplica(kubectl: Kubectl, namespace: string) {
 /** Whether the holder is a valid `namespace/name`. Everybody with `edit` rights in a namespace can write its Lease, so it can be any text. */
 const isLeaseKey = (holder: string): boolean => /^[^/]+\/[^/]+$/.test(holder) && holder.split('/').every(isObjectName);
 
+/** The CliError for an operator's Lease whose holder has an invalid form. */
 const invalidHolderError = ({ metadata }: Lease, holder: string): CliError =>
   new CliError(
     `The plugin finds no operator: the Lease ${metadata?.namespace ?? ''}/${metadata?.name ?? ''} has the invalid holder ${quoteIfUnusual(holder)}.`,

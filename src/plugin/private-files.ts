@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { errorMessage } from '../errors.ts';
 import { CliError } from './kubectl.ts';
 
+/** The file mode that lets only the owner read and write. */
 const ownerOnly = 0o600;
 
 /** Writes the files whose content differs, for their owner only, and resolves to their paths. Other files in the folder stay. */

@@ -4,6 +4,7 @@ import { durationMs } from '../values/duration.ts';
 import { utcOffsetResolver, rfc3339 } from '../values/time.ts';
 import { CliError } from './kubectl.ts';
 
+/** The parsed value of `--at`: the newest data, a time, or a revision. */
 export type ParsedRecoveryTarget =
   | { readonly target: 'Newest' }
   /** Milliseconds since the epoch. */
@@ -52,13 +53,14 @@ export function rejectUnquotedTime(at: string, args: readonly string[], clock: L
   if (whole !== undefined) throw new CliError(`Put the time in quotes: --at '${whole}'`);
 }
 
+/** Parses the digits of `--at` as an etcd revision. Throws a CliError if it is out of range. */
 function parseRevision(digits: string): ParsedRecoveryTarget {
   const revision = Number(digits);
   if (revision >= 1 && Number.isSafeInteger(revision)) return { target: 'Revision', revision };
   throw new CliError(`--at needs a revision from 1 to ${String(Number.MAX_SAFE_INTEGER)}.`);
 }
 
-/** `@1769854499`, as `date -d` takes it. Without the sign, the number is a revision. */
+/** Parses a Unix time such as `@1769854499`, as `date -d` takes it, to milliseconds. Without the sign, the number is a revision. */
 const parseUnixTime = (text: string): number | undefined =>
   /^@\d{1,11}$/.test(text) ? Number(text.slice(1)) * 1000 : undefined;
 
@@ -77,7 +79,7 @@ const unitRegex = /^(?:s|secs?|seconds?|m|mins?|minutes?|h|hrs?|hours?|d|days?|w
 /** Matches one amount with its unit in a relative time, such as `10 minutes` or `an hour`. */
 const amountRegex = /(?:(\d+(?:\.\d+)?) ?|an? )([a-z]+)(?:,? and |,? |(?=\d)|$)/giy;
 
-/** `10 minutes ago`, `1h30m ago`, `an hour ago`, and as in --since: `10m`. */
+/** Parses a time before now, such as `10 minutes ago`, `1h30m ago`, `an hour ago`, or as in --since: `10m`. */
 function parseRelativeTime(text: string, { now }: LocalClock): number | undefined {
   const length = text.replace(/^(?:now ?)?- ?| ago$/gi, '');
   const parts = [...length.matchAll(amountRegex)];
@@ -102,7 +104,7 @@ const dateTimeRegex = new RegExp(
 /** The named groups of a match of `dateTimeRegex`. */
 type DateTimeParts = Readonly<Partial<Record<string, string>>>;
 
-/** `10:15`, `yesterday 3pm`, `2026-01-31 10:15:00`, and RFC 3339. Each can have a zone. */
+/** Parses a time such as `10:15`, `yesterday 3pm`, `2026-01-31 10:15:00`, or RFC 3339. Each can have a zone. */
 function parseDateTime(text: string, clock: LocalClock): number | undefined {
   if (new RegExp(`^(${dayPattern})$`, 'i').test(text))
     throw new CliError(`--at needs a time of the day too, such as '${text} 10:15'.`);
@@ -115,7 +117,7 @@ function parseDateTime(text: string, clock: LocalClock): number | undefined {
   return resolveWallTime(wall, zone);
 }
 
-/** A number alone is no time of the day, and a text has one day. */
+/** Whether a parsed `--at` has a time of day, with minutes or am/pm, and names at most one day. A number alone is no time of day. */
 const isCompleteDateTime = ({ minute, half, before, after }: DateTimeParts): boolean =>
   (minute ?? half) !== undefined && (before === undefined || after === undefined);
 
@@ -177,7 +179,7 @@ export function formatLocalTime(time: number, { zone }: Pick<LocalClock, 'zone'>
   return `${formatWallTime(time + offset)} ${name}`;
 }
 
-/** In local time, and in UTC if that is another one. */
+/** Formats a time in the local zone, and also in UTC if that differs. */
 export const formatLocalAndUTC = (time: number, clock: LocalClock): string =>
   clock.zone(time) === 0 ? formatLocalTime(time, clock) : `${formatLocalTime(time, clock)} (${formatExactUTC(time)})`;
 

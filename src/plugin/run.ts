@@ -47,6 +47,7 @@ function helpOrVersionText(word: string): string {
   throw new CliError([`There is no command ${word}.`, ...generalHelp().split('\n')]);
 }
 
+/** Parses the options and arguments of one plugin command. */
 function parseCommandLine(name: string, { usage, options = {} }: Command, args: readonly string[]) {
   const help = { type: 'boolean', short: 'h' } as const;
   const all: Record<string, ParseArgsOptionDescriptor> = { ...kubectlOptions, ...options, help };
@@ -73,6 +74,7 @@ Each command has --help. --version shows the version of the plugin.
 
 const firstSentence = (text: string): string => text.replace(/\. .*/, '');
 
+/** The help text of one plugin command. */
 const commandHelp = (name: string, { usage, does, options = {} }: Command): string => `${does}.
 
 Usage: kubectl etcdc ${name} ${usage}

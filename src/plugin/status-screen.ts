@@ -34,6 +34,7 @@ const maxLineWidth = 96;
 /** The width at which the status screen wraps its lines. */
 const widthOf = ({ width = 0 }: ScreenContext): number => (width === 0 ? maxLineWidth : Math.min(width, maxLineWidth));
 
+/** A `Paint` function that leaves the text without colour. */
 const noColour: Paint = (_, text) => text;
 
 /** The output of `kubectl etcdc status` for one cluster. */
@@ -73,7 +74,7 @@ export function statusScreen(cluster: EtcdCluster, context: ScreenContext): stri
   ]);
 }
 
-/** A line for each cluster, and what the user must do there. */
+/** The output of `kubectl etcdc status` for several clusters: a line for each, and what the user must do there. */
 export function overviewScreen(clusters: readonly EtcdCluster[], seenIn: (namespace: string) => ScreenContext): string {
   const longest = Math.max(...clusters.map((cluster) => clusterDisplayKey(cluster).length));
   return joinLines(
@@ -95,7 +96,7 @@ const notObservedMessage = 'No operator has looked at this cluster yet. If this 
 
 const joinLines = (all: readonly string[]): string => `${all.join('\n')}\n`;
 
-/** Whether clients are served, in capital letters, and what the cluster can lose. */
+/** The headline of the status screen: whether clients are served, in capital letters, and how many members the cluster can lose. */
 function headline(status: EtcdClusterStatus | undefined, context: ScreenContext): string {
   const { paint = noColour } = context;
   const silent = operatorAbsentMessage(context);
@@ -105,6 +106,7 @@ function headline(status: EtcdClusterStatus | undefined, context: ScreenContext)
   return available.status === 'True' ? availableHeadline(status, paint) : unavailableHeadline(status, available, paint);
 }
 
+/** The status screen's headline for a cluster that is not available, or whose availability is unknown. */
 function unavailableHeadline(status: EtcdClusterStatus, available: Condition, paint: Paint): string {
   const message = printable(available.message);
   if (available.status === 'Unknown') return `${paint('yellow', 'UNKNOWN')}: ${message}`;
@@ -122,6 +124,7 @@ const intendedOutageHeadlines: Readonly<Partial<Record<string, string>>> = {
 /** The headlines of warnings that say that clients cannot connect, the worst first. */
 const unreachableHeadlines = { NoClientService: 'UNREACHABLE', ServiceNotMoved: 'PARTLY UNREACHABLE' };
 
+/** The status screen's headline for an available cluster: a warning if clients cannot connect, or else its fault tolerance. */
 function availableHeadline(status: EtcdClusterStatus, paint: Paint): string {
   for (const [reason, text] of Object.entries(unreachableHeadlines)) {
     const warning = status.plan?.also?.find((each) => each.reason === reason);
@@ -130,6 +133,7 @@ function availableHeadline(status: EtcdClusterStatus, paint: Paint): string {
   return faultToleranceHeadline(status, paint);
 }
 
+/** The status screen's headline that says that a cluster works, and how many more members it can lose. */
 function faultToleranceHeadline({ failuresTolerated, size }: EtcdClusterStatus, paint: Paint): string {
   if (failuresTolerated === undefined) return paint('green', 'WORKS');
   if (failuresTolerated > 0) {
@@ -169,6 +173,7 @@ export function operatorAbsentMessage({ now, operator }: ScreenContext): string 
 const findOperatorAdvice =
   'Find out why no operator runs: `kubectl get pods --all-namespaces --selector=app.kubernetes.io/name=etcd-operator`.';
 
+/** The advice on the status screen while no operator runs: which EtcdOperations wait, and how to find the cause. */
 const operatorAbsentActions = ({ openOperations = [] }: ScreenContext): readonly string[] => [
   ...openOperations.map(
     ({ metadata, spec }) =>
@@ -186,10 +191,11 @@ const otherFindings = (status: EtcdClusterStatus): readonly string[] => [
   ...backupProblems(status).map(({ message }) => message),
 ];
 
+/** The cluster's condition BackedUp if it is False, as a list. */
 const backupProblems = ({ conditions = [] }: EtcdClusterStatus): readonly Condition[] =>
   conditions.filter(({ type, status }) => type === 'BackedUp' && status === 'False');
 
-/** The YOU line if there is no action. The plan has none for backups, and they often need a person. */
+/** The status screen's advice to the user if the plan has no action. The plan has none for backups, and they often need a person. */
 const defaultAction = (status: EtcdClusterStatus): string =>
   backupProblems(status).length === 0 ? 'Nothing to do.' : 'If the backups stay behind, fix what ALSO names.';
 
@@ -221,7 +227,7 @@ const pluginActionFor = (cluster: EtcdCluster, reason = ''): string | undefined 
     ? `To continue, run \`${pluginCommandFor(cluster, 'resume')}\`.`
     : undefined;
 
-/** Each text beside its label, and the same label only once. */
+/** Formats texts of the status screen beside their labels, and prints a repeated label only once. */
 function formatLabelled(texts: readonly (readonly [string, string])[], context: ScreenContext): readonly string[] {
   const { paint = noColour } = context;
   return texts.flatMap(([label, text], index) => {
@@ -238,6 +244,7 @@ function migrationLines(cluster: EtcdCluster, { now, paint = noColour }: ScreenC
   return heading === undefined ? [] : ['', paint('bold', heading), ...rows];
 }
 
+/** The table of a cluster's members on the status screen. */
 function memberTable({ members = [], phase }: EtcdClusterStatus, context: ScreenContext): readonly string[] {
   const { now, paint = noColour } = context;
   if (members.length === 0 || phase === 'Hibernated') return [];
@@ -252,6 +259,7 @@ function memberTable({ members = [], phase }: EtcdClusterStatus, context: Screen
 /** The headings of the member table on the status screen. */
 const columns = ['MEMBER', 'ROLE', 'READY', 'NODE', 'VERSION', 'DB', 'SINCE'];
 
+/** One member's row on the status screen: name, role, health, node, version, database size and age. */
 const memberRow = (
   { name, role, leader, healthy, node, version, dbSize, sinceTime }: MemberStatus,
   now: number,

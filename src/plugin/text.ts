@@ -9,7 +9,7 @@ const ageUnits = [
   [1, 's'],
 ] as const;
 
-/** In one unit, rounded down, as kubectl prints it: `8d`, `12s`. */
+/** Formats a duration in one unit, rounded down, as kubectl prints an age: `8d`, `12s`. */
 export function formatAge(ms: number): string {
   const seconds = Math.max(0, Math.floor(ms / 1000));
   const [size, unit] = ageUnits.find(([size]) => seconds >= size) ?? [1, 's'];

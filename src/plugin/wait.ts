@@ -10,7 +10,7 @@ import { clusterResource, pluginCommandFor, type Invocation } from './command.ts
 import { CliError } from './kubectl.ts';
 import { formatProgressBar } from './progress-bar.ts';
 
-/** The option of commands whose work outlasts them. */
+/** The plugin's option --wait: shows the progress until the work that a command has started ends. */
 export const waitOption = {
   wait: { type: 'boolean', does: 'show the progress until the end. Ctrl-C ends only the wait' },
 } as const;
@@ -64,6 +64,7 @@ function progressLines({ message, progress, progressPercent }: WorkState, polls:
   return progress === undefined ? [message] : [message, formatProgressBar(progress)];
 }
 
+/** The message of --wait for an object that no operator has reconciled yet. */
 const noOperatorMessage = 'No operator has seen this yet. To see why, run `kubectl etcdc status`.';
 
 /** Whether a status has this condition, and it is True. */

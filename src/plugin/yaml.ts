@@ -2,7 +2,7 @@
 import { Document, Scalar, visit, type Tags } from 'yaml';
 import { printable } from '../values/printable.ts';
 
-/** One comment line for each element, whatever the element contains. */
+/** Formats texts as YAML comments: exactly one line for each, whatever it contains. */
 export const yamlComment = (lines: readonly string[]): string =>
   lines.map((line) => `${`# ${printable(line)}`.trimEnd()}\n`).join('');
 

@@ -57,6 +57,7 @@ const bytesSeries = (size: string | undefined): Series =>
 const timestampSeries = (time: string | undefined): Series =>
   singleSeries(time === undefined ? undefined : secondsOf(time));
 
+/** The definitions of the Prometheus gauges that are computed from each EtcdCluster's status. */
 const clusterMetrics: readonly ClusterMetric[] = [
   {
     name: 'info',
@@ -169,6 +170,7 @@ const clusterMetrics: readonly ClusterMetric[] = [
   },
 ];
 
+/** Registers the Prometheus gauges for each EtcdCluster's status, and returns their setters. */
 export function clusterGauges(registers: Registry[]) {
   const gauges = clusterMetrics.map((metric) => perClusterGauge(metric, registers));
   const inaccessible = new Gauge({

@@ -39,10 +39,12 @@ export interface ListenAddress {
   readonly port: number;
 }
 
+/** An error in the operator's flags or environment, with a message for the user. */
 export class ConfigError extends Error {
   override readonly name = 'ConfigError';
 }
 
+/** The command-line flags of the operator, with their defaults and help texts. */
 const flagDefinitions = {
   kubeconfig: { type: 'string', does: 'the path of the kubeconfig. Default: as kubectl, or the ServiceAccount' },
   'watch-namespaces': { type: 'string', default: '', does: 'namespaces, separated by commas. Default: all' },
@@ -150,6 +152,7 @@ function parseRelease(value: string | undefined): Pick<Config, 'giveCRDsTo'> {
   return { giveCRDsTo: { namespace, name } };
 }
 
+/** Parses the operator's command-line flags. Throws a ConfigError that lists the known ones. */
 function parseFlags(args: readonly string[]) {
   try {
     return parseArgs({ args: [...args], options: flagDefinitions, strict: true, allowPositionals: false }).values;

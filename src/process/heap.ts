@@ -3,12 +3,12 @@ import { totalmem } from 'node:os';
 import v8 from 'node:v8';
 import { MiB } from '../values/size-of.ts';
 
-/** The small young generation with which the image starts Node. */
+/** The V8 flag for the small young generation with which the image starts Node.js. */
 const smallSemiSpaceFlag = '--max-semi-space-size=2';
 
 /**
- * Larger young generations, by the memory limit that has room for them. Most objects of a reconcile then die before V8 moves them, also while many reconciles
- * run.
+ * The V8 flags for larger young generations, by the memory limit that has room for them.
+ * Most objects of a reconcile then die before V8 moves them, also while many reconciles run.
  */
 const semiSpaceFlagsByLimit = [
   // The memory saver would shrink it, again and again.
@@ -16,7 +16,7 @@ const semiSpaceFlagsByLimit = [
   { fromBytes: 512 * MiB, flags: ['--max-semi-space-size=8'] },
 ];
 
-/** The flags of Node for a container with this memory limit. 0: it has none. */
+/** The Node.js flags for a container with this memory limit. 0: it has none. */
 export function nodeFlagsForLimit(limitBytes: number, flags: readonly string[]): readonly string[] {
   const young = semiSpaceFlagsByLimit.find(({ fromBytes }) => limitBytes === 0 || limitBytes >= fromBytes);
   return flags.flatMap((flag) => (flag === smallSemiSpaceFlag ? (young?.flags ?? flag) : flag));
@@ -25,7 +25,7 @@ export function nodeFlagsForLimit(limitBytes: number, flags: readonly string[]):
 /** In bytes: the limit of the container, or else the memory of the machine. */
 export const processMemoryLimitBytes = (): number => Math.min(process.constrainedMemory() || Infinity, totalmem());
 
-/** The flags of Node for an agent: with the small young generation, because an agent has a memory limit of its own. */
+/** The Node.js flags for an agent: with the small young generation, because an agent has a memory limit of its own. */
 export function agentNodeFlags(flags: readonly string[]): readonly string[] {
   const isLarge = (flag: string): boolean => semiSpaceFlagsByLimit.some((young) => young.flags.includes(flag));
   return [...new Set(flags.map((flag) => (isLarge(flag) ? smallSemiSpaceFlag : flag)))];
@@ -34,6 +34,7 @@ export function agentNodeFlags(flags: readonly string[]): readonly string[] {
 /** The heap size from which the memory saver is on: about 600 clusters. */
 const largeHeapBytes = 200e6;
 
+/** How often the heap size is checked, to turn V8's memory saver on or off. */
 const heapPollIntervalMs = 10_000;
 
 /** The V8 flag that turns the memory saver on or off. It compacts objects, and gives the empty pages back. In a small heap, that costs much CPU for little. */

@@ -10,6 +10,7 @@ export interface HelmRelease {
   readonly name: string;
 }
 
+/** The annotation with which Helm names the release that owns an object. */
 const releaseNameAnnotation = 'meta.helm.sh/release-name';
 
 /** Whether the CRD is from our chart and has no release yet. Not a CRD of another release, nor one that kubectl or Argo CD has applied. */

@@ -14,7 +14,10 @@ export interface HistoryMetricValues {
   readonly trialWorkedAt?: number;
 }
 
-/** The name after `etcd_operator_cluster_history_`, the figure, how many of its units are one of the metric, and the help. */
+/**
+ * The definitions of the gauges for continuous backup.
+ * Each has the name after `etcd_operator_cluster_history_`, the field with its value, the divisor for the metric's unit, and the help.
+ */
 const historyMetrics: readonly (readonly [string, keyof HistoryMetricValues, number, string])[] = [
   [
     'delay_seconds',

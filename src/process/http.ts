@@ -3,7 +3,7 @@ import { createServer, type Server, type ServerResponse } from 'node:http';
 import { errorMessage } from '../errors.ts';
 import { ConfigError, type ListenAddress } from './config.ts';
 
-/** Returns what is wrong. Undefined: all is well. */
+/** A liveness or readiness check of the operator: returns what is wrong, or undefined if all is well. */
 export type HealthCheck = () => string | undefined;
 
 /** An HTTP response: status, content type and body. */
@@ -13,6 +13,7 @@ export interface HTTPPage {
   readonly body: string;
 }
 
+/** The handlers of an HTTP server, by URL path. */
 export type HTTPRoutes = Readonly<Record<string, (query: URLSearchParams) => HTTPPage | Promise<HTTPPage>>>;
 
 /** The HTTP response of a health check: 200, or 503 with the problem. */

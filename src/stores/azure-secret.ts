@@ -21,6 +21,7 @@ const secretKeyNames = {
   connectionString: ['connectionString', 'AZURE_STORAGE_CONNECTION_STRING'],
 } as const;
 
+/** Reads the Azure Storage account key or SAS token from the files of a mounted Secret. */
 export async function readAzureSecret(folder: string, secret: string): Promise<AzureSecret> {
   const connection = (await readOptionalSecretKey(folder, ...secretKeyNames.connectionString)) ?? '';
   const accountName =

@@ -37,6 +37,7 @@ interface AzureCredentials {
 /** How many parts of an Azure upload are sent at once. Two parts are in flight while the third is filled. */
 const uploadConcurrency = 2;
 
+/** Creates the backup store client for Azure Blob Storage. */
 export async function createAzureClient(
   details: AzureDestination,
   credentials: string,
@@ -213,6 +214,7 @@ const addCommonAdvice = adviceByErrorCode({
   InvalidUri: '`azure.serviceURL` must not have the container',
 });
 
+/** Converts an error of the Azure SDK to a store failure, by its HTTP status and error code. */
 function classifyAzureError(error: unknown): StoreFailure {
   const { statusCode, code }: { statusCode?: number; code?: string } = Object(error);
   if (code === 'BlobAlreadyExists') return { code: 'Exists', name: code };

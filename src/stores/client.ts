@@ -32,7 +32,7 @@ export interface StoreWriteOptions {
   readonly ask: RetryRequest;
 }
 
-/** The response to a read request. */
+/** A backup store's response to a read: the body as a stream, its start offset, and the object's size and version. */
 export interface Download {
   /** The byte that the body begins with. 0 if the store or a proxy has ignored the range. */
   readonly start: number;

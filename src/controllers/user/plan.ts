@@ -91,7 +91,7 @@ function isAskedToReplace(o: ObservedUser): boolean {
 /** How many rotations of its credentials an EtcdUser has asked for, by its status. */
 const requestedReplacements = ({ user }: ObservedUser): number => user.status?.replacements ?? 0;
 
-/** How many replacements the Secret can have now. A new password needs the cluster, and a new certificate does not. */
+/** The count of credential rotations to write into an EtcdUser's Secret now. A new password must wait for the cluster, and a new certificate need not. */
 const replacementsOf = (o: ObservedUser, given: GrantedState): number =>
   o.access.login === 'Password' ? given.replacements : requestedReplacements(o);
 
@@ -169,6 +169,7 @@ function lifetimesOf({ spec: { tls } }: EtcdCluster): { readonly duration: numbe
   };
 }
 
+/** Whether an EtcdUser's Secret already has everything that the planned write would give it. */
 function isSecretUpToDate({ found, values, replacements, password, certificate }: WriteSecretStep): boolean {
   if (found === undefined || !found.isMarked || found.replacements !== replacements) return false;
   const isPasswordDone = password === undefined ? !found.keys.includes('password') : found.hasPassword;

@@ -58,6 +58,7 @@ function nameInEtcd(user: EtcdUser): string {
   return isInClusterNamespace(user) ? (user.spec.name ?? name) : `${namespace}_${name}_${uid.slice(0, 5)}`;
 }
 
+/** The etcd permissions that a cluster allows an EtcdUser, or why it refuses them. */
 type AllowedPermissions = Pick<UserAccess, 'permissions' | 'refusal'>;
 
 /** The permissions of an EtcdUser in its cluster's own namespace, or why it is refused. */
@@ -100,5 +101,6 @@ export function delegatedPrefixes(cluster: EtcdCluster, namespace: string): read
   return [...new Set(prefixes)];
 }
 
+/** The etcd key range that a permission covers: one key, a range, or a prefix. */
 export const permissionRangeOf = ({ key, rangeEnd, prefix = '' }: UserPermission): AuthKeyRange =>
   key === undefined ? rangeOfPrefix(prefix) : rangeOfKey(key, rangeEnd);

@@ -3,6 +3,7 @@ import { withoutUndefined } from '../../values/without-undefined.ts';
 import type { EtcdCluster, EtcdClusterSpec } from '../schema/etcdcluster.ts';
 import type { Restore } from '../schema/restore.ts';
 
+/** The value of `spec.bootstrap.fromBackup.policy`: whether a cluster without data restores its own backup. Default: Never. */
 export const fromBackupPolicy = ({ bootstrap }: EtcdClusterSpec) => bootstrap?.fromBackup?.policy ?? 'Never';
 
 /** Whether a cluster without data gets it by `fromBackup`. `bootstrap.restore` and `standby` go first. */
@@ -13,6 +14,7 @@ export const startsFromBackup = (spec: EtcdClusterSpec): boolean =>
 export const bootstrapRestoreOf = (cluster: EtcdCluster): Restore | undefined =>
   startsFromBackup(cluster.spec) ? restoreOfOwnBackup(cluster) : cluster.spec.bootstrap?.restore;
 
+/** The restore spec for a cluster's own backups in its `backup.destination`. Undefined without a destination. */
 function restoreOfOwnBackup({ metadata: { namespace = '', name = '' } = {}, spec }: EtcdCluster): Restore | undefined {
   const { decryptionSecret, acceptLoss } = { ...spec.bootstrap?.fromBackup };
   const destination = spec.backup?.destination;

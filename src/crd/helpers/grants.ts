@@ -74,6 +74,7 @@ export function readGrants({ data }: ConfigMap): Grants {
 /** A parsed JSON object whose fields are not validated yet. */
 type Fields = Record<string, unknown>;
 
+/** Whether parsed JSON is an object in which all these fields have this primitive type. */
 const hasFieldsOfType = (value: unknown, type: 'string' | 'number', ...fields: readonly string[]): value is Fields =>
   isRecord(value) && fields.every((field) => typeof value[field] === type);
 

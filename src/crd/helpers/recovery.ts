@@ -19,7 +19,7 @@ export const defaultRevisionJump = 1_000_000_000;
 
 export const isPointInTimeRestore = ({ target = 'Snapshot' }: Restore): boolean => target !== 'Snapshot';
 
-/** The names of all voters, by what is left of their data. */
+/** The names of all voters after a loss of quorum, grouped by whether their data survives, is unreachable, or is lost. */
 export interface SurvivingData {
   readonly survivors: readonly string[];
   readonly away: readonly string[];
@@ -30,7 +30,7 @@ export interface SurvivingData {
   readonly oldPVC?: string | undefined;
 }
 
-/** As in an EtcdOperation of type RecoverQuorum. */
+/** What an EtcdOperation of type RecoverQuorum asks for: the member whose data stays, and the members to give up. */
 export interface RecoveryRequest {
   readonly survivor?: string | undefined;
   readonly givenUp?: readonly string[] | undefined;
@@ -62,7 +62,10 @@ export function recoveryObstacle(left: SurvivingData, asked: RecoveryRequest): s
   return recoveryCandidates(left, asked).length > 0 ? undefined : whyNoCandidate(left, asked);
 }
 
-/** Why no wait helps: lost data does not come back. Undefined: a member that is away can return or turn out to be lost, for example. */
+/**
+ * Why the requested quorum recovery can never run: lost data does not come back.
+ * Undefined if waiting can help: a member that is away can return or turn out to be lost, for example.
+ */
 export function permanentRecoveryObstacle(left: SurvivingData, asked: RecoveryRequest): string | undefined {
   const { survivors, away, lost } = left;
   const { survivor, givenUp = [] } = asked;

@@ -10,7 +10,10 @@ export interface Successor {
   readonly name: string;
 }
 
-/** The value of the annotation `replaced-by`. It has the ID of the source, so it no longer applies when a restore gives the source other data. */
+/**
+ * Builds the annotation `replaced-by`, which names a source cluster's successor after a cutover.
+ * It has the ID of the source, so it no longer applies when a restore gives the source other data.
+ */
 export const replacementNote = (sourceID: string, { clusterID, name }: Successor): string =>
   `${sourceID}/${clusterID}/${name}`;
 

@@ -1,9 +1,10 @@
 // The warning about a CA rotation, on its way from the controller of certificates to the status: an annotation of the trust ConfigMap. Pure.
 import { annotations } from '../labels.ts';
 
+/** The status reasons that tell users to reload a rotated CA or certificate, or that a CA rotation is held. */
 const rotationReasons = ['CAReloadDue', 'CertificateReloadDue', 'CARotationHeld'] as const;
 
-/** Who must reload which file, and by when. */
+/** The notice to users during a CA or certificate rotation: who must reload which file, and by when. */
 export interface RotationNotice {
   readonly reason: (typeof rotationReasons)[number];
   readonly message: string;
@@ -13,7 +14,7 @@ export interface RotationNotice {
 export const isRotationReason = (reason: string): reason is RotationNotice['reason'] =>
   rotationReasons.some((each) => each === reason);
 
-/** One line for each field. Empty without a notice. */
+/** Serializes a certificate rotation notice as three lines: reason, message and action. Empty without a notice. */
 export const serializeRotationNotice = (notice: RotationNotice | undefined): string =>
   notice === undefined ? '' : [notice.reason, notice.message, notice.action].join('\n');
 

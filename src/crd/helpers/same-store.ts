@@ -13,10 +13,11 @@ const bucketOf = ({ type, s3, gcs, azure, volumeClaim }: Destination): string =>
 const addressOf = ({ s3, azure }: Destination): string =>
   `${s3?.region ?? ''} ${s3?.endpoint ?? azure?.serviceURL ?? ''}`.replace(/\/$/, '');
 
+/** Whether two backup destinations name the same bucket, container or PVC, at the same region and endpoint. */
 export const isSameStore = (a: Destination, b: Destination): boolean =>
   bucketOf(a) === bucketOf(b) && addressOf(a) === addressOf(b);
 
-/** `later`, if it leads to the same store with other settings, such as new Secrets. */
+/** The later backup destination, if it leads to the same store as the known one with other settings, such as new Secrets. */
 export const alternativeDestination = (known: Destination, later: Destination | undefined): Destination | undefined =>
   later !== undefined && isSameStore(known, later) ? differingDestination(known, later) : undefined;
 
@@ -26,7 +27,10 @@ export function editedDestination(known: Destination, { metadata, spec }: EtcdSn
   return own !== undefined && bucketOf(own) === bucketOf(known) ? differingDestination(known, own) : undefined;
 }
 
-/** `later` with the known prefix, or undefined if that equals `known`. The data keeps its name, whatever prefix new snapshots get. */
+/**
+ * The later backup destination with the prefix of the known one, or undefined if both are then equal.
+ * The data keeps its name, whatever prefix new snapshots get.
+ */
 function differingDestination(known: Destination, later: Destination): Destination | undefined {
   const way = withoutUndefined<Destination>({ ...later, prefix: known.prefix });
   return deepEqual(way, known) ? undefined : way;

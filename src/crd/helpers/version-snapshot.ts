@@ -3,6 +3,7 @@ import { labels } from '../labels.ts';
 import type { EtcdCluster } from '../schema/etcdcluster.ts';
 import type { EtcdSnapshot } from '../schema/etcdsnapshot.ts';
 
+/** The name prefix of the EtcdSnapshots that the operator takes before it changes a cluster's etcd version. */
 export const versionSnapshotPrefix = (clusterName: string): string => `${clusterName}-before-`;
 
 /** Whether the snapshot is for a version change that no longer waits for it. The status names such a snapshot before it is created. */

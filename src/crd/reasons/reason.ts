@@ -1,6 +1,7 @@
 // One row of the table of reasons.
 
 /**
+ * The category of a status reason.
  * work: the operator changes something. waiting: something comes by itself. purpose: the spec asks for this state. person: a person must act.
  * warning: a risk that lasts, and stops nothing.
  */

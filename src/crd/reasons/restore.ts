@@ -8,6 +8,7 @@ const waiting = row('waiting');
 /** Defines a status reason for which a person must act. */
 const person = row('person');
 
+/** The status reasons of a restore. */
 export const restoreReasons = {
   RestoringSnapshot: work('The operator restores a snapshot to the volume of the first member.'),
   ReplacingData: work(

@@ -10,6 +10,7 @@ const purpose = row('purpose');
 /** Defines a status reason for which a person must act. */
 const person = row('person');
 
+/** The status reasons of EtcdSnapshots. */
 export const snapshotReasons = {
   TakingSnapshot: work('An agent copies the database of a member into the store.'),
   VerifyingSnapshot: work('The operator restores the snapshot to a temporary volume, and compares the data.'),

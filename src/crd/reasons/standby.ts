@@ -10,6 +10,7 @@ const purpose = row('purpose');
 /** Defines a status reason for which a person must act. */
 const person = row('person');
 
+/** The status reasons of a standby cluster in a live migration. */
 export const standbyReasons = {
   StartingFeeder: work('The operator starts the feeder, the Pod that replicates the source to the members.'),
   DeletingFeeder: work('The operator deletes the feeder, because nothing is to be replicated.'),

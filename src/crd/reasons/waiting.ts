@@ -6,6 +6,7 @@ const waiting = row('waiting');
 /** Defines a status reason for a state that the spec asks for. */
 const purpose = row('purpose');
 
+/** The status reasons while the operator waits for something that comes by itself. */
 export const waitingReasons = {
   WaitingForTurn: waiting(
     'The cluster is new, and the operator creates many others first.',

@@ -4,6 +4,7 @@ import { row } from './reason.ts';
 /** Defines a status reason for a lasting risk in a cluster that works. */
 const warning = row('warning');
 
+/** The status reasons for lasting risks in a cluster that works. */
 export const warningReasons = {
   EarlyPatch: warning(
     'etcd before 3.4.27 cannot skip revisions, so clients that watch keys miss changes after a restore.',

@@ -12,6 +12,7 @@ const accessSchema = choice('What is allowed with these keys: Read, Write or Rea
   'ReadWrite',
 ]);
 
+/** The shortest and the longest etcd key that a permission in a spec can name. */
 const keyLengthLimits = { minLength: 1, maxLength: 1024 };
 
 export const permissionSchema = (message: string) =>
@@ -36,6 +37,7 @@ export const permissionSchema = (message: string) =>
 /** The length limit for names of etcd users and roles. etcd has no limit, but Kubernetes needs one to accept the rules. */
 const nameLengthLimits = { maxLength: 253 };
 
+/** The schema of an etcd role in `spec.auth.roles`: its name and permissions. */
 const roleSchema = object('A role.', {
   name: text('Name of the role.', {
     minLength: 1,
@@ -51,9 +53,10 @@ const roleSchema = object('A role.', {
   ),
 });
 
-/** The common name of a certificate has at most 64 characters. */
+/** CEL: a user's name is valid for a certificate and its Secret. The common name of a certificate has at most 64 characters. */
 const fitsCertificateCEL = `size(self.name) <= 64 && self.name.matches('${patterns.secretName}')`;
 
+/** The schema of an etcd user in an EtcdCluster's `spec.auth.users`. */
 const userSchema = object(
   'A user.',
   {

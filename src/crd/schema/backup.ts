@@ -10,7 +10,7 @@ import { patterns } from './patterns.ts';
 import { envVarSchema } from './pod-additions.ts';
 import { flag, list, memoryUnitRule, object, opaque, quantities, strings, text, unlessStored } from './schema.ts';
 
-/** The age recipients for which snapshots are encrypted. Each one can open them alone. */
+/** The schema of backup encryption: the age recipients for which snapshots are encrypted. Each one can decrypt them alone. */
 export const encryptionSchema = object('Who can open the snapshots.', {
   recipients: list(
     'Public keys of age. At most 16. An empty list: no encryption.',
@@ -22,6 +22,7 @@ export const encryptionSchema = object('Who can open the snapshots.', {
   ),
 });
 
+/** The schema of an extra environment variable for the backup agent's Pods. */
 const agentVariableSchema = envVarSchema(
   { rule: "self != 'ETCD_OPERATOR_TASK'", message: messages.agentVariable },
   messages.agentValue,

@@ -19,10 +19,13 @@ export const timeZoneSchema = (rules?: readonly CELRule[]): TUnsafe<string> =>
 /** Regular expression for a comma-separated list of this item. */
 const listPattern = (item: string): string => `${item}(,${item})*`;
 
-/** `*`, values, ranges, steps, and lists of these. A step is at most as long as its field: each 90th minute of an hour does not exist. */
+/**
+ * Regular expression for one cron field: `*`, values, ranges, steps, and lists of these.
+ * A step is at most as long as its field: each 90th minute of an hour does not exist.
+ */
 const fieldPattern = (value: string, step: string): string => listPattern(`([*]|${value}(-${value})?)(/(${step}))?`);
 
-/** Matches names whole, or by their first three letters. */
+/** Regular expression for the names of months or weekdays in a cron schedule: whole, or their first three letters. */
 const namesPattern = (names: readonly string[]): string =>
   names.map((name) => name.replace(/^(...)(.+)/, '$1($2)?')).join('|');
 
@@ -38,11 +41,12 @@ const fieldPatterns = [
 /** Regular expression for a whole cron schedule, or a macro such as @daily. */
 const schedulePattern = `(?i)^(${fieldPatterns.join(' +')}|@(hourly|daily|midnight|weekly|monthly|yearly|annually))$`;
 
+/** Regular expression for February in a cron schedule, as a number or a name. */
 const februaryPattern = '0?2|feb[a-z]*';
 /** Regular expression for the months without a 31st day, in a cron schedule. */
 const shortMonthsPattern = `${februaryPattern}|0?[469]|11|(apr|jun|sep|nov)[a-z]*`;
 
-/** February 30 or April 31, without a day of the week that counts instead. */
+/** Regular expression for a cron schedule on a date such as February 30 or April 31, without a day of the week that counts instead. */
 const impossibleDatePattern = `(?i) (${listPattern('(30|31|30-31)')} +${listPattern(`(${februaryPattern})`)}|31 +${listPattern(`(${shortMonthsPattern})`)}) +[*?]$`;
 
 /** CEL: the value is a cron schedule. It is trimmed, because a block of YAML ends with a line break. */

@@ -3,6 +3,7 @@ import { Type, type Static } from '@sinclair/typebox';
 import { messages } from './messages.ts';
 import { choice, flag, object, text, unlessStored } from './schema.ts';
 
+/** Builds the schema of the optional field that names the Secret with a backup store's credentials. */
 const credentialsSecretField = (keys: string) =>
   Type.Optional(
     text(
@@ -10,6 +11,7 @@ const credentialsSecretField = (keys: string) =>
     ),
   );
 
+/** The schema fields of an S3 backup destination, such as bucket, region and endpoint. */
 const s3Fields = {
   bucket: text('Name of the bucket.', {
     minLength: 3,
@@ -87,6 +89,7 @@ const azureSchema = object('A container of Azure Blob Storage.', {
   credentialsSecret: credentialsSecretField('accountName and accountKey, or with sasToken'),
 });
 
+/** The schema of a PVC as a backup destination. */
 const volumeClaimSchema = object('A volume in the same namespace. The members must not use the volume.', {
   claimName: text('Name of the PersistentVolumeClaim.'),
 });

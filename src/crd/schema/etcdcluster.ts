@@ -108,6 +108,7 @@ const quota = 'string(self.etcd.backendQuota)';
 /** CEL for `storage.size` as a string. */
 const volume = 'string(self.storage.size)';
 
+/** CEL: the spec has no `bootstrap.fromBackup` policy other than Never. */
 const withoutFromBackupCEL =
   "!has(self.bootstrap) || !has(self.bootstrap.fromBackup) || !has(self.bootstrap.fromBackup.policy) || self.bootstrap.fromBackup.policy == 'Never'";
 
@@ -256,7 +257,7 @@ export const etcdCluster = object(
   { rules: rootRules },
 );
 
-/** With the defaults, as the API server returns it. */
+/** The spec of an EtcdCluster with its defaults, as the API server returns it. */
 export type EtcdClusterSpec = Static<typeof clusterSpecSchema>;
 
 export interface EtcdCluster extends KubeObject {

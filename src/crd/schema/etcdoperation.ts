@@ -28,10 +28,13 @@ const operationTypeNames = [
 ] as const;
 export type OperationType = (typeof operationTypeNames)[number];
 
-/** Refused: the operator has changed nothing, and never begins again. Of those that have begun, only a Switch fails: it is taken back first. */
+/**
+ * How an EtcdOperation has ended.
+ * Refused: the operator has changed nothing, and never begins again. Of those that have begun, only a Switch fails: it is rolled back first.
+ */
 export type OperationResult = 'Succeeded' | 'Refused' | 'Failed';
 
-/** These types name the etcd cluster that they are for, so they never run for another one. */
+/** The EtcdOperation types that require `spec.clusterID`, so that they never run for another etcd cluster. */
 const typesNeedingClusterID: readonly OperationType[] = [
   'RecoverQuorum',
   'ReplaceMember',

@@ -10,7 +10,7 @@ import { maxClusterNameLength, maxOperationNameLength, patterns } from './patter
 import { choice, flag, integer, list, object, opaque, size, text, time, openEnum, type CELRule } from './schema.ts';
 import { conditionSchema, observedGeneration } from './status.ts';
 
-/** Delete: the data is deleted with the EtcdSnapshot. */
+/** Builds the schema of a snapshot's `deletionPolicy`: whether its data is deleted with the EtcdSnapshot, or retained. */
 export const deletionPolicySchema = (byDefault: 'Retain' | 'Delete') =>
   choice(
     `What happens to the data in the store when the EtcdSnapshot is deleted. The newest good snapshot of a cluster always stays. All data stays when the namespace or the CRD is deleted. Default: ${byDefault}.`,
@@ -18,7 +18,7 @@ export const deletionPolicySchema = (byDefault: 'Retain' | 'Delete') =>
     { default: byDefault },
   );
 
-/** How a snapshot is taken. Schedules have the same fields in their template. */
+/** The schema fields for how a snapshot is taken, such as destination and compression. Schedules have the same fields in their template. */
 export const snapshotFields = {
   destination: Type.Optional(destinationSchema),
   compression: choice('How the data is compressed. Default: Zstd.', ['Zstd', 'None'], { default: 'Zstd' }),
@@ -70,6 +70,7 @@ const locationFields = {
 
 export type SnapshotResult = 'Succeeded' | 'Failed';
 
+/** The length limit of short strings in an EtcdSnapshot's status, such as revisions and IDs. */
 const shortTextLimits = { maxLength: 32 };
 
 const snapshotStatusSchema = object(
@@ -147,7 +148,7 @@ export const etcdSnapshot = object(
   { rules: rootRules },
 );
 
-/** With the defaults, as the API server returns it. */
+/** The spec of an EtcdSnapshot with its defaults, as the API server returns it. */
 export type EtcdSnapshotSpec = Static<typeof snapshotSpecSchema>;
 export type EtcdSnapshotStatus = Static<typeof snapshotStatusSchema>;
 

@@ -13,6 +13,7 @@ import { conditionSchema, observedGeneration } from './status.ts';
 /** The schema of an optional number of snapshots to keep. */
 const optionalCount = (description: string) => Type.Optional(integer(description, { minimum: 1, maximum: 10_000 }));
 
+/** The schema of a schedule's retention policy: which of its snapshots are kept. */
 const retentionSchema = object(
   'Which snapshots stay. The operator deletes a snapshot that no field keeps. The newest snapshot of each etcd cluster always stays. So does a snapshot with the label etcdoperator.dev/keep. Default: all.',
   {
@@ -119,7 +120,7 @@ export const etcdSnapshotSchedule = object(
   { rules: [{ rule: `size(self.metadata.name) <= ${maxScheduleNameLength}`, message: messages.scheduleName }] },
 );
 
-/** With the defaults, as the API server returns it. */
+/** The spec of an EtcdSnapshotSchedule with its defaults, as the API server returns it. */
 export type EtcdSnapshotScheduleSpec = Static<typeof scheduleSpecSchema>;
 export type EtcdSnapshotScheduleStatus = Static<typeof scheduleStatusSchema>;
 

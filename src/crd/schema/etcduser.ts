@@ -103,7 +103,7 @@ export const etcdUser = object(
   },
 );
 
-/** With the defaults, as the API server returns it. */
+/** The spec of an EtcdUser with its defaults, as the API server returns it. */
 export type EtcdUserSpec = Static<typeof userSpecSchema>;
 export type EtcdUserStatus = Static<typeof userStatusSchema>;
 

@@ -40,6 +40,7 @@ const newerVersionSpanSchema = object('A time whose snapshots the current versio
   version: text('The oldest minor version that can restore it, such as 3.6.', { maxLength: 32 }),
 });
 
+/** Builds the schema of a status field with an etcd revision as a string. */
 const revisionField = (description: string) => text(description, { maxLength: 32 });
 
 /** The schema of the result of the last restore test of the history. */
@@ -92,7 +93,7 @@ export const backupStatusSchema = object(
   },
 );
 
-/** Fields of `status.integrity`. */
+/** The schema fields of `status.integrity` for continuous backup: the last revision with equal data on all voters, and the members that diverged. */
 export const historyIntegrityFields = {
   equalRevision: Type.Optional(
     revisionField('The last compacted revision at which all voters had the same data. Only with spec.backup.history.'),

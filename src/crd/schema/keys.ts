@@ -3,11 +3,13 @@ import { Type, type Static } from '@sinclair/typebox';
 import { messages } from './messages.ts';
 import { choice, flag, integer, list, object, text, time, openEnum } from './schema.ts';
 
+/** Builds the schema of a field with an etcd revision as a positive integer. */
 const revisionField = (description: string) =>
   integer(description, { format: 'int64', minimum: 1, maximum: Number.MAX_SAFE_INTEGER });
 
 const int64Schema = (description: string) => integer(description, { format: 'int64' });
 
+/** Builds the schema of a field with a non-empty etcd key or key prefix. */
 const keyField = (description: string, message: string) =>
   text(description, { maxLength: 1024, rules: [{ rule: "self != ''", message }] });
 
@@ -52,6 +54,7 @@ export const restoreKeysSchema = object(
   },
 );
 
+/** The schema of the parameters of a ListChanges operation, which lists the changes of one key in the continuous backup. */
 export const listChangesSchema = object('For the type ListChanges: the key. The cluster needs backup.history.', {
   key: keyField('The whole name of the key.', messages.keysEmptyKey),
   time: Type.Optional(time('Only changes up to this point in time count. Default: up to the end of the history.')),
@@ -88,6 +91,7 @@ const keysOutcomeSchema = (description: string) =>
     warning: Type.Optional(text('What would stop the restore.', { maxLength: 1024 })),
   });
 
+/** The schema of one write or deletion of an etcd key, in the result of a ListChanges operation. */
 const keyChangeSchema = object('A write or a deletion of the key.', {
   time: time('When the recorder heard of the change.'),
   revision: int64Schema('The revision of the change.'),
@@ -96,6 +100,7 @@ const keyChangeSchema = object('A write or a deletion of the key.', {
   lease: Type.Optional(text('For Put: the ID of the lease in hexadecimal, if the key has one.', { maxLength: 32 })),
 });
 
+/** The schema of the result of a ListChanges operation: the newest changes of one etcd key. */
 const keyChangesSchema = object('For the type ListChanges: the result. It has no values.', {
   from: time('The list has all changes since this time, except in interruptions of the history.'),
   until: time('The list has all changes up to this time.'),
@@ -106,7 +111,7 @@ const keyChangesSchema = object('For the type ListChanges: the result. It has no
 /** The schema of what a RestoreKeys operation would change. */
 const previewSchema = keysOutcomeSchema('For the type RestoreKeys: what the operation would change. It has no values.');
 
-/** Fields of the status of an EtcdOperation. */
+/** The schema fields of an EtcdOperation's status for the types RestoreKeys and ListChanges: preview, restored keys and listed changes. */
 export const keysStatusFields = {
   preview: Type.Optional(previewSchema),
   restored: Type.Optional(
@@ -120,4 +125,5 @@ export type RestoreKeys = Static<typeof restoreKeysSchema>;
 /** The parameters of the operation that lists the changes of one key in the history. */
 export type ListChanges = Static<typeof listChangesSchema>;
 export type KeyRestoreOutcome = Static<typeof previewSchema>;
+/** The result of a ListChanges operation: the newest writes and deletions of one etcd key. */
 export type KeyChangesStatus = Static<typeof keyChangesSchema>;

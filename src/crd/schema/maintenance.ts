@@ -36,6 +36,7 @@ const windowRules: readonly CELRule[] = [
   eachWindowRule('duration', (value) => isDurationCEL(value, { least: '1m' }), messages.windowDuration),
 ];
 
+/** The schema of the settings for the automatic defragmentation of members. */
 const defragmentSchema = object('When the operator gives unused space of databases back to the disk.', {
   policy: Type.Optional(
     choice(

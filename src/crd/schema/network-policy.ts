@@ -53,12 +53,14 @@ const labelSelectorSchema = (description: string) =>
     matchExpressions: Type.Optional(list('Requirements that all must be met.', labelRequirementSchema, 8)),
   });
 
+/** Builds the schema of a field with an IP range in CIDR notation. */
 const cidrField = (description: string) =>
   text(description, {
     maxLength: 64,
     rules: [{ rule: `self.matches('${patterns.cidr}')`, message: messages.policyCIDR }],
   });
 
+/** The schema of one source of connections that the cluster's NetworkPolicy admits. */
 const policyPeerSchema = object(
   'A source of connections, as in the field from of a NetworkPolicy.',
   {

@@ -42,11 +42,12 @@ export const patterns = {
   cidr: `^(${ipv4}/([0-9]|[12][0-9]|3[0-2])|[0-9a-fA-F:.]*:[0-9a-fA-F:.]*/([0-9]{1,2}|1[01][0-9]|12[0-8]))$`,
 } as const;
 
+/** Regular expression for the etcd minor versions that this operator runs. */
 const supportedMinorsPattern = Object.keys(minors)
   .map((minor) => minor.replace('.', '[.]'))
   .join('|');
 
-/** X.Y.Z with a minor that the operator runs. Tags and releases of etcd have a v in front. */
+/** Regular expression for an etcd version X.Y.Z with a minor that the operator runs. It allows the leading v of etcd's tags and releases. */
 export const versionPattern = `^v?(${supportedMinorsPattern})[.](0|[1-9][0-9]{0,4})$`;
 export const maxClusterNameLength = 50;
 export const maxOperationNameLength = 63;
@@ -62,6 +63,7 @@ export const isSecretKey = (key: string): boolean => /^[\w.-]{1,253}$/.test(key)
 
 /** Names with this prefix belong to the operator. */
 export const reservedPrefix = 'etcdoperator.dev/';
+/** The standard Kubernetes labels that the operator sets, and that users therefore cannot set. */
 export const reservedLabels = ['app.kubernetes.io/name', 'app.kubernetes.io/managed-by'] as const;
 
 /**
@@ -79,19 +81,19 @@ export const reservedClaimAnnotationPrefixes = [
 
 export const isReservedAnnotation = (name: string): boolean => name.startsWith(reservedPrefix);
 
-/** A label by which the operator finds its objects. */
+/** Whether users cannot set this label, because the operator finds its objects by it. */
 export const isReservedLabel = (name: string): boolean =>
   isReservedAnnotation(name) || reservedLabels.some((reserved) => reserved === name);
 
-/** On a PVC also the labels by which another tool would delete the PVC. */
+/** Whether users cannot set this label on a PVC: the operator reserves it, or another tool would delete the PVC for it. */
 export const isReservedLabelOnClaims = (name: string): boolean =>
   isReservedLabel(name) || instanceLabels.some((reserved) => reserved === name);
 
-/** An annotation that controls the operator, or the binding of a volume. */
+/** Whether users cannot set this annotation on a PVC: it controls the operator, or the binding of a volume. */
 export const isReservedClaimAnnotation = (name: string): boolean =>
   isReservedAnnotation(name) || reservedClaimAnnotationPrefixes.some((prefix) => name.startsWith(prefix));
 
-/** HTTP/2 needs one of two ciphers, and this one fits the certificates that the operator issues. */
+/** The TLS cipher suite that a spec's list must include. HTTP/2 needs one of two ciphers, and this one fits the certificates that the operator issues. */
 export const requiredCipherSuite = 'TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256';
 
 /** The most entries of `service.advertiseURLs`. */

@@ -6,7 +6,7 @@ import { mountPathPattern, reservedPathPattern, reservedVariablePattern } from '
 import { messages } from './messages.ts';
 import { flag, list, object, opaque, quantity, choice, text, type CELRule } from './schema.ts';
 
-/** `valueMessage`: for a variable with both `value` and `valueFrom`. */
+/** Builds the schema of a container's environment variable. `valueMessage`: the validation message for one with both `value` and `valueFrom`. */
 export const envVarSchema = (nameRule: CELRule, valueMessage: string) =>
   object(
     'A variable, as in a container.',
@@ -27,6 +27,7 @@ export const envVarSchema = (nameRule: CELRule, valueMessage: string) =>
 
 const volumeNameSchema = text('Name of the volume.', { minLength: 1, maxLength: 58 });
 
+/** The schema of an extra volume of the member Pods: a Secret, a ConfigMap or an emptyDir. */
 const volumeSchema = object(
   'A volume with one of secret, configMap and emptyDir.',
   {
@@ -50,6 +51,7 @@ const volumeSchema = object(
   },
 );
 
+/** The schema of an extra volume mount of the etcd container. */
 const mountSchema = object('A mount, as in a container.', {
   name: volumeNameSchema,
   mountPath: text('The path in the container.', {
@@ -64,7 +66,7 @@ const mountSchema = object('A mount, as in a container.', {
   readOnly: Type.Optional(flag('The container cannot write there. Default: false.')),
 });
 
-/** The fields of `spec.pod` that add to the container etcd. */
+/** The schema fields of `spec.pod` that add environment variables, volumes and mounts to the etcd container. */
 export const podAdditionFields = {
   env: Type.Optional(
     list(
@@ -88,6 +90,7 @@ export const podAdditionFields = {
   ),
 };
 
+/** The CEL rule that each of `volumeMounts` names one of `volumes`. */
 export const mountsHaveVolumesRule: CELRule = {
   rule: '!has(self.volumeMounts) || self.volumeMounts.all(m, has(self.volumes) && self.volumes.exists(v, v.name == m.name))',
   message: messages.podMountName,

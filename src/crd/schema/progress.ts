@@ -2,9 +2,10 @@
 import { Type, type Static } from '@sinclair/typebox';
 import { integer, object, openEnum, time } from './schema.ts';
 
-/** An amount of work. A number of bytes can exceed 32 bits. */
+/** Builds the schema of an amount of work in a progress status. It is an int64, because a number of bytes can exceed 32 bits. */
 const amount = (description: string) => Type.Unsafe<number>({ ...integer(description), format: 'int64' });
 
+/** The schema of the progress of a long step in a status: amount done, total, unit and estimated time left. */
 export const progressSchema = object('How far the current step is. Absent for work that cannot be measured.', {
   done: amount('The amount that is done.'),
   total: Type.Optional(amount('The whole amount, where it is known.')),
@@ -15,6 +16,7 @@ export const progressSchema = object('How far the current step is. Absent for wo
   leftAtStart: Type.Optional(amount('The amount that was left at startTime.')),
 });
 
+/** The progress of a long step in a status: amount done, total, unit and estimated time left. */
 export type ProgressStatus = Static<typeof progressSchema>;
 
 /** One measurement of long work, in whole numbers. */

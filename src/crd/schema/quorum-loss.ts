@@ -20,6 +20,7 @@ export const quorumLossSpecSchema = object(
   },
 );
 
+/** Builds the schema of a field that lists names of etcd members. */
 const memberNamesField = (description: string) => list(description, text('Name of a member.', { maxLength: 63 }), 9);
 
 /** The schema of an optional raft index, which does not fit into 32 bits. */

@@ -43,12 +43,14 @@ const locationSchema = object(
   },
 );
 
+/** The schema of a restore's `acceptLoss`: stop before the first backup object that the store lacks, instead of failing. */
 const acceptLossField = Type.Optional(
   flag(
     'For the newest data, if the store lacks objects, as a replicated bucket can: stop before the first missing one. status.bootstrap.reached says up to when the data is complete. A wrong key, damaged data or an ambiguity still stops the restore. Default: false.',
   ),
 );
 
+/** The schema of a restore's `decryptionSecret`: the name of the Secret with the private age keys. */
 const decryptionSecretField = Type.Optional(
   text(
     'Name of a Secret in the same namespace, with private keys of age. The names of its keys do not matter. Default: the snapshot is not encrypted.',
@@ -78,6 +80,7 @@ const recoveryTargetFields = {
 /** CEL: the restore has this kind of recovery target. */
 const isTargetCEL = (target: string): string => `(has(self.target) && self.target == '${target}')`;
 
+/** The CEL rules for a restore's recovery target, such as that `time` and `revision` must match `target`. */
 const recoveryTargetRules = [
   {
     rule: `has(self.time) == ${isTargetCEL('Time')} && has(self.revision) == ${isTargetCEL('Revision')}`,
@@ -149,6 +152,7 @@ export const inPlaceRestoreSchema = buildRestoreSchema(
   defaultJumpOnlyRule,
 );
 
+/** The schema of `spec.bootstrap.fromBackup`: a cluster that is created without data restores its own newest backup. */
 export const fromBackupSchema = object(
   'Disaster recovery: a cluster that is created without data restores the newest state from its own folder in backup.destination. You can add, change and remove this at any time. Retained PVCs, bootstrap.restore and standby go first.',
   {
@@ -163,6 +167,7 @@ export const fromBackupSchema = object(
   },
 );
 
+/** Builds the schema of a string field of at most 32 characters. */
 const shortTextField = (description: string) => text(description, { maxLength: 32 });
 
 /** The schema of the revision and time that a restore has reached. */

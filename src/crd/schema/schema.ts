@@ -33,7 +33,7 @@ export interface FieldOptions {
   readonly format?: string;
 }
 
-/** An object with named fields. A field with a default always has a value when we read it, but users can leave it out. */
+/** Builds the CRD schema of an object with named fields. A field with a default always has a value when we read it, but users can leave it out. */
 export function object<P extends TProperties>(
   description: string,
   properties: P,
@@ -42,12 +42,12 @@ export function object<P extends TProperties>(
   return Type.Object(properties, toSchemaKeywords(description, options));
 }
 
-/** A string field, by default of at most 253 characters. */
+/** Builds the CRD schema of a string field, by default of at most 253 characters. */
 export function text(description: string, options: FieldOptions = {}): TUnsafe<string> {
   return Type.Unsafe<string>({ type: 'string', maxLength: 253, ...toSchemaKeywords(description, options) });
 }
 
-/** A string with a fixed set of values. */
+/** Builds the CRD schema of a string with a fixed set of values. */
 export function choice<const V extends string>(
   description: string,
   values: readonly V[],
@@ -56,7 +56,7 @@ export function choice<const V extends string>(
   return Type.Unsafe<V>({ type: 'string', enum: [...values], ...toSchemaKeywords(description, options) });
 }
 
-/** A string in a status. The set of values is open, because an older CRD must accept the status of a newer operator. */
+/** Builds the CRD schema of an enum in a status that accepts any string: an older CRD must accept the status of a newer operator. */
 export function openEnum<V extends string>(description: string): TUnsafe<V> {
   return Type.Unsafe<V>({ type: 'string', maxLength: 253, description });
 }
@@ -66,36 +66,39 @@ export function integer(description: string, options: FieldOptions = {}): TUnsaf
   return Type.Unsafe<number>({ type: 'integer', format: 'int32', ...toSchemaKeywords(description, options) });
 }
 
-/** A boolean field. */
+/** Builds the CRD schema of a boolean field. */
 export function flag(description: string, options: FieldOptions = {}): TUnsafe<boolean> {
   return Type.Unsafe<boolean>({ type: 'boolean', ...toSchemaKeywords(description, options) });
 }
 
-/** An RFC 3339 timestamp field. */
+/** Builds the CRD schema of an RFC 3339 timestamp field. */
 export function time(description: string): TUnsafe<string> {
   return Type.Unsafe<string>({ type: 'string', format: 'date-time', description });
 }
 
-/** A size in a status, for people. */
+/** Builds the CRD schema of a status field with a human-readable size, such as 2Gi. */
 export function size(description: string): TUnsafe<string> {
   return Type.Unsafe<string>({ type: 'string', maxLength: 32, description });
 }
 
-/** A map from string to string. */
+/** Builds the CRD schema of a map from string to string. */
 export function strings(description: string, options: FieldOptions = {}): TUnsafe<Record<string, string>> {
   const values = { type: 'string', maxLength: 4096 };
   const known = { type: 'object', additionalProperties: values, maxProperties: 64 };
   return Type.Unsafe<Record<string, string>>({ ...known, ...toSchemaKeywords(description, options) });
 }
 
-/** A size. Users can also write a whole number of bytes. `withDefaults` makes it a text. In rules, `string(self)` does. */
+/**
+ * Builds the CRD schema of a size as a Kubernetes quantity.
+ * Users can also write a whole number of bytes. `withDefaults` makes it a text. In rules, `string(self)` does.
+ */
 export function quantity(description: string, options: FieldOptions = {}): TUnsafe<string> {
   return Type.Unsafe<string>({ 'x-kubernetes-int-or-string': true, ...toSchemaKeywords(description, options) });
 }
 
 /**
- * A map from resource name to quantity, as in a container. Users can also write numbers such as 0.5, and CRDs have no type for that. So
- * validate.ts refuses values that are neither text nor number.
+ * Builds the CRD schema of a map from resource name to quantity, as in a container.
+ * Users can also write numbers such as 0.5, and CRDs have no type for that. So validate.ts refuses values that are neither text nor number.
  */
 export function quantities(description: string): TUnsafe<Record<string, string>> {
   // No rule can match such a value, and the API server answers with the pattern. So the pattern begins with words that match nothing.
@@ -109,7 +112,7 @@ export function quantities(description: string): TUnsafe<Record<string, string>>
   });
 }
 
-/** The numbers that people write for memory. */
+/** The numbers that people commonly write for memory, by which a CEL rule detects a missing or wrong unit. */
 const commonMemoryAmounts = [
   1, 2, 4, 8, 16, 32, 50, 64, 100, 128, 150, 200, 250, 256, 300, 384, 400, 500, 512, 600, 750, 768, 800, 1000, 1024,
   1500, 1536, 2000, 2048, 3072, 4000, 4096, 8192,
@@ -136,7 +139,7 @@ export const memoryUnitRule: CELRule = unlessStored({
   message: messages.memoryUnit,
 });
 
-/** A list. With `keys`, server-side apply merges its items by these fields. */
+/** Builds the CRD schema of a list. With `keys`, server-side apply merges its items by these fields. */
 export function list<S extends TSchema>(
   description: string,
   items: S,
@@ -157,7 +160,7 @@ export function list<S extends TSchema>(
   });
 }
 
-/** A type of Kubernetes that we copy unchanged. The API server checks it when the operator creates the Pod. */
+/** Builds the CRD schema of a Kubernetes type that is copied unchanged. The API server checks it when the operator creates the Pod. */
 export function opaque<T>(description: string): TUnsafe<T> {
   return Type.Unsafe<T>({ type: 'object', 'x-kubernetes-preserve-unknown-fields': true, description });
 }

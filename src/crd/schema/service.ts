@@ -5,8 +5,10 @@ import { annotationsSchema, labelsSchema } from './metadata.ts';
 import { maxAdvertiseURLs, patterns } from './patterns.ts';
 import { choice, integer, list, object, text, type CELRule } from './schema.ts';
 
+/** CEL: the Service has the type LoadBalancer. */
 const isLoadBalancerCEL = "self.type == 'LoadBalancer'";
 
+/** The CEL rules of `spec.service`, such as that load balancer settings need the type LoadBalancer. */
 const serviceRules: readonly CELRule[] = [
   { rule: `!has(self.loadBalancerClass) || ${isLoadBalancerCEL}`, message: messages.loadBalancerClass },
   {

@@ -5,6 +5,7 @@ import { patterns } from './patterns.ts';
 import type { StandbyPhase } from './phases.ts';
 import { choice, integer, list, object, text, time, openEnum, type CELRule } from './schema.ts';
 
+/** Builds the schema of a field of `spec.standby` that names a Secret. */
 const secretNameField = (description: string) =>
   text(description, { rules: [{ rule: `self.matches('${patterns.secretName}')`, message: messages.standbySecret }] });
 
@@ -13,6 +14,7 @@ const clientURLSchema = text('A client URL, such as http://etcd.shop.svc:2379.',
   rules: [{ rule: `self.matches('${patterns.clientURL}')`, message: messages.standbyURL }],
 });
 
+/** CEL: all URLs of a standby's source start with this text. */
 const allURLsStartWithCEL = (start: string) => `self.urls.all(url, url.startsWith('${start}'))`;
 
 /** The schema of how a standby reaches its source: URLs and credentials. */
@@ -57,6 +59,7 @@ const endpointsSchema = object(
   },
 );
 
+/** The schema of `spec.standby`: the etcd that this cluster replicates in a live migration, until it takes over. */
 export const standbySchema = object(
   'Live migration: makes the new cluster a standby of another etcd. The standby replicates each write there, and serves no client until an EtcdOperation of type Switch takes over. You can set this only when you create the cluster, and remove it only after the takeover. An edit can correct each field in it.',
   {

@@ -11,7 +11,10 @@ import { flag, integer, list, object, size, text, time, openEnum, type CELRule }
 import { canReseedStandbyCEL, standbyPhaseForwardRule, standbyStatusSchema } from './standby.ts';
 import { switchStatusSchema } from './switch.ts';
 
-/** joining: prepared, but etcd does not know the member yet. removed: the member has left etcd, and its Pod or PVC still exists. */
+/**
+ * A member's role in the status: voter, learner, joining (prepared, but etcd does not know it yet) or removed (it has left
+ * etcd, and its Pod or PVC still exists).
+ */
 export type MemberRole = 'voter' | 'learner' | 'joining' | 'removed';
 /** Whether the operator acts, waits, needs a person, or has nothing to do. */
 export type PlanKind = 'Act' | 'Wait' | 'Stalled' | 'Settled';
@@ -72,6 +75,7 @@ const planSchema = object('What the operator does now, and why.', {
   progress: Type.Optional(progressSchema),
 });
 
+/** The schema of an earlier value of `status.plan`, with the time when it began. */
 const pastPlanSchema = object('An earlier plan.', { ...planFields, sinceTime: time('When this became the plan.') });
 
 const rolloutStatusSchema = object(
@@ -102,6 +106,7 @@ const rolloutTrialSchema = object(
   },
 );
 
+/** The schema of a member's name with the hash of its keys and values, from a comparison of data. */
 const memberHashSchema = object('The data of a member.', {
   name: text('Name of the member.', { maxLength: 63 }),
   hash: text('A hash of all keys and values. Members with the same hash have the same data.', { maxLength: 32 }),
@@ -156,6 +161,7 @@ const tenantsStatusSchema = object(
   },
 );
 
+/** The schema of the status record of the write that the operator makes now, which a restarted operator finishes first. */
 const stepStatusSchema = object(
   'The write that the operator makes now. After a restart of the operator it is finished first.',
   {

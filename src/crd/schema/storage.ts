@@ -5,6 +5,7 @@ import { annotationsSchema, labelsSchema } from './metadata.ts';
 import { instanceLabels, reservedClaimAnnotationPrefixes } from './patterns.ts';
 import { choice, object, quantity, text, unlessStored, type CELRule } from './schema.ts';
 
+/** What can happen to a member's PVC when the member leaves: Retain or Delete. */
 const claimRetentionPolicies = ['Retain', 'Delete'] as const;
 
 const atLeastOneMiCEL = "isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('1Mi')) >= 0";

@@ -2,6 +2,7 @@
 import { Type, type Static } from '@sinclair/typebox';
 import { integer, list, object, operationUIDField, text, time } from './schema.ts';
 
+/** Builds the schema of an optional int64 field with an etcd revision. */
 const optionalRevision = (description: string) => Type.Optional(integer(description, { format: 'int64' }));
 
 /** The schema of `status.switch`: the record of the last cutover. */

@@ -40,7 +40,7 @@ const defaultBackOff: BackOff = { firstMs: 250, maxMs: 60_000 };
 /** Least time between failing reconciles of one key, also if `enqueue` ends their back-off early. */
 const minRetryMs = 1_000;
 
-/** While keys wait, the queue looks for workers this often. */
+/** How often the work queue looks for a free worker while keys wait. */
 const tickMs = 100;
 
 /** A reconcile keeps its worker for at least this time, before it can be moved to the background. */

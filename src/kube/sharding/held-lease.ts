@@ -156,6 +156,7 @@ export class HeldLease {
   }
 }
 
+/** The `spec.renewTime` of a Lease. Empty if it has none. */
 const renewTimeOf = ({ spec }: Lease): string => spec?.renewTime ?? '';
 
 /** When the API server stored the last change of the spec, by its own clock: holders have other clocks. NaN if the API server does not say it. */
@@ -164,7 +165,7 @@ function storedAt({ metadata }: Lease): number {
   return Math.max(...changes.map(({ time }) => Date.parse(time ?? '')));
 }
 
-/** Another client has written first. */
+/** Whether a Kubernetes write has failed with Conflict or AlreadyExists: another client has written first. */
 export const isWriteConflict = (error: unknown): boolean =>
   error instanceof KubeError && (error.code === 'Conflict' || error.code === 'AlreadyExists');
 

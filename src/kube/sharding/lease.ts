@@ -57,14 +57,18 @@ export interface ShardMembership {
   stop(): Promise<void>;
 }
 
-/** An older operator waits this long after the last change of the Lease that it saw. */
+/** The duration of the sharding Lease. An older operator waits this long after the last change of the Lease that it saw. */
 const leaseDurationMs = 15_000;
 
-/** Time between the last write and the next owner. Clocks differ in speed, and a server can finish a write that we gave up. */
+/**
+ * The safety margin between a replica's last write and the next owner of its shards.
+ * Clocks differ in speed, and a server can finish a write that we gave up.
+ */
 const marginMs = 1_000;
 
 /** Time between two polls of the Lease. Every second poll writes a heartbeat. */
 const pollMs = 1_000;
+/** How often an operator replica writes its heartbeat into the sharding Lease. */
 const heartbeatIntervalMs = 1_500;
 
 /** The poll interval while shards are about to move. */
@@ -73,7 +77,7 @@ const fastPollMs = 200;
 /** After a replica has handed clusters over, it pauses this long for each of them, up to a whole batch. */
 const handoverPauseMsPerCluster = 200;
 
-/** After so long without an answer, the API server was possibly down for all. Then the silence of others means nothing. */
+/** The time without an answer after which a replica ignores the missed heartbeats of others: the API server was possibly down for all. */
 const disconnectedAfterMs = 8_000;
 
 /** Starts this replica's loop of heartbeats and shard moves. */

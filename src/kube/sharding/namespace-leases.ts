@@ -39,9 +39,9 @@ const durationMs = 60_000;
 const maxDurationMs = 7_200_000;
 /** The default time between two renewals of a namespace's Lease. */
 const renewMs = 30_000;
-/** A replica with many namespaces renews five Leases a second, and asks for longer Leases. */
+/** The share of the renewal interval for each namespace Lease: a replica with many namespaces renews five a second, and asks for longer Leases. */
 const renewMsPerLease = 200;
-/** Time between our last write and another installation. */
+/** The safety margin between our last write in a namespace and the time when another installation can take its Lease. */
 const marginMs = 1_000;
 /** How long the holder of `allNamespacesLease` has to take a free namespace. */
 const firstChoiceMs = 10_000;

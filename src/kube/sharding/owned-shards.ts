@@ -24,7 +24,7 @@ export interface Shards {
   listen(listener: ShardListener): void;
 }
 
-/** Owns every shard. For controllers that work alone. */
+/** A `Shards` that owns every namespace shard, for controllers that run without other replicas. */
 export const unsharded: Shards = {
   isOpen: () => true,
   size: () => shardCount,
@@ -32,7 +32,7 @@ export const unsharded: Shards = {
   listen: () => undefined,
 };
 
-/** `closing`: no reconcile begins, and those that run can still write. `lost`: they cannot. */
+/** The state of a namespace shard in this replica. `closing`: no reconcile begins, and those that run can still write. `lost`: they cannot. */
 type ShardState = 'open' | 'closing' | 'lost';
 
 /** The shards of namespaces that this replica owns, until when it can write there, and the reconciles that run in them. */

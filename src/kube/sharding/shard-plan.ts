@@ -2,13 +2,17 @@
 // Why like this: docs/decisions/0040-shares.md
 import { allShards, noOwner, type ReplicaHeartbeat, type ShardTable } from './shard-table.ts';
 
-/** Without a heartbeat for this long, a replica is gone. With the second that others need to see a heartbeat, another has its shards within 15 s. */
+/**
+ * The time without a heartbeat after which an operator replica counts as gone.
+ * With the second that others need to see a heartbeat, another has its shards within 15 s.
+ */
 export const replicaGoneAfterMs = 13_000;
 
-/** After this silence a replica has missed a heartbeat, and is possibly gone soon. */
+/** The silence after which an operator replica has missed a heartbeat, and is possibly gone soon. */
 const suspectAfterMs = 4_500;
 
 /**
+ * How long an operator replica counts as new.
  * Until it has been known this long, a replica gets only the shards of one that gives up all. So in a rollout nothing else moves. Longer than
  * `replicaGoneAfterMs`: a process that has just started needs seconds more for its first repairs than one that works already.
  */
@@ -17,7 +21,7 @@ const establishedAfterMs = 15_000;
 /** About how many clusters a replica gets at once from a healthy one. Nobody watches a cluster between its move and its first reconcile. */
 export const handoverBatchClusters = 25;
 
-/** What one core carries. A replica with more clusters is overloaded, and gives the rest away at once. */
+/** The most clusters that one operator replica can handle on one core. With more it is overloaded, and gives the rest away at once. */
 const maxClustersPerReplica = 1_000;
 
 /** An operator replica, with times measured by the replica that decides. */

@@ -18,7 +18,7 @@ export function shardOf(namespace: string): number {
   return ((sum >>> 0) % 1_000_003) % shardCount;
 }
 
-/** What the next replica should know, by `namespace/name`. */
+/** The state that a replica passes to the next owner of its shards, by the `namespace/name` of each object. */
 export type HandoverNotes = Readonly<Record<string, unknown>>;
 
 /** The table in the Lease that says which replica owns each shard of namespaces. */
@@ -44,9 +44,10 @@ export interface ReplicaHeartbeat {
 
 /** The Lease annotation with the shard table. */
 const tableAnnotation = 'etcdoperator.dev/shares';
+/** The prefix of the Lease annotations that hold the heartbeats of operator replicas. */
 const heartbeatAnnotationPrefix = 'replica.etcdoperator.dev/';
 
-/** A longer table is written without its notes. The annotations of an object can have 256 KiB. */
+/** The length above which the shard table is written without its handover notes. The annotations of an object can have 256 KiB. */
 const maxTableLength = 200_000;
 
 const isRecord = (value: unknown): value is HandoverNotes => typeof value === 'object' && value !== null;
@@ -80,6 +81,7 @@ export function parseShardTable({ metadata, spec }: Lease): ShardTable | undefin
 export const replicaOwning = (lease: Lease, namespace: string): string =>
   parseShardTable(lease)?.owners[shardOf(namespace)] ?? lease.spec?.holderIdentity ?? noOwner;
 
+/** The numbers of the namespace shards that this operator replica owns. */
 export const shardsOwnedBy = (owners: ShardTable['owners'], identity: string): readonly number[] =>
   allShards.filter((shard) => owners[shard] === identity);
 

@@ -14,6 +14,7 @@ import { namespaceFlagOf, type Invocation } from '../command.ts';
 import { CliError } from '../kubectl.ts';
 import { destinationOf } from './saved-cluster.ts';
 
+/** Lists a cluster's snapshots and recovery windows in the backup store, by running an agent Pod. */
 export async function readInventory(call: Invocation, cluster: EtcdCluster): Promise<readonly ClusterInventory[]> {
   const { kubectl } = call;
   const namespace = namespaceFlagOf(cluster);
@@ -33,7 +34,10 @@ export async function readInventory(call: Invocation, cluster: EtcdCluster): Pro
   }
 }
 
-/** The image gets the credentials of the store. So it comes from one namespace that the user knows, and never from a search by label in all. */
+/**
+ * Finds the image and command for the agent Pod that reads the store: from --agent-image, or from the operator's Pods.
+ * The image gets the credentials of the store. So it comes from one namespace that the user knows, and never from a search by label in all.
+ */
 async function findAgentProgram({ kubectl, options }: Invocation): Promise<AgentProgram> {
   const { 'agent-image': given, 'operator-namespace': namespace = 'etcd-operator-system' } = options;
   if (typeof given === 'string') return { image: given, command: releasedCommand, pullSecrets: [] };
@@ -52,6 +56,7 @@ async function findAgentProgram({ kubectl, options }: Invocation): Promise<Agent
   );
 }
 
+/** The agent's image, command and pull settings, taken from an operator Pod. Empty if the Pod has no operator container. */
 function programOf({ spec }: Pod): readonly AgentProgram[] {
   const { containers = [], imagePullSecrets = [] } = { ...spec };
   const pullSecrets = imagePullSecrets.flatMap(({ name }) => name ?? []);
@@ -65,6 +70,7 @@ function programOf({ spec }: Pod): readonly AgentProgram[] {
     }));
 }
 
+/** The manifest of the agent Pod that lists a cluster's backups in the store. */
 function inventoryPod(cluster: EtcdCluster, program: AgentProgram): Pod {
   const { spec, metadata: { namespace = '', name = '' } = {} } = cluster;
   const task = { kind: 'Inventory', destination: destinationOf(cluster), cluster: { namespace, name } } as const;
@@ -93,8 +99,10 @@ function inventoryPod(cluster: EtcdCluster, program: AgentProgram): Pod {
   });
 }
 
+/** How long the plugin waits for the start of the Pod that lists backups. */
 const startTimeoutMs = 120_000;
 
+/** Polls an agent Pod until it reports success. Throws a CliError if it fails, or does not start in time. */
 async function waitForSuccess(read: () => Promise<Pod>): Promise<void> {
   for (const deadline = Date.now() + startTimeoutMs; ; await delay(1_000)) {
     const { answer, end, wait } = observeAgentPod(await read(), '', [agentContainer]);

@@ -4,13 +4,14 @@ import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { clusterDisplayKey, clustersInFile, namedOrOnlyCluster, type Invocation } from '../command.ts';
 import { CliError } from '../kubectl.ts';
 
-/** The options of commands that read the store. */
+/** The command-line options of the plugin's commands that read the backup store. */
 export const storeOptions = {
   filename: { type: 'string', short: 'f', does: 'the manifest of the cluster, which need not exist any more' },
   'operator-namespace': { type: 'string', does: 'where the operator runs. Default: etcd-operator-system' },
   'agent-image': { type: 'string', does: 'the image that reads the store. Default: that of the operator' },
 } as const;
 
+/** The EtcdCluster whose backup store a command reads: from the manifest in --filename, or else from Kubernetes. */
 export async function clusterWithStore(call: Invocation): Promise<EtcdCluster> {
   const { filename } = call.options;
   if (typeof filename !== 'string') return namedOrOnlyCluster(call);
@@ -23,6 +24,7 @@ export async function clusterWithStore(call: Invocation): Promise<EtcdCluster> {
   );
 }
 
+/** The cluster's `spec.backup.destination`. Throws a CliError if it has none. */
 export function destinationOf(cluster: EtcdCluster): Destination {
   const destination = cluster.spec.backup?.destination;
   if (destination === undefined) throw new CliError(`${clusterDisplayKey(cluster)} has no spec.backup.destination.`);

@@ -7,20 +7,21 @@ import { CliError } from '../kubectl.ts';
 import type { ParsedRecoveryTarget } from '../recovery-target.ts';
 import { destinationOf } from './saved-cluster.ts';
 
-/** What the command line asks for. */
+/** Which stored backup the command line asks for: by cluster ID, snapshot manifest or recovery target. */
 export interface BackupSelector {
   readonly clusterID?: string | undefined;
   readonly manifest?: string | undefined;
   readonly target?: ParsedRecoveryTarget | undefined;
 }
 
-/** The snapshot that the restore names. Without a target, that is all. */
+/** The backup chosen for a restore: its cluster ID, snapshot and recovery target. Without a target, only the snapshot is restored. */
 export interface SelectedBackup {
   readonly clusterID: string;
   readonly snapshot: InventorySnapshot;
   readonly target: ParsedRecoveryTarget | undefined;
 }
 
+/** The CliError which says that the store has no backup of this cluster. */
 export function nothingStoredError(cluster: EtcdCluster): CliError {
   const { namespace = '', name = '' } = { ...cluster.metadata };
   const folder = clusterPrefix(destinationOf(cluster), { namespace, name });
@@ -29,7 +30,7 @@ export function nothingStoredError(cluster: EtcdCluster): CliError {
   );
 }
 
-/** Throws a CliError unless exactly one etcd cluster has what is asked for. */
+/** Chooses the stored backup to restore. Throws a CliError unless exactly one etcd cluster has what is asked for. */
 export function selectBackup(inventory: readonly ClusterInventory[], selector: BackupSelector): SelectedBackup {
   const [only, ...others] = inventory.flatMap((each) => selectBackupOfCluster(each, selector) ?? []);
   if (only === undefined)
@@ -43,6 +44,7 @@ export function selectBackup(inventory: readonly ClusterInventory[], selector: B
   );
 }
 
+/** Chooses the backup to restore among those of one etcd cluster ID. Undefined if none fits the request. */
 function selectBackupOfCluster(backups: ClusterInventory, selector: BackupSelector): SelectedBackup | undefined {
   const { clusterID = backups.clusterID, manifest } = selector;
   const target = targetIn(backups, selector);
@@ -53,7 +55,7 @@ function selectBackupOfCluster(backups: ClusterInventory, selector: BackupSelect
   return fits ? { clusterID, snapshot, target } : undefined;
 }
 
-/** The default is the newest state. Without a history, that is the newest snapshot. */
+/** The recovery target within one cluster's backups. The default is the newest state. Without a history, that is the newest snapshot, which needs no target. */
 function targetIn(
   { windows, revision, snapshots }: ClusterInventory,
   { manifest, target }: BackupSelector,
@@ -62,12 +64,13 @@ function targetIn(
   return windows.length === 0 && revision === snapshots[0]?.revision ? undefined : { target: 'Newest' };
 }
 
-/** The snapshot must be of the timeline that has the target. */
+/** Whether a snapshot is no newer than the recovery target. The snapshot must be of the timeline that has the target. */
 function isAtOrBefore({ time, revision }: InventorySnapshot, target: SelectedBackup['target']): boolean {
   if (target?.target === 'Time') return parseTimeMs(time) <= target.time;
   return target?.target !== 'Revision' || Number(revision) <= target.revision;
 }
 
+/** Whether a cluster's stored backups reach the time or revision of the recovery target. */
 function coversTarget({ windows, revision }: ClusterInventory, target: SelectedBackup['target']): boolean {
   if (target?.target === 'Time')
     return windows.some(({ from, until }) => parseTimeMs(from) <= target.time && target.time <= parseTimeMs(until));

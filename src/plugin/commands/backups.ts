@@ -9,6 +9,7 @@ import { clusterWithStore, storeOptions } from '../backups/saved-cluster.ts';
 import { nothingStoredError } from '../backups/stored-restore.ts';
 import { pluginCommandFor, type Command } from '../command.ts';
 
+/** `kubectl etcdc backups`: lists a cluster's snapshots and recovery windows in the store. */
 export const backupsCommand: Command = {
   usage: '[NAME]',
   does: 'Lists the snapshots and recovery windows in the store',
@@ -29,6 +30,7 @@ export const backupsCommand: Command = {
   },
 };
 
+/** The output of `kubectl etcdc backups` for one etcd cluster ID: its recovery windows and snapshots. */
 function clusterLines(
   { clusterID, revision, windows, snapshots }: ClusterInventory,
   { status }: EtcdCluster,

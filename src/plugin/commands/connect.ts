@@ -37,12 +37,13 @@ export const connectCommand: Command = {
   },
 };
 
+/** The value of a command-line option, if it is a string. */
 function stringOption({ options }: Invocation, option: string): string | undefined {
   const value = options[option];
   return typeof value === 'string' ? value : undefined;
 }
 
-/** The kinds of connection examples that `connect` prints: etcdctl, Pod environment, Go and Node. */
+/** The kinds of connection examples that `connect` prints: etcdctl, Pod environment, Go and Node.js. */
 const snippetFormats = [
   {
     name: 'etcdctl',
@@ -54,6 +55,7 @@ const snippetFormats = [
   { name: 'node', heading: 'Node: in this environment, with the package etcd3', lines: nodeSnippet },
 ] as const;
 
+/** The note of `connect` that clients must reload their certificate after it is renewed. */
 const renewalNote =
   'The certificate is renewed in its Secret. Restart a client that reads it only once, before the old one expires.';
 
@@ -77,6 +79,7 @@ function withAddress(info: ConnectionInfo, address: string | undefined): Connect
   return { ...rest, address };
 }
 
+/** How to connect to the EtcdCluster, or as the EtcdUser, that the command line names. Throws a CliError if the name is ambiguous. */
 async function resolveConnectionInfo(call: Invocation): Promise<ConnectionInfo> {
   const { cluster, user } = await getClusterAndUser(call);
   const asked = stringOption(call, 'user');

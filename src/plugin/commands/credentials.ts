@@ -15,6 +15,7 @@ import { CliError, nameArgument } from '../kubectl.ts';
 import { updatePrivateFiles } from '../private-files.ts';
 import { isTrue, pollUntilEnd, waitOption } from '../wait.ts';
 
+/** `kubectl etcdc credentials`: writes the certificates or password of an etcd user to files. */
 export const credentialsCommand: Command = {
   usage: 'USER DIR',
   does: 'Writes the login of an EtcdUser, or of etcdcluster/NAME, to files',
@@ -32,7 +33,10 @@ export const credentialsCommand: Command = {
   },
 };
 
-/** Where the credentials are. The kind is never guessed: a timer must not get another login when an object with the same name appears. */
+/**
+ * The connection info of the EtcdUser or `etcdcluster/NAME` whose credentials are to be saved.
+ * The kind is never guessed: a timer must not get another login when an object with the same name appears.
+ */
 async function connectionInfoOf(call: Invocation, word: string): Promise<ConnectionInfo> {
   const asked = call.options['user']?.toString();
   const [, cluster] = /^etcdcluster\/(.*)$/.exec(word) ?? [];
@@ -49,7 +53,7 @@ async function getWorkingUser({ kubectl }: Invocation, word: string): Promise<Et
   throw new CliError(`EtcdUser ${name} gets no credentials now. ${userNotReadyMessage(user) ?? ''}`);
 }
 
-/** The source of each file, by its name. */
+/** For each credentials file to write, by its name: its literal content, or the key of a Secret that has it. */
 function sourcesOf({ tls, login }: ConnectionInfo): Readonly<Record<string, LiteralOrSecret>> {
   const keys = tls?.hasCertificate === true ? ['ca.crt', 'tls.crt', 'tls.key'] : ['ca.crt'];
   return {
@@ -58,7 +62,7 @@ function sourcesOf({ tls, login }: ConnectionInfo): Readonly<Record<string, Lite
   };
 }
 
-/** The content of each file. Reads each Secret once, so that a certificate and its key belong together also during a renewal. */
+/** Reads the content of each credentials file. Reads each Secret once, so that a certificate and its key belong together also during a renewal. */
 async function readCredentials({ kubectl }: Invocation, info: ConnectionInfo): Promise<ReadonlyMap<string, Buffer>> {
   const secrets = new Map<string, Secret>();
   const contentOf = async (source: LiteralOrSecret): Promise<Buffer> => {
@@ -76,6 +80,7 @@ async function readCredentials({ kubectl }: Invocation, info: ConnectionInfo): P
   return files;
 }
 
+/** `kubectl etcdc replace-login`: rotates the password or certificate of an EtcdUser. */
 export const replaceLoginCommand: Command = {
   usage: 'USER',
   does: 'Gives an EtcdUser a new password or certificate',

@@ -15,6 +15,7 @@ import {
 import { CliError } from '../kubectl.ts';
 import { waitForClusterIfAsked, waitOption } from '../wait.ts';
 
+/** `kubectl etcdc hibernate`: stops all members of a cluster, and keeps their data. */
 export const hibernateCommand: Command = {
   usage: 'NAME',
   does: 'Stops all members. Their data stays',
@@ -36,6 +37,7 @@ export const hibernateCommand: Command = {
   },
 };
 
+/** `kubectl etcdc wake`: starts the members of a hibernated cluster again. */
 export const wakeCommand: Command = {
   usage: 'NAME',
   does: 'Starts all members of a hibernated cluster again',

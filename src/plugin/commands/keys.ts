@@ -19,6 +19,7 @@ import { runOperation } from './follow.ts';
 import { requireDecryption, restoreTargetFields } from './restore-at.ts';
 import type { OperationRequest } from './tasks.ts';
 
+/** Runs `history --key`: prints the changes of one etcd key from the continuous backup. */
 export async function showKeyHistory(call: Invocation, cluster: EtcdCluster, key: string): Promise<void> {
   const clock = { now: Date.now(), zone: localZone };
   const { at = 'newest' } = call.options;
@@ -111,7 +112,7 @@ async function confirmWrite({ options }: Invocation, writes: number, cluster: Et
   return askYesOrNo(`Write ${String(writes)} ${writes === 1 ? 'key' : 'keys'} into ${clusterDisplayKey(cluster)}?`);
 }
 
-/** Creates the operation, and resolves to this field of its status. */
+/** Creates an EtcdOperation that previews or restores keys, or lists a key's changes, and resolves to this field of its status. */
 function runKeysOperation<F extends 'preview' | 'restored' | 'changes'>(
   call: Invocation,
   cluster: EtcdCluster,

@@ -7,6 +7,7 @@ import { CliError, KubectlError } from '../kubectl.ts';
 import { formatRecorderLogLine } from '../recorder-log.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 
+/** `kubectl etcdc logs`: shows the logs of a cluster's members and its recorder (continuous backup agent), merged by time. */
 export const logsCommand: Command = {
   usage: 'NAME',
   does: 'Shows the logs of members and recorder by time. * marks the leader',
@@ -26,6 +27,7 @@ export const logsCommand: Command = {
   },
 };
 
+/** A callback that gets each parsed line of a Pod's log. */
 type LogSink = (entry: LogEntry) => void;
 
 async function readMemberLogs({ kubectl, options }: Invocation, cluster: EtcdCluster, sink: LogSink): Promise<void> {
@@ -49,7 +51,7 @@ async function readRecorderLog({ kubectl, options }: Invocation, cluster: EtcdCl
   }
 }
 
-/** What kubectl needs for the logs of all members. */
+/** The arguments of `kubectl logs` for all members of a cluster. */
 export const memberLogsArgs = (cluster: EtcdCluster, options: Invocation['options']): readonly string[] => [
   ...commonLogsArgs(cluster, options),
   `--selector=${labels.cluster}=${cluster.metadata?.name ?? ''},${labels.member}`,
@@ -60,12 +62,14 @@ export const memberLogsArgs = (cluster: EtcdCluster, options: Invocation['option
 export const recorderSelectorOf = ({ metadata }: EtcdCluster): string =>
   `--selector=${labels.records}=${metadata?.name ?? ''}`;
 
+/** The arguments of `kubectl logs` for a cluster's recorder (continuous backup agent). */
 export const recorderLogsArgs = (cluster: EtcdCluster, options: Invocation['options']): readonly string[] => [
   ...commonLogsArgs(cluster, options),
   recorderSelectorOf(cluster),
   '--container=agent',
 ];
 
+/** The arguments of `kubectl logs` that members and recorder share, such as namespace, --tail and --since. */
 const commonLogsArgs = (cluster: EtcdCluster, { follow, since, tail }: Invocation['options']): readonly string[] => [
   'logs',
   namespaceFlagOf(cluster),

@@ -127,6 +127,7 @@ async function readInstallation(kubectl: Kubectl, set: StatefulSet, container: C
   };
 }
 
+/** The objects of one kind that kubectl has listed, or the name of the kind if the list has failed. */
 interface Listing<T> {
   readonly items: readonly T[];
   /** Has the kind if the list has failed. */
@@ -186,6 +187,7 @@ export const switchCommand: Command = {
   },
 };
 
+/** A standby cluster's condition ReadyToSwitch, which says whether a cutover can start. */
 const readyToSwitchOf = ({ status }: EtcdCluster) => status?.conditions?.find(({ type }) => type === 'ReadyToSwitch');
 
 /** Why the cluster cannot start a cutover, as text that follows its name. Undefined if it can. */

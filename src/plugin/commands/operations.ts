@@ -15,11 +15,13 @@ import { waitOption } from '../wait.ts';
 import { runOperation } from './follow.ts';
 import { createOperation, type OperationRequest } from './tasks.ts';
 
+/** The definition of a plugin command that creates an EtcdOperation. */
 interface OperationCommand extends Omit<Command, 'run'> {
   /** The operation for this command line. Throws a CliError for a mistake. */
   readonly requestOf: (call: Invocation, cluster: EtcdCluster) => Omit<OperationRequest, 'ignoreWindow'>;
 }
 
+/** How long an EtcdOperation that the plugin has created is kept after its end. */
 const ttlAfterFinished = '24h';
 
 /** A command that creates an operation for the named cluster, and takes --wait. */
@@ -33,10 +35,12 @@ const operationCommand = ({ requestOf, options, ...help }: OperationCommand): Co
   },
 });
 
+/** The option --ignore-window: the operation does not wait for a maintenance window. */
 const ignoreWindowOption = {
   'ignore-window': { type: 'boolean', does: 'do not wait for a maintenance window. This also applies waiting changes' },
 } as const;
 
+/** `kubectl etcdc restart`: restarts all members, one at a time. */
 export const restartCommand = operationCommand({
   usage: 'NAME',
   does: 'Restarts all members, one at a time',
@@ -45,6 +49,7 @@ export const restartCommand = operationCommand({
   requestOf: () => ({ type: 'Restart' }),
 });
 
+/** `kubectl etcdc defragment`: defragments the databases of all members, or of one. */
 export const defragmentCommand = operationCommand({
   usage: 'NAME [MEMBER]',
   does: 'Gives unused space back to the disks, one member at a time',
@@ -61,6 +66,7 @@ export const defragmentCommand = operationCommand({
   }),
 });
 
+/** `kubectl etcdc move-leader`: transfers the leadership to another voter. */
 export const moveLeaderCommand = operationCommand({
   usage: 'NAME [MEMBER]',
   does: 'Makes MEMBER the leader, or else any other healthy voter',
@@ -71,6 +77,7 @@ export const moveLeaderCommand = operationCommand({
   }),
 });
 
+/** `kubectl etcdc replace-member`: replaces a member and its volume with new ones. */
 export const replaceMemberCommand = operationCommand({
   usage: 'NAME MEMBER',
   does: 'Replaces a member and its volume with new ones',
@@ -83,6 +90,7 @@ export const replaceMemberCommand = operationCommand({
   }),
 });
 
+/** `kubectl etcdc recover-quorum`: continues after a loss of quorum with the data that is left. */
 export const recoverQuorumCommand = operationCommand({
   usage: 'NAME',
   does: 'Continues after a loss of quorum with the data that is left',
@@ -104,6 +112,7 @@ export const recoverQuorumCommand = operationCommand({
   }),
 });
 
+/** `kubectl etcdc rotate-ca`: replaces all CAs of a cluster. */
 export const rotateCACommand = operationCommand({
   usage: 'NAME',
   does: 'Replaces all CAs. Clients get ten minutes to reload, unless you hold it',
@@ -115,6 +124,7 @@ export const rotateCACommand = operationCommand({
   },
 });
 
+/** `kubectl etcdc check-integrity`: compares the data of all members. */
 export const checkIntegrityCommand: Command = {
   usage: 'NAME',
   does: 'Compares the data of all members, and says if it differs',
@@ -132,6 +142,7 @@ export const checkIntegrityCommand: Command = {
   },
 };
 
+/** Returns the name if the cluster has such a member. Otherwise throws a CliError. */
 function requireMember(cluster: EtcdCluster, name: string): string {
   const names = (cluster.status?.members ?? []).map((member) => member.name);
   if (names.includes(name)) return name;
@@ -139,6 +150,7 @@ function requireMember(cluster: EtcdCluster, name: string): string {
   throw new CliError(`${clusterDisplayKey(cluster)} has no member ${quoteIfUnusual(name)}.${others}`);
 }
 
+/** The name of a healthy voter that is not the leader. Throws a CliError if there is none. */
 function requireFollower(cluster: EtcdCluster): string {
   const found = cluster.status?.members?.find(
     ({ role, healthy, leader }) => role === 'voter' && healthy && leader !== true,
@@ -147,6 +159,7 @@ function requireFollower(cluster: EtcdCluster): string {
   throw new CliError(`${clusterDisplayKey(cluster)} has no other healthy voter.`);
 }
 
+/** The etcd cluster ID from the status. Throws a CliError if there is none yet. */
 function requireClusterID(cluster: EtcdCluster): string {
   if (cluster.status?.clusterID !== undefined) return cluster.status.clusterID;
   throw new CliError(

@@ -49,6 +49,7 @@ export const reportCommand: Command = {
 /** The files of a bug report: each name, and the function that produces its content. */
 type ReportFiles = Readonly<Record<string, () => Promise<string> | string>>;
 
+/** The files of a bug report about one cluster, each with the function that collects its content. */
 function reportFilesOf({ kubectl }: Invocation, cluster: EtcdCluster): ReportFiles {
   const here = namespaceFlagOf(cluster);
   const ofCluster = `--selector=${labels.cluster}=${cluster.metadata?.name ?? ''}`;
@@ -129,6 +130,7 @@ function printableFile(file: string, text: string): string {
   return file.endsWith('.json') ? printableJSON(text) : printableText(text);
 }
 
+/** Packs a folder into a .tar.gz file with the program tar. */
 async function createArchive(folder: string, name: string, archive: string): Promise<void> {
   const [code]: unknown[] = await once(
     spawn('tar', ['-czf', archive, '-C', folder, name], { stdio: 'inherit' }),

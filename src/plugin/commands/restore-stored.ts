@@ -10,9 +10,10 @@ import { CliError } from '../kubectl.ts';
 import { formatRecoveryTarget, localZone, parseRecoveryTarget, rejectUnquotedTime } from '../recovery-target.ts';
 import { decryptionOf, restoreTargetFields, type CliRestoreSource } from './restore-at.ts';
 
+/** The options of `restore` that make it choose the backup directly from the store. */
 export const storedSourceOptions = ['filename', 'cluster-id', 'snapshot'];
 
-/** Reads the store, prints what it has chosen, and changes nothing. */
+/** Chooses the backup to restore by reading the store, and prints the choice. Changes nothing. */
 export async function resolveStoredSource(call: Invocation): Promise<CliRestoreSource> {
   const [at, clusterID, manifest] = ['at', 'cluster-id', 'snapshot'].map((name) => call.options[name]?.toString());
   const clock = { now: Date.now(), zone: localZone };
@@ -35,7 +36,7 @@ export async function resolveStoredSource(call: Invocation): Promise<CliRestoreS
   return { cluster, restore, data: 'that backup' };
 }
 
-/** The Secret of the command line, or else that of `fromBackup`. */
+/** A restore's `decryptionSecret`: from the command line, or else from `fromBackup`. Throws a CliError if an encrypted backup has none. */
 function decryptionFor(
   call: Invocation,
   { spec }: EtcdCluster,

@@ -22,6 +22,7 @@ import { decryptionOf, resolvePointInTimeSource, type CliRestoreSource } from '.
 import { resolveStoredSource, storedSourceOptions } from './restore-stored.ts';
 import { createOperation } from './tasks.ts';
 
+/** `kubectl etcdc restore`: restores a snapshot or a point in time, into a new cluster or in place, or restores single keys. */
 export const restoreCliCommand: Command = {
   usage: 'NAME [NEW]',
   does: 'Creates NEW from EtcdSnapshot NAME, or with --at from cluster NAME',
@@ -50,6 +51,7 @@ export const restoreCliCommand: Command = {
   },
 };
 
+/** Runs `kubectl etcdc restore` for a whole cluster, as opposed to single keys. */
 async function restoreCluster(call: Invocation): Promise<void> {
   // Somebody who writes --dry-run must not get a restore.
   const stray = ['overwrite', 'dry-run'].find((option) => call.options[option] === true);
@@ -65,15 +67,20 @@ async function restoreCluster(call: Invocation): Promise<void> {
   await waitForClusterIfAsked(call, restored);
 }
 
+/** Whether the options of `restore` ask for a backup that is chosen directly from the store. */
 const readsStore = ({ options }: Invocation): boolean => storedSourceOptions.some((option) => option in options);
 
+/** Resolves what `restore` restores from: a backup in the store, a point in time, or an EtcdSnapshot. */
 function resolveSource(call: Invocation): Promise<CliRestoreSource> {
   const { at } = call.options;
   if (readsStore(call)) return resolveStoredSource(call);
   return typeof at === 'string' ? resolvePointInTimeSource(call, at) : snapshotSource(call);
 }
 
-/** Resolves to the cluster that starts with the data. Undefined for an EtcdOperation, which reports by itself. */
+/**
+ * Starts a restore, into a new cluster or in place.
+ * Resolves to the cluster that starts with the data. Undefined for an EtcdOperation, which reports by itself.
+ */
 async function requestRestore(
   call: Invocation,
   cluster: EtcdCluster,
@@ -93,7 +100,7 @@ async function requestRestore(
     : create(restoredClusterManifest(cluster, name, restore));
 }
 
-/** A cluster that has not started has no data to replace, and gets the restore in its spec. */
+/** Replaces a cluster's data by an EtcdOperation of type Restore. A cluster that has not started has no data to replace, and gets the restore in its spec. */
 async function restoreInPlace(
   call: Invocation,
   cluster: EtcdCluster,

@@ -9,6 +9,7 @@ import { readOperatorHeartbeats } from '../operator.ts';
 import { operatorAbsentMessage, overviewScreen, statusScreen, type ScreenContext } from '../status-screen.ts';
 import { clearScreen, paint } from '../terminal.ts';
 
+/** `kubectl etcdc status`: shows whether a cluster works, what the operator does now, and what the user must do. */
 export const statusCommand: Command = {
   usage: '[NAME]',
   does: 'Shows whether a cluster works, what happens now, and what you must do',

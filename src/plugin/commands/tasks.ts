@@ -17,6 +17,7 @@ import { consequenceOf } from '../consequences.ts';
 import { CliError } from '../kubectl.ts';
 import { taskError, waitForTask, waitOption, type Task } from '../wait.ts';
 
+/** `kubectl etcdc snapshot`: takes a snapshot of a cluster to its backup destination. */
 export const snapshotCommand: Command = {
   usage: 'NAME',
   does: 'Saves a cluster to its spec.backup.destination',

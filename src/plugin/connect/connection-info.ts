@@ -11,13 +11,16 @@ import { pluginCommandFor, clusterDisplayKey } from '../command.ts';
 import { formatPermission } from '../permission-text.ts';
 import { CliError, nameArgument } from '../kubectl.ts';
 
+/** The name of a Secret, and one key in it. */
 export interface SecretKeyLocation {
   readonly secret: string;
   readonly key: string;
 }
 
+/** A value that is given as a string, or by the key of a Secret that holds it. */
 export type LiteralOrSecret = string | SecretKeyLocation;
 
+/** What a client needs to connect to an etcd cluster: the address, and the Secrets with its TLS files and login. */
 export interface ConnectionInfo {
   /** Who logs in where, as a sentence. */
   readonly title: string;
@@ -104,9 +107,11 @@ export function addressNotes({ spec: { service }, status }: EtcdCluster): readon
   ];
 }
 
+/** The note of `connect` that clients which discover members fall back from https to http. */
 const advertisesHttpNote =
   'Members advertise http, so clients that discover them leave https. service.advertiseURLs changes that.';
 
+/** The warnings in a cluster's status about addresses at which clients can fail, as lines of text. */
 const addressWarningsIn = ({ plan }: EtcdClusterStatus): readonly string[] =>
   (plan?.also ?? [])
     .filter(({ reason }) =>
@@ -135,6 +140,7 @@ function withUser(cluster: EtcdCluster, open: ConnectionInfo, asked?: string): C
   return { ...open, ...login, title, notes: offer };
 }
 
+/** How to connect to a cluster, before the credentials of a user are added. Throws a CliError if it has no address yet. */
 function anonymousConnectionInfo(cluster: EtcdCluster): ConnectionInfo {
   const { namespace = '', name = '' } = cluster.metadata ?? {};
   const address = cluster.status?.endpoint;
@@ -178,6 +184,7 @@ const passwordCredentials = (name: string, place: SpecUser['passwordSecret']): r
     ? [{ name, login: { user: name, password: { secret: place.name, key: place.key } } }]
     : [];
 
+/** The error message for a cluster that needs a login, and whose spec names no Secret with one. */
 const noCredentialsMessage = (cluster: EtcdCluster, { address }: ConnectionInfo, asked?: string): readonly string[] => [
   `${clusterDisplayKey(cluster)} has the address ${address}, and needs a user.`,
   `spec.auth names no Secret with the login of ${asked === undefined ? 'a user' : quoteIfUnusual(asked)}.`,

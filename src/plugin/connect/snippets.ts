@@ -55,6 +55,7 @@ export function shellSnippet(info: ConnectionInfo, place: readonly string[]): re
 const readSecretCommand = ({ secret, key }: SecretKeyLocation): string =>
   `secret ${shellQuote(secret)} ${shellQuote(key)}`;
 
+/** The shell statement that sets a variable to a literal, or to the value of a Secret's key. */
 function shellAssignment(name: string, value: LiteralOrSecret): string {
   if (typeof value === 'string') return `${name}=${shellQuote(value)}`;
   // A final line break belongs to a password, and $(…) would drop it.

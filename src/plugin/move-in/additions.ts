@@ -4,7 +4,7 @@ import { isDroppedFlag, unknownVariables } from './flags.ts';
 import { podTemplateSpecOf, type SourceInstallation } from './installation.ts';
 import type { SourceEtcdSettings } from './settings.ts';
 
-/** A part of a spec. Undefined if there is nothing to propose. */
+/** The optional `spec.pod` that would keep the migration source's extra environment variables and mounted files. Undefined if there is nothing to propose. */
 export function proposedAdditions(installation: SourceInstallation, settings: SourceEtcdSettings): object | undefined {
   const { volumes, volumeMounts } = proposedVolumes(installation, settings);
   const fields = Object.entries({ env: proposedVariables(installation, settings), volumes, volumeMounts }).filter(
@@ -13,9 +13,10 @@ export function proposedAdditions(installation: SourceInstallation, settings: So
   return fields.length === 0 ? undefined : { pod: Object.fromEntries(fields) };
 }
 
-/** The variables whose values are printed. Any other value can be a password. */
+/** Matches the environment variables whose values `move-in` prints. Any other value can be a password. */
 const publicVariables = /^(GOGC|GODEBUG|GOTRACEBACK|TZ)$/;
 
+/** The entries for `spec.pod.env` that would keep the migration source's extra environment variables. */
 const proposedVariables = (installation: SourceInstallation, settings: SourceEtcdSettings): readonly object[] =>
   unknownVariables(installation, settings)
     .filter((name) => !new RegExp(reservedVariablePattern).test(name))
@@ -54,4 +55,5 @@ function proposedVolumes(installation: SourceInstallation, settings: SourceEtcdS
   return { volumeMounts, volumes: allowed.filter(({ name }) => volumeMounts.some((each) => each.name === name)) };
 }
 
+/** Whether `spec.pod` can mount a volume at this path: it is not reserved. */
 const isAllowedPath = (path: string): boolean => !new RegExp(reservedPathPattern).test(path);

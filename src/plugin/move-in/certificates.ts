@@ -98,7 +98,7 @@ function findClientCertificate(
   return accepted.sort((a, b) => a.rank - b.rank)[0]?.pair;
 }
 
-/** For each key of a wanted Secret, where its content is today. */
+/** For each key of a Secret that a migration needs, the key of an existing Secret or ConfigMap with its content. */
 type Files = Readonly<Record<string, DataKeyRef | undefined>>;
 
 /** Whether name and key are valid: a StatefulSet can mount ones that no object can have. Valid ones are plain text for a shell, kubectl and a Go template. */
@@ -124,7 +124,7 @@ function findOrProposeSecret(installation: SourceInstallation, files: Files, nam
   return { spec: name, notes: [{ kind: 'Do', text }] };
 }
 
-/** The Secret for spec.standby.endpoints.tlsSecret. */
+/** Finds or proposes the TLS Secret with which the feeder (replication agent) connects to the source: `spec.standby.endpoints.tlsSecret`. */
 export function feederSecret(
   installation: SourceInstallation,
   settings: SourceEtcdSettings,
@@ -234,7 +234,7 @@ function revocationListOf(
   return { spec: undefined, notes: noteIf(path !== '', 'Access', text) };
 }
 
-/** The spec.tls around the part for clients. Peers use TLS if clients can, or if those of the source do. */
+/** The `spec.tls` of a migration's new cluster, given its part for clients. Peers use TLS if clients can, or if those of the source do. */
 export function tlsSpecOf(
   { flags }: SourceEtcdSettings,
   client: object | undefined,

@@ -6,7 +6,7 @@ import { findDataObject, listNote, metadataNameOf } from './installation.ts';
 import type { MigrationNote, PossibleClient, SourceInstallation } from './installation.ts';
 import { memberHostPattern } from './services.ts';
 
-/** The kinds that are searched, each with its name for kubectl. */
+/** The Kubernetes kinds that are searched for clients of the migration source, each with its name for kubectl. */
 export const clientKinds = {
   ConfigMap: 'configmap',
   Deployment: 'deployment.apps',
@@ -54,6 +54,7 @@ function applicationObjects(installation: SourceInstallation): readonly Possible
   );
 }
 
+/** The migration notes on clients that use host names of the old Pods, which stop working at the cutover. */
 export function clientNotes(installation: SourceInstallation): readonly MigrationNote[] {
   const memberHost = memberHostPattern(installation);
   const usesMembers = (object: object) =>

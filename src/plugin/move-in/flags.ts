@@ -7,13 +7,16 @@ import { clientVisibleFlags } from './tuning.ts';
 /** Matches a whole name against patterns, which blanks separate. */
 const anyOf = (patterns: string): RegExp => new RegExp(`^(${patterns.trim().split(/\s+/).join('|')})$`);
 
-/** Flags that the other files of this folder carry over, or write their own note about. */
+/** Matches the source's etcd flags that `move-in` carries over to the manifest, or writes a specific note about. */
 const carriedFlags = anyOf(`
   config-file quota-backend-bytes auto-compaction-(mode|retention) max-request-bytes heartbeat-interval election-timeout
   listen-(client|peer|metrics)-urls advertise-client-urls cert-file key-file trusted-ca-file client-cert-auth auto-tls
   client-crl-file tls-min-version ${Object.keys(clientVisibleFlags).join(' ')}`);
 
-/** Flags for the identity, bootstrap, membership and peer certificates of the old members, and options of features whose main flag is listed. */
+/**
+ * Matches the source's etcd flags that a migration ignores: identity, bootstrap, membership, peer certificates, and
+ * options of features whose main flag is listed.
+ */
 const irrelevantFlags = anyOf(`
   name data-dir initial-(advertise-peer-urls|cluster|cluster-state|cluster-token|election-tick-advance) discovery(-.+)?
   force-new-cluster strict-reconfig-check pre-vote max-learners downgrade-check-time next-cluster-version-compatible
@@ -21,7 +24,7 @@ const irrelevantFlags = anyOf(`
   peer-(auto-tls|client-cert-auth|skip-client-san-verification) socket-reuse-(address|port) logger v2-deprecation
   proxy-.+ distributed-tracing-.+ log-rotation-config-json`);
 
-/** Flags that the manifest lacks. */
+/** A group of the source's etcd flags that the migration manifest leaves out, with the consequence for the user. */
 interface DroppedFlags {
   readonly names: RegExp;
   /** The values with which the source behaves like the new members. */
@@ -31,9 +34,12 @@ interface DroppedFlags {
   readonly text: string;
 }
 
+/** Matches the values that turn an etcd flag off, such as 0 or false. */
 const disabledValuePattern = /^(0|0s|f|false|off)$/i;
+/** Matches the values that turn a boolean etcd flag on. */
 const enabledValuePattern = /^(1|t|true)$/i;
 
+/** Returns a function that defines groups of etcd flags which a migration leaves out, with this kind of note. */
 const droppedFlagsOfKind =
   (kind: DroppedFlags['kind']) =>
   (names: string, text: string, same?: RegExp): DroppedFlags => ({
@@ -42,9 +48,12 @@ const droppedFlagsOfKind =
     text,
     ...(same && { same }),
   });
+/** Defines a group of etcd flags that a migration leaves out, and that affect which clients get access. */
 const droppedAccessFlags = droppedFlagsOfKind('Access');
+/** Defines a group of etcd flags that a migration leaves out, so that the new members behave differently. */
 const droppedBehaviorFlags = droppedFlagsOfKind('Differs');
 
+/** The etcd flags that the migration manifest leaves out, each group with its consequence or remedy. */
 const droppedFlags: readonly DroppedFlags[] = [
   droppedAccessFlags('client-cert-allowed-(cn|hostname)', 'Each certificate of a trusted CA is let in.'),
   droppedAccessFlags('cipher-suites', 'The default ciphers apply, unless you set spec.tls.cipherSuites.'),
@@ -94,23 +103,28 @@ const droppedFlags: readonly DroppedFlags[] = [
   ),
 ];
 
+/** The name of an etcd flag without the prefix `experimental-`. */
 const stemOf = (flag: string): string => flag.replace(/^experimental-/, '');
 
-/** Whether this is a flag of etcd that the manifest lacks. */
+/** Whether this is an etcd flag that the migration manifest leaves out. */
 export const isDroppedFlag = (flag: string): boolean => droppedFlags.some(({ names }) => names.test(stemOf(flag)));
 
+/** Whether `move-in` knows this etcd flag: it carries it over, leaves it out with a note, or ignores it. */
 export const isKnownFlag = (flag: string): boolean =>
   isDroppedFlag(flag) || [carriedFlags, irrelevantFlags].some((names) => names.test(stemOf(flag)));
 
-/** The password of root, which is carried over, and variables that only etcdctl, a shell or the start script of Bitnami's image reads. */
+/**
+ * Matches the source's environment variables that need no migration note: the password of root, which is carried over, and
+ * those that only etcdctl, a shell or the start script of Bitnami's image reads.
+ */
 const irrelevantVariables = anyOf(`
   (ETCD_)?ROOT_PASSWORD(_FILE)? ETCDCTL_.+ PATH HOME BITNAMI_DEBUG MY_STS_NAME ALLOW_NONE_AUTHENTICATION
   ETCD_(ON_K8S|CLUSTER_DOMAIN|START_FROM_SNAPSHOT|INIT_SNAPSHOT_FILENAME|INIT_SNAPSHOTS_DIR)`);
 
-/** Bitnami's switch for automatic restores. */
+/** The environment variable that turns on automatic restores in Bitnami's etcd image. */
 const recoveryVariable = 'ETCD_DISASTER_RECOVERY';
 
-/** The variables that are no flag of etcd, no field of the Pod, and no input of another setting. */
+/** The migration source's environment variables that are no flag of etcd, no field of the Pod, and no input of another setting. */
 export function unknownVariables(
   { held }: SourceInstallation,
   { container, variables }: SourceEtcdSettings,
@@ -126,6 +140,7 @@ export function unknownVariables(
     .filter((name) => !isKnownFlag(flagOfVariable(name) ?? ''));
 }
 
+/** The migration notes on the source's etcd flags and environment variables that the manifest leaves out. */
 export function flagNotes(installation: SourceInstallation, settings: SourceEtcdSettings): readonly MigrationNote[] {
   const given = [...settings.flags].filter(([, value]) => value !== '');
   const format = ([name]: readonly [string, string]) => quoteIfUnusual(`--${name}`);

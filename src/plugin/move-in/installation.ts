@@ -4,6 +4,7 @@ import type { Raw, Service } from '../../kube/objects.ts';
 import { formatList } from '../../values/sentence.ts';
 
 export type StatefulSet = Raw<V1StatefulSet>;
+/** A container of a Kubernetes Pod. */
 export type Container = Raw<V1Container>;
 /** A Kubernetes NetworkPolicy. */
 export type Policy = Raw<V1NetworkPolicy>;
@@ -49,7 +50,7 @@ export interface SourceInstallation {
   readonly metrics: string;
 }
 
-/** A part of the spec, and what the user must know about it. */
+/** A part of the spec that `move-in` proposes, with the migration notes that the user must read about it. */
 export interface SpecWithNotes<T> {
   readonly spec: T;
   readonly notes: readonly MigrationNote[];
@@ -77,6 +78,7 @@ export const listNote = (
 ): readonly MigrationNote[] => noteIf(items.length > 0, kind, text(formatList([...new Set(items)])));
 
 export const metadataNameOf = ({ metadata }: StatefulSet | Service | Policy): string => metadata?.name ?? '';
+/** The namespace of a StatefulSet. */
 export const namespaceOf = ({ metadata }: StatefulSet): string => metadata?.namespace ?? '';
 export const podTemplateSpecOf = ({ spec }: StatefulSet) => spec?.template.spec ?? { containers: [] };
 
@@ -120,6 +122,7 @@ const projectionsOf = ({ secret, configMap, projected }: Raw<V1Volume>): readonl
 export const mountedObjectsOf = (set: StatefulSet): readonly DataObjectRef[] =>
   (podTemplateSpecOf(set).volumes ?? []).flatMap(projectionsOf);
 
+/** The Secrets and ConfigMaps in a container's `envFrom`, each with its prefix. */
 export const envFromObjectsOf = ({
   envFrom = [],
 }: Container): readonly (DataObjectRef & { readonly prefix: string })[] =>

@@ -7,6 +7,7 @@ import type { MigrationNote, SourceInstallation, SpecWithNotes } from './install
 import { hostsOf, memberHostPattern } from './services.ts';
 import { clientListener, clientSchemesOf, listenersOf, remoteURLsOf, type SourceEtcdSettings } from './settings.ts';
 
+/** Whether the URL is valid for `service.advertiseURLs`. */
 const isAdvertisable = (url: string): boolean => new RegExp(patterns.advertiseURL).test(url) && URL.canParse(url);
 
 /** The advertised URLs that all old members share, and that outlive them. */
@@ -100,6 +101,7 @@ const unusedListenerNotes = (settings: SourceEtcdSettings): readonly MigrationNo
   ),
 ];
 
+/** The migration notes on how the client and metrics ports of the new members differ from those of the source. */
 export function listenerNotes(settings: SourceEtcdSettings): readonly MigrationNote[] {
   const client = clientListener(settings);
   const others = listenersOf(settings, 'listen-client-urls').filter(({ port }) => port !== client.port);

@@ -34,6 +34,7 @@ export interface MigrationManifest {
   readonly additions: object | undefined;
 }
 
+/** Builds the standby EtcdCluster that `move-in` proposes for an existing etcd StatefulSet, with the notes for the user. */
 export function buildMigrationManifest(
   installation: SourceInstallation,
   settings: SourceEtcdSettings,
@@ -115,6 +116,7 @@ const headings = {
   Differs: 'DIFFERENT FROM TODAY',
 } as const;
 
+/** The heading above the optional environment variables and volumes that `move-in` proposes. */
 const additionsHeading = [
   'OPTIONAL',
   'To keep these variables and files, add this to the spec, and flags that name a file to',
@@ -145,4 +147,5 @@ export function formatManifestNotes(
   return yamlComment(all);
 }
 
+/** The EtcdCluster that `move-in` proposes, as YAML. */
 export const formatManifestYAML = ({ object }: MigrationManifest): string => yamlDocument(object);

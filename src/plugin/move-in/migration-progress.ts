@@ -5,6 +5,7 @@ import { parseTimeMs } from '../../values/time.ts';
 import { clusterResource, pluginCommandFor } from '../command.ts';
 import { formatAge } from '../text.ts';
 
+/** The steps of a live migration in their order, as the status screen names them. */
 const migrationSteps = [
   'Copy a snapshot',
   'Follow each write',
@@ -14,15 +15,20 @@ const migrationSteps = [
 ] as const;
 type MigrationStep = (typeof migrationSteps)[number];
 
+/** The condition ReadyToSwitch in a standby's status, which says whether a cutover can start. */
 const readyToSwitchCondition = ({ conditions }: EtcdClusterStatus) =>
   conditions?.find(({ type }) => type === 'ReadyToSwitch');
 
+/** Whether a standby's status says that a cutover can start. */
 const isReadyToSwitch = (status: EtcdClusterStatus): boolean => readyToSwitchCondition(status)?.status === 'True';
 
 /** Reasons of ReadyToSwitch whose remedy is a part of the cutover. */
 const cutoverReasons = ['OldPodsHaveOwner', 'SourceNotPaused', 'DryRunFailed'];
 
-/** The condition has only the reason of its first obstacle, so the comparison shows whether replication works. */
+/**
+ * Whether the cutover is a migration's next step.
+ * ReadyToSwitch has only the reason of its first obstacle, so the data comparison shows whether replication works.
+ */
 const isSwitchNext = (status: EtcdClusterStatus): boolean =>
   isReadyToSwitch(status) ||
   (cutoverReasons.includes(readyToSwitchCondition(status)?.reason ?? '') && status.standby?.comparedTime !== undefined);
@@ -101,6 +107,7 @@ export function nextMigrationActions(cluster: EtcdCluster): readonly string[] {
   return status?.standby?.phase === 'Following' ? actionsBeforeSwitch(cluster, status) : [];
 }
 
+/** What the user must do before a standby's cutover, and the command that starts it once it is ready. */
 function actionsBeforeSwitch(cluster: EtcdCluster, status: EtcdClusterStatus): readonly string[] {
   // The first line of a True condition says only that.
   const tasks = (readyToSwitchCondition(status)?.message.match(/.+/g) ?? []).slice(isReadyToSwitch(status) ? 1 : 0);

@@ -3,7 +3,7 @@ import { quoteIfUnusual } from '../../values/sentence.ts';
 import { listNote, podTemplateSpecOf, type MigrationNote, type SourceInstallation } from './installation.ts';
 import type { SourceEtcdSettings } from './settings.ts';
 
-/** The fields of one kind of object that are not listed by their name. */
+/** Which fields of one part of the source's StatefulSet need no migration note: those that are handled, irrelevant, or the same in the new members. */
 interface FieldTable {
   /** Carried over, or examined part by part. */
   readonly handled: readonly string[];
@@ -13,6 +13,7 @@ interface FieldTable {
   readonly same?: Readonly<Record<string, string>>;
 }
 
+/** The fields of the source's Pod spec that need no migration note. */
 const podFields: FieldTable = {
   handled: ['nodeSelector', 'tolerations', 'priorityClassName', 'affinity', 'containers', 'volumes', 'hostNetwork'],
   irrelevant: ['restartPolicy', 'enableServiceLinks', 'automountServiceAccountToken', 'serviceAccount'],
@@ -24,6 +25,7 @@ const podFields: FieldTable = {
   },
 };
 
+/** The fields of the source's etcd container that need no migration note. */
 const containerFields: FieldTable = {
   handled: ['command', 'args', 'env', 'envFrom', 'ports', 'resources', 'volumeMounts'],
   irrelevant: [
@@ -38,9 +40,10 @@ const containerFields: FieldTable = {
   same: { imagePullPolicy: 'IfNotPresent' },
 };
 
-/** These volumes matter only through the flags that name their files. */
+/** The volume types of the source's Pods that need no migration note: they matter only through the flags that name their files. */
 const volumeFields: FieldTable = { handled: ['name', 'secret', 'configMap', 'projected', 'downwardAPI', 'emptyDir'] };
 
+/** The fields of the source's PVC templates that need no migration note. */
 const claimFields: FieldTable = {
   handled: ['resources', 'storageClassName'],
   irrelevant: ['name', 'dataSource', 'dataSourceRef'],
@@ -53,9 +56,11 @@ const restartAnnotation = /^checksum\/|^kubectl\.kubernetes\.io\/restartedAt$/;
 const networkMetadata =
   /(istio\.io|linkerd\.io|kuma\.io|consul\.hashicorp\.com|cilium\.io|projectcalico\.org|cni\.cncf\.io)\//;
 
+/** Whether the value is undefined, null, or an object or array without entries. */
 const isEmpty = (value: unknown): boolean =>
   value === undefined || (typeof value === 'object' && Object.keys(value ?? {}).length === 0);
 
+/** The names of the fields that are set in a part of the source's StatefulSet, and that the migration leaves out. */
 const remainingFields = (
   object: object | undefined,
   { handled, irrelevant = [], same = {} }: FieldTable,
@@ -66,9 +71,10 @@ const remainingFields = (
     )
     .map(([name]) => name);
 
+/** Returns a function that formats a name as `the KIND NAME`, for a migration note. */
 const formatNamedObject = (what: string) => (name: string) => `the ${what} ${quoteIfUnusual(name)}`;
 
-/** The settings through which clients can reach the old members, or which can keep them out. A sidecar can be a proxy. */
+/** The source's Pod settings through which clients can reach the old members, or which can keep them out, as text. A sidecar can be a proxy. */
 function networkSettings({ set }: SourceInstallation, { container }: SourceEtcdSettings): readonly string[] {
   const { hostNetwork, containers, initContainers = [] } = podTemplateSpecOf(set);
   const { labels, annotations } = set.spec?.template.metadata ?? {};
@@ -86,6 +92,7 @@ function networkSettings({ set }: SourceInstallation, { container }: SourceEtcdS
   ];
 }
 
+/** The source's Pod settings that a migration leaves out, other than those of the network, as text. */
 function otherPodSettings({ set }: SourceInstallation, { container }: SourceEtcdSettings): readonly string[] {
   const pod = podTemplateSpecOf(set);
   const metadata = set.spec?.template.metadata;
@@ -104,6 +111,7 @@ function otherPodSettings({ set }: SourceInstallation, { container }: SourceEtcd
   ];
 }
 
+/** The settings of the source's PVC templates that a migration leaves out, as text. */
 function claimSettings({ set }: SourceInstallation): readonly string[] {
   const templates = set.spec?.volumeClaimTemplates ?? [];
   return [
@@ -112,6 +120,7 @@ function claimSettings({ set }: SourceInstallation): readonly string[] {
   ];
 }
 
+/** The migration notes on the settings of the source's Pods and PVCs that the manifest leaves out. */
 export const podNotes = (installation: SourceInstallation, settings: SourceEtcdSettings): readonly MigrationNote[] => [
   ...listNote(
     networkSettings(installation, settings),

@@ -17,6 +17,7 @@ export interface PasswordSecretRef {
 /** The variables of Bitnami's image, and the names that start scripts use. */
 const rootPasswordVariables = ['ETCD_ROOT_PASSWORD', 'ROOT_PASSWORD'];
 
+/** Finds the Secret with the root password of the migration source, or proposes one, with notes for the user. */
 export function findRootPassword(
   installation: SourceInstallation,
   settings: SourceEtcdSettings,
@@ -39,7 +40,10 @@ export function findRootPassword(
   return { spec: undefined, notes: [{ kind: 'Unknown', text }] };
 }
 
-/** One entry for each form of the variable that is set. Undefined: the value stands in the Pod itself. */
+/**
+ * The Secret or ConfigMap keys from which the source gets a password variable: one entry for each of NAME_FILE and NAME that is set.
+ * Undefined: the value stands in the Pod itself.
+ */
 function passwordLocationsOf(
   installation: SourceInstallation,
   { container, variables, places }: SourceEtcdSettings,

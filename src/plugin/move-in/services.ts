@@ -13,6 +13,7 @@ import {
 } from './installation.ts';
 import { clientListener, type SourceEtcdSettings } from './settings.ts';
 
+/** Whether a label selector matches the Pods of the etcd to migrate from. */
 const selectsSourcePods = (selector: Readonly<Record<string, string>>, { set }: SourceInstallation): boolean =>
   Object.entries(selector).every(([key, value]) => set.spec?.template.metadata?.labels?.[key] === value);
 
@@ -83,6 +84,7 @@ export function movableServicesOf(
   };
 }
 
+/** The names and numbers of the ports that a member's Pod has. */
 const memberPorts = ['client', 'peer', 'metrics', clientPort, peerPort, metricsPort];
 
 /** Notes if the Service leads to ports that the new members lack: a Service keeps all but its selector when it moves. */

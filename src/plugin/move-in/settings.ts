@@ -77,7 +77,7 @@ const variablesOfEnvCommand = ([program = '', ...rest]: readonly string[]) =>
     return name === undefined ? [] : [[name, value] as const];
   });
 
-/** Flags whose next word is certainly their value. After a boolean flag, it can be more flags. */
+/** Matches the etcd flags whose next word is certainly their value. After a boolean flag, it can be more flags. */
 const takesValue = /^-[^=]*(name|urls|dir|file|initial-cluster|state|token)$/;
 
 /** A note on the flags that differ between the branches of a start script, except those that tell a first start from a later one. */
@@ -192,9 +192,10 @@ const flagsOfVariables = (variables: ShellVariables): (readonly [string, string]
     return flag === undefined || value === '' ? [] : [[flag, value] as const];
   });
 
+/** Whether a word of a command line is the program `etcd`, with or without a path. */
 const isEtcdProgram = (word: string): boolean => /^(\S*\/)?etcd$/.test(word);
 
-/** Without a program, the words are for the entrypoint of the image. */
+/** Whether a command line starts etcd: it names the program, or begins with a flag, which goes to the entrypoint of the image. */
 const startsEtcd = (words: readonly string[]): boolean =>
   words.some(isEtcdProgram) || words[0]?.startsWith('-') === true;
 
@@ -258,6 +259,7 @@ const flagsOfSection = (section: unknown, flagOf: (key: string) => string): (rea
     ];
   });
 
+/** Whether a boolean etcd flag is true in the migration source. */
 export const isFlagOn = ({ flags }: SourceEtcdSettings, name: string): boolean =>
   /^(1|t|true)$/i.test(flags.get(name) ?? '');
 
@@ -268,6 +270,7 @@ export const remoteURLsOf = ({ flags }: SourceEtcdSettings, flag: string): reado
     .map((url) => url.trim())
     .filter((url) => !/^$|^unix|\/\/(127\.|localhost|\[::1\])/.test(url));
 
+/** The scheme and port on which the migration source's etcd listens. */
 interface Listener {
   readonly scheme: string;
   readonly port: number;

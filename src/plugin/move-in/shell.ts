@@ -9,7 +9,7 @@ const wordPartPattern = String.raw`'[^']*'|"(?:\\[^]|[^"\\])*"|\\[^\n]|${substit
 /** Matches one token of a shell script: a line continuation, a comment, an operator or a word. */
 const tokenRegex = new RegExp(String.raw`\\\n|#.*|[\n;&|()]|(?:${wordPartPattern}|[^\s;&|()\\])+`, 'g');
 
-/** The words of each command, with their quotes. */
+/** Splits a shell script into commands, and each command into words that keep their quotes. */
 export function splitCommands(script: string): readonly (readonly string[])[] {
   const commands: string[][] = [[]];
   for (const [word] of script.matchAll(tokenRegex)) {
@@ -27,6 +27,7 @@ export const evaluateShellWord = (word: string, variables: ShellVariables): stri
     return expandVariables(text.startsWith('"') ? text.slice(1, -1) : text, variables);
   });
 
+/** Expands `$NAME` and `${NAME:-default}` as a shell does. An unknown variable without a default stays as it is. */
 const expandVariables = (text: string, variables: ShellVariables): string =>
   text.replaceAll(
     /\\\n|\\([$"\\\x60])|\$(\w+)|\$\{(\w+)(?::?[-=]([^}]*))?\}/g,
@@ -36,7 +37,7 @@ const expandVariables = (text: string, variables: ShellVariables): string =>
     },
   );
 
-/** What stands before the name of a program. */
+/** The shell words that can stand before the name of a program, such as `exec` and `env`. */
 const commandPrefixes = new Set([
   'exec',
   'env',

@@ -81,6 +81,7 @@ const volumeNotes = (old: number, size: string, quota: number): readonly Migrati
         `Volumes have ${size} instead of ${formatExactBytes(old)}, so that a database of ${formatExactBytes(quota)} can be defragmented.`,
       );
 
+/** The spec of the source's volumeClaimTemplate that holds etcd's data directory, or else of its first one. */
 function dataClaimTemplateOf({ set }: SourceInstallation, { container, flags }: SourceEtcdSettings) {
   const templates = set.spec?.volumeClaimTemplates ?? [];
   const mounts = (container.volumeMounts ?? []).filter(({ mountPath }) => flags.get('data-dir')?.startsWith(mountPath));

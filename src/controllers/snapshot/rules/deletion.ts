@@ -83,7 +83,10 @@ const keepDataMessages: Readonly<Record<KeepDataReason, string>> = {
   Unknown: 'the operator is not allowed to read whether the namespace or the CRD is being deleted',
 };
 
-/** Other access paths to the data, with today's identity: the author of an EtcdSnapshot must not get an earlier one for a destination of their choice. */
+/**
+ * Other destinations and ServiceAccounts by which a snapshot's data can be deleted.
+ * They use the current ServiceAccount: the author of an EtcdSnapshot must not get an earlier one for a destination of their choice.
+ */
 function alternativeLocations(o: ObservedSnapshot, stored: StoredSnapshot['location']): StoredSnapshot['location'][] {
   const { snapshot, cluster } = o;
   if (snapshot.status?.location === undefined) return [];

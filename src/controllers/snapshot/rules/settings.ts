@@ -70,5 +70,5 @@ export function withNotedSettings(o: ObservedSnapshot, plan: SnapshotPlan): Snap
   return { ...plan, steps: [...plan.steps, { kind: 'NoteSettings', hash: settingsHash(o) }] };
 }
 
-/** Whether the last attempt had other settings. Their edit is none of the EtcdSnapshot. */
+/** Whether the agent settings have changed since a snapshot's last attempt. An edit of them does not change the EtcdSnapshot itself. */
 export const hasOtherSettings = (o: ObservedSnapshot): boolean => ![undefined, settingsHash(o)].includes(notedHash(o));

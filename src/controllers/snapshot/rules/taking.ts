@@ -49,10 +49,11 @@ function isRetryUseless({ snapshot, cluster, agents }: ObservedSnapshot, { progr
   return hasProblem && cluster !== undefined && isAbandonedVersionSnapshot(snapshot, cluster);
 }
 
+/** The message of an EtcdSnapshot's last failed attempt, from its status. */
 const lastFailureMessage = ({ snapshot }: ObservedSnapshot): string | undefined =>
   snapshot.status?.lastFailure?.message;
 
-/** What a snapshot is taken of, and how. */
+/** The cluster to take a snapshot of, with the snapshot's destination, compression, encryption and verification. */
 interface SnapshotRequest {
   readonly cluster: EtcdCluster;
   readonly how: Pick<SnapshotTask, 'destination' | 'compression' | 'recipients' | 'verify' | 'ignoreAlarms'>;
@@ -130,7 +131,7 @@ function planUpload(o: ObservedSnapshot, cluster: EtcdCluster): SnapshotPlan {
   return planAttempt(o, work);
 }
 
-/** Whether the last attempt had another destination. That can be the cluster's, and its edit is none of the EtcdSnapshot. */
+/** Whether a snapshot's destination has changed since its last attempt. It can be the cluster's, whose edit does not change the EtcdSnapshot itself. */
 function hasDestinationChanged({ snapshot: { status } }: ObservedSnapshot, { how }: SnapshotRequest): boolean {
   const last = status?.incompleteLocation?.destination;
   return last !== undefined && !deepEqual(last, how.destination);
