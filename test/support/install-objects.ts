@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { parse, parseAllDocuments } from 'yaml';
 
+/** A Kubernetes object that our manifests or Helm chart install. */
 export interface InstalledObject {
   readonly apiVersion: string;
   readonly kind: string;
@@ -17,6 +18,7 @@ export interface InstalledObject {
   readonly [field: string]: unknown;
 }
 
+/** The fields of a kustomization.yaml that ours use: resources and images. */
 interface Kustomization {
   readonly resources: readonly string[];
   readonly images?: readonly { readonly name: string; readonly newName: string; readonly newTag: string }[];
@@ -36,10 +38,10 @@ export async function buildKustomization(folder: string): Promise<InstalledObjec
   return objects.map((object) => images.reduce(withImageReplaced, object));
 }
 
-/** What the user must set. */
+/** The Helm flags that set the operator's image repository, which every user of the chart must set. */
 export const imageFlags = ['--set', 'image.repository=registry.example.com/etcd-operator'];
 
-/** The chart as Helm renders it. Later flags win. */
+/** Runs `helm template` on a chart, and returns the objects. Later flags win. */
 export async function renderChart(
   helm: string,
   chart: string,
@@ -58,6 +60,7 @@ export function parseManifests(text: string): InstalledObject[] {
   });
 }
 
+/** A copy of a Kubernetes object with one image override of a kustomization applied. */
 function withImageReplaced(
   object: InstalledObject,
   image: NonNullable<Kustomization['images']>[number],

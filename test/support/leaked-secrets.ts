@@ -1,7 +1,7 @@
 // Looks for passwords and private keys of Secrets in a text.
 import type { Secret } from '../../src/kube/objects.ts';
 
-/** The fields whose value is in the text, as `SECRET/FIELD`. */
+/** Finds the private Secret fields whose value occurs in a text, and returns them as `SECRET/FIELD`. */
 export const findLeakedSecrets = (text: string, found: readonly Secret[]): readonly string[] =>
   found.flatMap(({ metadata, data = {} }) =>
     Object.entries(data)
@@ -9,10 +9,10 @@ export const findLeakedSecrets = (text: string, found: readonly Secret[]): reado
       .map(([field]) => `${metadata?.name ?? ''}/${field}`),
   );
 
-/** Certificates, CAs and revocation lists. */
+/** Whether a Secret field holds public data: a certificate, CA or revocation list. */
 const isPublic = (field: string): boolean => /\.cr[tl]$/.test(field);
 
-/** As in the Secret, and as plain text. Each line counts: a text in JSON has other line breaks. */
+/** The strings that would reveal a Secret value: its base64 and its plain text, line by line, because JSON escapes line breaks. */
 function formsOf(value: string): readonly string[] {
   const lines = Buffer.from(value, 'base64').toString().split('\n');
   // A private key also has the public key, which everybody finds in the certificate. Its second line is always private.

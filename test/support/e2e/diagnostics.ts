@@ -8,7 +8,9 @@ import { etcdClusters, podKind } from './kinds.ts';
 import { lastDump, operatorNamespace } from './operator.ts';
 import type { ScenarioRun } from './scenario.ts';
 
+/** Where failed end-to-end scenarios leave their objects and logs, each in a subfolder. */
 const diagnosticsFolder = fileURLToPath(new URL('../../e2e/diagnostics', import.meta.url));
+/** The resource types that `kubectl get` saves for the diagnostics of a failed scenario. */
 const dumpedResources =
   'etcdclusters,etcdoperations,etcdsnapshots,etcdsnapshotschedules,etcdusers,pods,persistentvolumeclaims,configmaps,services,endpointslices,poddisruptionbudgets,events.events.k8s.io';
 
@@ -35,13 +37,14 @@ export async function saveDiagnostics(run: ScenarioRun, scenario: string, error:
   return folder;
 }
 
-/** What the operator saw last, and what it would do about that. */
+/** Writes two diagnostics files for a cluster: the operator's last observation of it, and what the operator would do about that. */
 async function saveDump(run: ScenarioRun, cluster: string, folder: string): Promise<void> {
   const dump = await lastDump(run, cluster).catch((problem: unknown) => `could not be had: ${String(problem)}`);
   await writeFile(join(folder, `dump-${cluster}.json`), dump);
   await writeFile(join(folder, `explain-${cluster}.txt`), explainDump(dump));
 }
 
+/** What the operator would do about a dumped observation, as text, or why the dump cannot be read. */
 function explainDump(dump: string): string {
   try {
     return explain(readDump(dump));
@@ -50,8 +53,10 @@ function explainDump(dump: string): string {
   }
 }
 
+/** Runs kubectl with these arguments, and writes its output to a diagnostics file. */
 type Save = (file: string, args: readonly string[]) => Promise<void>;
 
+/** Saves the last 3,000 log lines of each Pod in a namespace, and those of the previous container after a restart. */
 async function saveLogs({ api }: ScenarioRun, namespace: string, save: Save): Promise<void> {
   const found = await api.list(podKind, { namespace }).catch(() => []);
   for (const { metadata, status } of found) {

@@ -10,15 +10,17 @@ import { saveDiagnostics } from './diagnostics.ts';
 import { createNamespace } from './namespace.ts';
 import type { ScenarioRun } from './scenario.ts';
 
+/** Host and port of the S3 server that runs outside the disposable Kubernetes cluster. */
 const address = `${bridge.address}:7070`;
 
+/** The backup destination for an S3 bucket on the host, which outlasts the disposable Kubernetes cluster. */
 export const outsideDestination = {
   type: 'S3',
   prefix: 'git',
   s3: { bucket: 'backups', endpoint: `http://${address}`, pathStyle: true, credentialsSecret: 'keys' },
 } as const;
 
-/** Resolves to the folder of the store. */
+/** Creates a temporary folder on the host for an S3 bucket that outlasts a Kubernetes cluster. Resolves to the folder of the store. */
 export async function createOutsideStore(run: ScenarioRun): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'outside-store-'));
   run.atEnd(() => rm(folder, { recursive: true }));

@@ -10,6 +10,7 @@ import { runStreaming } from '../../../tools/build/command.ts';
 import { writeOperatorImage } from '../../../tools/build/images.ts';
 import { exec } from '../../../tools/cluster/exec.ts';
 
+/** The images and manifests that install an earlier release of the operator, for upgrade tests. */
 export interface EarlierRelease {
   /** What the image of the operator is called. */
   readonly image: string;
@@ -19,9 +20,10 @@ export interface EarlierRelease {
   readonly manifests: string;
 }
 
-/** A key of tools/versions.json. */
+/** Which earlier release of the operator a test upgrades from: a key of tools/versions.json. */
 export type PinnedRelease = 'first-release' | 'previous-release';
 
+/** Builds an earlier release of the operator unless it is cached, and returns its image archives and manifests. */
 export async function prepareEarlierRelease(
   report: Report,
   release: PinnedRelease = 'first-release',
@@ -46,7 +48,7 @@ export async function earlierChart(folder: string): Promise<string> {
   return join(folder, 'charts/etcd-operator');
 }
 
-/** The slow part. Resolves to its folder in the cache. */
+/** Builds an earlier release of the operator from its commit, which is slow, unless it is cached. Resolves to its folder in the cache. */
 export async function buildEarlierRelease(report: Report, release: PinnedRelease = 'first-release'): Promise<string> {
   const commit = await commitOf(versions[release]);
   const folder = join(cacheFolder(), 'earlier', `release-${commit.slice(0, 12)}`);
@@ -55,6 +57,7 @@ export async function buildEarlierRelease(report: Report, release: PinnedRelease
   return folder;
 }
 
+/** Resolves a release to its Git commit hash. If Git does not find it, the error has advice for shallow clones. */
 async function commitOf(release: string): Promise<string> {
   try {
     return (await exec('git', ['rev-parse', '--verify', `${release}^{commit}`], { cwd: checkout })).trim();
@@ -64,12 +67,13 @@ async function commitOf(release: string): Promise<string> {
   }
 }
 
-/** Runs in the sources of the release, whose Go module pins the version. */
+/** A script that writes the etcd image archive of an earlier release. It runs in the sources of that release, whose Go module pins the version. */
 const writeEtcdImage = `
   import { rename } from 'node:fs/promises';
   import { ensureImage } from './tools/build/images.ts';
   await rename((await ensureImage('etcd-3.6', console.log)).archive, 'built/etcd.tar');`;
 
+/** Builds the bundle, etcd image and manifests of a release commit with that commit's own tools, and moves them into the cache folder. */
 async function build(commit: string, folder: string, report: Report): Promise<void> {
   report(`building the release ${commit.slice(0, 8)} and its etcd, once`);
   await mkdir(dirname(folder), { recursive: true });
@@ -92,10 +96,10 @@ async function build(commit: string, folder: string, report: Report): Promise<vo
   }
 }
 
-/** The other devDependencies can go into the bundle: the clients of the stores are among them. */
+/** Matches the devDependencies that only tests and checks need. The others, such as the object store clients, can go into the bundle. */
 const onlyForChecks = /jest|^(oxlint|prettier|typescript|marked|@types\/|@bufbuild\/(buf|protoc-gen-es)$)/;
 
-/** npm then installs the bundler and what goes into the bundle, as the lockfile pins them: no tools for tests, and no copy of Node. */
+/** Rewrites a package.json so that npm installs only the bundler and what it bundles, as the lockfile pins them: no test tools, no copy of Node.js. */
 async function trimToBundledDependencies(file: string): Promise<void> {
   const all: Record<string, Record<string, string>> = JSON.parse(await readFile(file, 'utf8'));
   const bundled = Object.entries(all['devDependencies'] ?? {}).filter(([name]) => !onlyForChecks.test(name));

@@ -7,6 +7,7 @@ import { until } from './wait.ts';
 
 const requestTimeoutMs = 10_000;
 
+/** An entry of etcd's member list, as a scenario reads it from the JSON gateway. */
 export interface EtcdMember {
   /** Decimal, as the gateway has it. */
   readonly id: string;
@@ -16,6 +17,7 @@ export interface EtcdMember {
   readonly peerURLs: readonly string[];
 }
 
+/** The version, member ID, leader and revision that one etcd member reports. */
 export interface EtcdStatus {
   readonly version: string;
   /** Member IDs, decimal. */
@@ -34,12 +36,12 @@ interface MemberListResponse {
   }[];
 }
 
-/** As `etcdctl put` does. */
+/** Writes a key through this etcd member, as `etcdctl put` does. */
 export async function put(run: ScenarioRun, member: string, key: string, value: string): Promise<void> {
   await callGateway(run, member, 'kv/put', { key: base64(key), value: base64(value) });
 }
 
-/** As this very member has it. */
+/** Reads the value of a key from this member's own data (a serializable read). Undefined if the key is absent. */
 export async function valueOf(run: ScenarioRun, member: string, key: string): Promise<string | undefined> {
   const { kvs = [] }: { kvs?: { value: string }[] } = JSON.parse(
     await callGateway(run, member, 'kv/range', { key: base64(key), serializable: true }),
@@ -47,11 +49,12 @@ export async function valueOf(run: ScenarioRun, member: string, key: string): Pr
   return kvs[0] && Buffer.from(kvs[0].value, 'base64').toString();
 }
 
-/** As `etcdctl compact` does. */
+/** Compacts etcd's key history up to this revision, as `etcdctl compact` does. */
 export async function compact(run: ScenarioRun, member: string, revision: number): Promise<void> {
   await callGateway(run, member, 'kv/compaction', { revision: String(revision) });
 }
 
+/** The size of each value that is written to exhaust etcd's quota. */
 const fillingBytes = 1_000_000;
 
 /**
@@ -75,9 +78,10 @@ export async function fillUntilNoSpace(
   throw new Error(`${member} took ${maxFillWrites} MB`);
 }
 
+/** How many writes of 1 MB may be tried to exhaust etcd's quota before the test fails. */
 const maxFillWrites = 200;
 
-/** All keys, and the revision of the last write to each. */
+/** Reads all keys from an etcd member, each with the revision of its last write. */
 export async function revisionsOf(run: ScenarioRun, member: string): Promise<ReadonlyMap<string, number>> {
   const all = { key: base64('\0'), range_end: base64('\0'), keys_only: true };
   const { kvs = [] }: { kvs?: { key: string; mod_revision: string }[] } = JSON.parse(
@@ -87,8 +91,8 @@ export async function revisionsOf(run: ScenarioRun, member: string): Promise<Rea
 }
 
 /**
- * Fails where the member is not connected to a quorum, and in the moment of an election. A linearizable read at this very member goes
- * first: on 3.4 it makes the member's list a fresh one as well.
+ * Reads etcd's member list from this member. Fails without a quorum and during an election. A linearizable read at the same member goes first,
+ * so that the list is up to date on 3.4 too.
  */
 export async function listMembers(run: ScenarioRun, member: string): Promise<EtcdMember[]> {
   await callGateway(run, member, 'kv/range', { key: base64('a-key-that-need-not-exist') });
@@ -98,6 +102,7 @@ export async function listMembers(run: ScenarioRun, member: string): Promise<Etc
   return members.map(({ ID: id, name = '', isLearner = false, peerURLs = [] }) => ({ id, name, isLearner, peerURLs }));
 }
 
+/** Asks an etcd member for its version, member ID, leader and revision. */
 export async function statusOf(run: ScenarioRun, member: string): Promise<EtcdStatus> {
   const answer: { header: { member_id: string; revision: string }; version: string; leader?: string } = JSON.parse(
     await callGateway(run, member, 'maintenance/status', {}),
@@ -110,7 +115,7 @@ export async function statusOf(run: ScenarioRun, member: string): Promise<EtcdSt
   };
 }
 
-/** The Pod of the member that leads, according to the first one that answers. During an election there is none. */
+/** The Pod of the etcd leader, according to the first member that answers. Waits out an election. */
 export function leaderOf(run: ScenarioRun, cluster: string): Promise<MemberPod> {
   return until(`a leader of ${cluster}`, async () => {
     const found = await memberPods(run, cluster);
@@ -122,6 +127,7 @@ export function leaderOf(run: ScenarioRun, cluster: string): Promise<MemberPod> 
   });
 }
 
+/** The Pod of any etcd member that is not the leader. */
 export async function followerOf(run: ScenarioRun, cluster: string): Promise<MemberPod> {
   const leader = await leaderOf(run, cluster);
   const follower = (await memberPods(run, cluster)).find(({ metadata }) => metadata.uid !== leader.metadata.uid);
@@ -129,7 +135,7 @@ export async function followerOf(run: ScenarioRun, cluster: string): Promise<Mem
   return follower;
 }
 
-/** As `etcdctl move-leader` does. */
+/** Transfers etcd's leadership to this member, as `etcdctl move-leader` does. */
 export async function moveLeader(run: ScenarioRun, cluster: string, to: string): Promise<void> {
   const leader = await leaderOf(run, cluster);
   if (leader.metadata.name === to) return;
@@ -137,12 +143,12 @@ export async function moveLeader(run: ScenarioRun, cluster: string, to: string):
   await callGateway(run, leader.metadata.name, 'maintenance/transfer-leadership', { targetID: id });
 }
 
-/** As `etcdctl member remove` does, asked at another member. */
+/** Removes an etcd member without the operator, as `etcdctl member remove` does. The request goes to another member. */
 export async function removeByHand(run: ScenarioRun, at: string, id: string): Promise<void> {
   await callGateway(run, at, 'cluster/member/remove', { ID: id });
 }
 
-/** As `etcdctl member add --learner` does. Resolves to the ID. */
+/** Adds a learner without the operator, as `etcdctl member add --learner` does. Resolves to its member ID. */
 export async function addLearnerByHand(run: ScenarioRun, at: string, peerURL: string): Promise<string> {
   const answer: { member: { ID: string } } = JSON.parse(
     await callGateway(run, at, 'cluster/member/add', { peerURLs: [peerURL], isLearner: true }),
@@ -150,6 +156,7 @@ export async function addLearnerByHand(run: ScenarioRun, at: string, peerURL: st
   return answer.member.ID;
 }
 
+/** Posts a request to a member's etcd JSON gateway, through the API server's Pod proxy. Resolves to the response body. */
 function callGateway({ api, namespace }: ScenarioRun, member: string, call: string, body: object): Promise<string> {
   const path = `/api/v1/namespaces/${namespace}/pods/${member}:2379/proxy/v3/${call}`;
   return api.raw('POST', path, { body, deadlineMs: requestTimeoutMs });

@@ -5,7 +5,7 @@ import { etcdClusters } from './kinds.ts';
 import type { ScenarioRun } from './scenario.ts';
 import { until, untilWatched, type Observation } from './wait.ts';
 
-/** As a user would write it: what is left out gets its default. Volumes of scenarios are small. */
+/** An EtcdCluster spec as a user would write it: omitted fields get their defaults. In scenarios, volumes default to a small size. */
 export interface ClusterSpecInput {
   readonly size?: number;
   readonly version?: string;
@@ -71,7 +71,7 @@ export interface ClusterSpecInput {
   };
 }
 
-/** Makes it, or changes it to this. */
+/** Creates or updates an EtcdCluster with this spec, by server-side apply. The volume size defaults to 1Gi. */
 export async function applyCluster(run: ScenarioRun, name: string, wanted: ClusterSpecInput): Promise<void> {
   const spec = { ...wanted, storage: { size: '1Gi', ...wanted.storage } };
   const object: object = { metadata: { name, namespace: run.namespace }, spec };
@@ -83,7 +83,7 @@ export function getCluster(run: ScenarioRun, name: string): Promise<Stored<EtcdC
   return run.api.get(etcdClusters, { namespace: run.namespace, name });
 }
 
-/** Waits until the object itself shows it. Each state is seen, however short it is. */
+/** Watches an EtcdCluster until `look` accepts it. Each state is seen, however short it is. */
 export function untilCluster<T>(
   { api, namespace }: ScenarioRun,
   name: string,
@@ -120,6 +120,7 @@ export async function waitUntilUnlisted(run: ScenarioRun, name: string, member: 
   });
 }
 
+/** The status condition of this type on an EtcdCluster, if it has one. */
 export function conditionOf({ status }: Pick<EtcdCluster, 'status'>, type: string): Condition | undefined {
   return status?.conditions?.find((one) => one.type === type);
 }
@@ -127,7 +128,7 @@ export function conditionOf({ status }: Pick<EtcdCluster, 'status'>, type: strin
 /** What becomes of the Pods and Services of a deleted cluster, and when: `kubectl delete --cascade`. */
 export type Cascade = 'Background' | 'Foreground' | 'Orphan';
 
-/** Deletes it as `kubectl delete` does, and waits until the object itself is gone. */
+/** Deletes an EtcdCluster as `kubectl delete` does, and waits until the object itself is gone. */
 export async function deleteCluster(run: ScenarioRun, name: string, cascade: Cascade = 'Background'): Promise<void> {
   const place = { namespace: run.namespace, name };
   await run.api.delete(etcdClusters, place, { propagationPolicy: cascade });
@@ -141,6 +142,7 @@ export async function deleteCluster(run: ScenarioRun, name: string, cascade: Cas
   run.logProgress(`${name}: deleted (${cascade})`);
 }
 
+/** Whether an EtcdCluster's status is for the current generation, has the plan Settled, is Ready, and counts all members as ready. */
 export function isSettled(cluster: Stored<EtcdCluster>): boolean {
   const { status } = cluster;
   return (
@@ -151,6 +153,7 @@ export function isSettled(cluster: Stored<EtcdCluster>): boolean {
   );
 }
 
+/** Whether an EtcdCluster's status was written for its current generation. */
 function isCurrent({ metadata, status }: Stored<EtcdCluster>): boolean {
   return status?.observedGeneration === metadata.generation;
 }

@@ -1,6 +1,6 @@
 // The two ways in which a scenario fails. The class alone decides whether it may run once more.
 
-/** A state did not come in time: on a busy machine this may be nobody's fault, so the scenario may run once more. */
+/** The error for an expected state that was not reached in time. A busy machine can cause it, so the scenario may be retried once. */
 export class DeadlineMissed extends Error {
   override readonly name = 'DeadlineMissed';
 }

@@ -11,7 +11,7 @@ import { expectAllWrites, volumeDestination } from './snapshots.ts';
 import { until } from './wait.ts';
 import type { TimedWrite, Write, Writer } from './writer.ts';
 
-/** The writer is the user `client`. A person logs in as `admin`. */
+/** The spec of a one-member cluster with TLS and authentication. The test writer is the user `client`, and a person logs in as `admin`. */
 export const secureSpec: ClusterSpecInput = {
   size: 1,
   tls: { client: { mode: 'Require' }, peer: { mode: 'Require' } },
@@ -27,13 +27,13 @@ export const secureSpec: ClusterSpecInput = {
 
 export const adminUserFlag = '--user=admin:the-password';
 
-/** Etcd takes its time for a password, above all on a busy machine. */
+/** A long command timeout for etcdctl, because etcd checks passwords slowly, above all on a busy machine. */
 const commandTimeoutFlag = '--command-timeout=60s';
 
 export const etcdctlAsAdmin = (run: ScenarioRun, cluster: string, ...args: readonly string[]): Promise<string> =>
   etcdctl(run, `svc/${cluster}-client`, adminUserFlag, commandTimeoutFlag, ...args);
 
-/** Waits for this status and reason of the condition, and for a range that reaches this time. */
+/** Waits until the BackedUp condition has this status and reason, and the recovery window reaches this time. */
 export async function waitForBackedUp(run: ScenarioRun, wanted: string, reaching = 0): Promise<BackupStatus> {
   const found = await untilCluster(run, 'etcd', `to have BackedUp ${wanted}`, (cluster) => {
     const { status, reason, message } = conditionOf(cluster, 'BackedUp') ?? { status: '', reason: '', message: '' };
@@ -46,7 +46,7 @@ export async function waitForBackedUp(run: ScenarioRun, wanted: string, reaching
   return found.backup;
 }
 
-/** Waits until the store has all writes so far, and a base for them. The recorder says so every 5 s, and the status only once a minute. */
+/** Waits until the continuous backup has all writes so far and a base snapshot. Reads the recorder's log (every 5 s), not the status (once a minute). */
 export function waitUntilRecorded(run: ScenarioRun, pod = 'etcd-recorder'): Promise<HistoryState> {
   const now = Date.now();
   return until(`${pod} to store all writes`, async () => {
@@ -57,7 +57,7 @@ export function waitUntilRecorded(run: ScenarioRun, pod = 'etcd-recorder'): Prom
   });
 }
 
-/** A lease with a key, a role and a user that no spec has. Resolves to the ID of the lease. */
+/** Uses etcdctl to create a lease with a key, and a role and a user that are in no spec. Resolves to the lease ID. */
 export async function changeByHand(scenarioRun: ScenarioRun): Promise<string> {
   const run = (command: string) => etcdctlAsAdmin(scenarioRun, 'etcd', ...command.split(' '));
   const [, lease = ''] = (await run('lease grant 3600')).split(' ');
@@ -67,7 +67,7 @@ export async function changeByHand(scenarioRun: ScenarioRun): Promise<string> {
   return lease;
 }
 
-/** What is not in the hash of the keys, and the keys of `changeByHand` with their revisions. */
+/** Reads leases, users and roles, which the key hash does not cover, and the keys of `changeByHand` with their revisions, as one text to compare. */
 export async function readLeasesAndAuth(run: ScenarioRun, cluster: string): Promise<string> {
   const questions = ['lease list', 'user list', 'user get by-hand', 'role list', 'role get shop'];
   const answers = await Promise.all(questions.map((each) => etcdctlAsAdmin(run, cluster, ...each.split(' '))));
@@ -75,7 +75,7 @@ export async function readLeasesAndAuth(run: ScenarioRun, cluster: string): Prom
   return [...answers, JSON.stringify(kvs)].join('\n');
 }
 
-/** Of all keys up to this revision. Default: the last one. */
+/** etcd's hash of all keys up to this revision (default: the latest), together with the compact revision. */
 export async function hashOf(run: ScenarioRun, cluster: string, revision = '0'): Promise<string> {
   const [{ HashKV }] = JSON.parse(
     await etcdctlAsAdmin(run, cluster, 'endpoint', 'hashkv', `--rev=${revision}`, '-wjson'),
@@ -83,12 +83,12 @@ export async function hashOf(run: ScenarioRun, cluster: string, revision = '0'):
   return `${HashKV.hash} since ${HashKV.compact_revision}`;
 }
 
-/** Resolves to the revision. */
+/** Writes a key with etcdctl as the user `admin`. Resolves to the revision. */
 export async function putAsAdmin(run: ScenarioRun, key: string, value: string): Promise<string> {
   return String(JSON.parse(await etcdctlAsAdmin(run, 'etcd', 'put', key, value, '-wjson')).header.revision);
 }
 
-/** A point in time of the continuous backup of `etcd`, on the volume for snapshots. */
+/** The restore spec for a point in time in the continuous backup of the cluster `etcd`, which is on the backup volume. */
 export const pointInTime = ({ namespace }: ScenarioRun, time: number): Restore => ({
   source: 'Location',
   location: { destination: volumeDestination, cluster: { namespace, name: 'etcd' } },
@@ -108,18 +108,19 @@ export async function timeBeforeMistake(run: ScenarioRun, writer: Writer) {
   return { time, written };
 }
 
-/** The cluster has these writes, and lacks the mistake of `timeBeforeMistake`. */
+/** Asserts that a restored cluster has these writes, but not the later key `mistake` that `timeBeforeMistake` wrote. */
 export async function expectBeforeMistake(run: ScenarioRun, cluster: string, written: readonly Write[]): Promise<void> {
   await expectAllWrites(run, cluster, written, adminUserFlag);
   const found = await etcdctlAsAdmin(run, cluster, 'get', 'mistake', '--print-value-only');
   assertInvariant(found === '', `${cluster} has a write from after the point in time`);
 }
 
+/** Restores the existing cluster `etcd` with a Restore operation, and waits until that succeeds. */
 export async function restoreInPlace(run: ScenarioRun, restore: Restore): Promise<void> {
   await waitForRestore(run, await requestRestore(run, restore));
 }
 
-/** Resolves to the name of the operation. */
+/** Creates a Restore EtcdOperation for the cluster `etcd`. Resolves to the name of the operation. */
 export async function requestRestore(run: ScenarioRun, restore: Restore): Promise<string> {
   const { api, namespace } = run;
   const { clusterID = '' } = (await getCluster(run, 'etcd')).status ?? {};
@@ -132,6 +133,7 @@ export async function requestRestore(run: ScenarioRun, restore: Restore): Promis
   return name;
 }
 
+/** Waits until a Restore operation has ended, and asserts that it succeeded. */
 export async function waitForRestore(run: ScenarioRun, name: string): Promise<void> {
   const { api, namespace } = run;
   const { result, message = '' } = await until('the restore in place to end', async () => {
@@ -150,10 +152,10 @@ export function containerSignaller({ local, namespace }: ScenarioRun, name: stri
   }));
 }
 
-/** For `interval: 1s`. */
+/** The longest span of writes that a restore may lose (the RPO) when the continuous backup has `interval: 1s`. */
 const maxDataLossMs = 2_000;
 
-/** The restored cluster has all writes but those of one interval and one second before the last one. */
+/** Asserts that the restored cluster lacks at most the last writes, spanning one backup interval plus one second. */
 export async function expectLossWithinRPO(run: ScenarioRun, writes: readonly TimedWrite[]): Promise<void> {
   const { reached } = (await getCluster(run, 'etcd')).status?.bootstrap ?? {};
   const isKept = ({ revision }: TimedWrite): boolean => revision <= Number(reached?.revision);

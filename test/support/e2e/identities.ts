@@ -9,7 +9,7 @@ import type { ScenarioRun } from './scenario.ts';
 
 const rewatchDelayMs = 1000;
 
-/** Starts watching; what was seen is checked at the end of the run. */
+/** Watches for a PVC name, member name or member ID that is used twice, and fails the scenario at its end if one was. */
 export function watchIdentities(run: ScenarioRun): void {
   const identities = new IdentityTracker();
   const ended = new AbortController();
@@ -21,7 +21,7 @@ export function watchIdentities(run: ScenarioRun): void {
   });
 }
 
-/** What stood for what so far. */
+/** Remembers what each PVC name, member name and member ID first referred to, and reports any reuse. */
 export class IdentityTracker {
   readonly reused: string[] = [];
   readonly #known = new Map<string, string>();
@@ -34,6 +34,7 @@ export class IdentityTracker {
   }
 }
 
+/** Feeds the PVCs and the members in each EtcdCluster's status to an `IdentityTracker`, until the signal aborts. */
 async function watch(run: ScenarioRun, identities: IdentityTracker, signal: AbortSignal): Promise<void> {
   await Promise.all([
     follow(run, claimKind, signal, ({ metadata }) =>
@@ -49,7 +50,7 @@ async function watch(run: ScenarioRun, identities: IdentityTracker, signal: Abor
   ]);
 }
 
-/** Calls `see` for each object of the namespace and each change, until the signal. */
+/** Watches one kind in the scenario's namespace, and calls `see` for each object and each change. Reconnects until the signal aborts. */
 export async function follow<T extends KubeObject>(
   { api, namespace }: ScenarioRun,
   kind: Kind<T>,

@@ -22,10 +22,14 @@ export {
   storageClassKind,
 } from '../../../src/kube/objects.ts';
 
+/** A Kubernetes Namespace object, as JSON. */
 export type Namespace = Raw<V1Namespace>;
+/** A Kubernetes PersistentVolume object, as JSON. */
 export type Volume = Raw<V1PersistentVolume>;
+/** A Kubernetes Deployment object, as JSON. */
 export type Deployment = Raw<V1Deployment>;
 
+/** The API resource descriptor for Namespaces. */
 export const namespaces: Kind<Namespace> = {
   apiVersion: 'v1',
   kind: 'Namespace',
@@ -33,6 +37,7 @@ export const namespaces: Kind<Namespace> = {
   namespaced: false,
 };
 
+/** The API resource descriptor for PersistentVolumes. */
 export const volumes: Kind<Volume> = {
   apiVersion: 'v1',
   kind: 'PersistentVolume',
@@ -40,6 +45,7 @@ export const volumes: Kind<Volume> = {
   namespaced: false,
 };
 
+/** The API resource descriptor for Deployments. */
 export const deployments: Kind<Deployment> = {
   apiVersion: 'apps/v1',
   kind: 'Deployment',

@@ -8,6 +8,7 @@ import type { ScenarioRun } from './scenario.ts';
 import { loseClaim } from './volumes.ts';
 import { until } from './wait.ts';
 
+/** The one member whose data is left after a quorum loss, and the ID of the lost etcd cluster. */
 export interface Survivor {
   /** The member that led. It has every write that was acknowledged. */
   readonly survivor: string;
@@ -15,6 +16,7 @@ export interface Survivor {
   readonly clusterID: string;
 }
 
+/** Causes a permanent quorum loss: deletes the PVCs and Pods of both followers, and waits until the status reports the leader as the survivor. */
 export async function loseFollowers(run: ScenarioRun, name: string, spec: ClusterSpecInput): Promise<Survivor> {
   // Between two losses, the operator would prepare a new member for the first.
   await applyCluster(run, name, { ...spec, paused: true });
@@ -32,6 +34,7 @@ export async function loseFollowers(run: ScenarioRun, name: string, spec: Cluste
   return { survivor, clusterID };
 }
 
+/** Whether the quorum loss status lists two lost members, and this survivor with its last raft index. */
 const reportsSoleSurvivor = (loss: QuorumLossStatus | undefined, survivor: string): boolean =>
   loss?.lost.length === 2 && loss.survivors.some(({ name, lastIndex }) => name === survivor && lastIndex !== undefined);
 

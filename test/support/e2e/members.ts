@@ -8,6 +8,7 @@ import { until } from './wait.ts';
 
 export type MemberPod = Stored<Pod>;
 
+/** The label selector for the objects of one EtcdCluster. */
 export const clusterSelector = (cluster: string) => `etcdoperator.dev/cluster=${cluster}`;
 
 /** The Pods of the members, without image check Pods. */
@@ -18,27 +19,30 @@ export function memberPods(run: ScenarioRun, cluster: string): Promise<MemberPod
   });
 }
 
+/** Lists the PVCs of a cluster's members. */
 export function memberClaims(run: ScenarioRun, cluster: string): Promise<Stored<Claim>[]> {
   return run.api.list(claimKind, { namespace: run.namespace, labels: clusterSelector(cluster) });
 }
 
+/** Lists the tickets of a cluster's members: the ConfigMaps with the bootstrap settings that each etcd needs to start. */
 export function memberTickets({ api, namespace }: ScenarioRun, cluster: string): Promise<Stored<ConfigMap>[]> {
   // With TLS there is one more ConfigMap, with the CAs.
   return api.list(configMapKind, { namespace, labels: `${clusterSelector(cluster)},etcdoperator.dev/member` });
 }
 
-/** Where each member is dialled by itself. One that was removed may still run, with old data, in a Pod that is to go. */
+/** The http client URL of each member, by Pod IP. Skips terminating Pods, where a removed member may still run with old data. */
 export async function memberURLs(run: ScenarioRun, cluster: string): Promise<string[]> {
   const found = (await memberPods(run, cluster)).filter(({ metadata }) => metadata.deletionTimestamp === undefined);
   return found.flatMap(({ status }) => (status?.podIP === undefined ? [] : [`http://${status.podIP}:2379`]));
 }
 
-/** The same over https: certificates have names, and no addresses of Pods. */
+/** The https client URL of each member whose Pod is not terminating, by DNS name, because certificates have no Pod IPs. */
 export async function secureMemberURLs(run: ScenarioRun, cluster: string): Promise<string[]> {
   const found = (await memberPods(run, cluster)).filter(({ metadata }) => metadata.deletionTimestamp === undefined);
   return found.map(({ metadata: { name } }) => `https://${name}.${cluster}-peers.${run.namespace}.svc:2379`);
 }
 
+/** Whether a Pod is Ready and not terminating. */
 export function isReady(pod: MemberPod): boolean {
   const ready = pod.status?.conditions?.find(({ type }) => type === 'Ready');
   return ready?.status === 'True' && pod.metadata.deletionTimestamp === undefined;
@@ -52,13 +56,13 @@ export async function deletePods(run: ScenarioRun, found: readonly MemberPod[], 
   run.logProgress(`deleted the Pods ${namesOf(found).join(', ')}`);
 }
 
-/** None of these very Pods is left. */
+/** Asserts that none of these Pods exists any more, by UID. */
 export async function expectPodsRecreated(run: ScenarioRun, cluster: string, old: readonly MemberPod[]): Promise<void> {
   const kept = await remainingPods(run, cluster, old);
   assertInvariant(kept.length === 0, `of the Pods some were not made anew: ${namesOf(kept).join(', ')}`);
 }
 
-/** Those of them that are there still. */
+/** Those of the given member Pods that still exist, by UID. */
 export async function remainingPods(
   run: ScenarioRun,
   cluster: string,
@@ -89,8 +93,8 @@ export async function freezeMember(run: ScenarioRun, { metadata: { name } }: Mem
 }
 
 /**
- * Watches the Pods from now on. Resolves, when it is asked, to how many of the members ran no etcd at once at most. Not Ready is another matter:
- * a kubelet reports Ready a second or two after etcd serves, and the operator does not wait for that.
+ * Starts watching member Pods. The returned function stops, and resolves to the most members that ran no etcd at the same time. Readiness is
+ * not used: a kubelet reports Ready a second or two after etcd serves, and the operator does not wait for that.
  */
 export function watchMaxUnavailable(run: ScenarioRun, cluster: string, size: number): () => Promise<number> {
   const ended = new AbortController();
@@ -102,10 +106,12 @@ export function watchMaxUnavailable(run: ScenarioRun, cluster: string, size: num
   };
 }
 
+/** Whether a Pod's etcd container is running and the Pod is not terminating. */
 const runsEtcd = ({ metadata, status }: MemberPod): boolean =>
   metadata.deletionTimestamp === undefined &&
   status?.containerStatuses?.some(({ name, state }) => name === 'etcd' && state?.running !== undefined) === true;
 
+/** Watches Pods until the signal aborts, and returns the most members that ran no etcd at the same time, counted from when all first ran. */
 async function countMaxUnavailable(
   run: ScenarioRun,
   cluster: string,
@@ -126,8 +132,10 @@ async function countMaxUnavailable(
   return most;
 }
 
+/** The names of these Kubernetes objects, sorted. */
 export const namesOf = (found: readonly { metadata: { name: string } }[]): string[] =>
   found.map(({ metadata }) => metadata.name).sort();
 
+/** The UIDs of these Kubernetes objects, sorted. */
 export const uidsOf = (found: readonly { metadata: { uid: string } }[]): string[] =>
   found.map(({ metadata }) => metadata.uid).sort();

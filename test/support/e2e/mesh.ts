@@ -4,7 +4,7 @@ import { labels } from '../../../src/crd/labels.ts';
 const sleepUntilSigtermScript = (code: number): string =>
   `trap 'exit ${String(code)}' TERM; busybox sleep 2147483647 & wait`;
 
-/** As CEL. */
+/** A CEL expression for a restricted busybox container that runs this script, for an admission policy to inject. */
 function container(list: string, name: string, image: string, script: string, more = ''): string {
   const type = `Object.spec.${list}`;
   const capabilities = `${type}.securityContext.capabilities{drop: ["ALL"]}`;
@@ -15,10 +15,11 @@ function container(list: string, name: string, image: string, script: string, mo
   return `${type}{name: "${name}", image: "${image}", command: ${command}, securityContext: ${security}${more}}`;
 }
 
+/** A CEL expression for a JSON Patch `add` at this path below `/spec`. */
 const jsonPatchAdd = (path: string, value: string): string =>
   `JSONPatch{op: "add", path: "/spec/${path}", value: ${value}}`;
 
-/** For all Pods but members. `image`: of busybox. */
+/** A MutatingAdmissionPolicy spec that injects sidecars and an init container, as a service mesh does, into all Pods but members. `image`: of busybox. */
 export function meshPolicy(image: string): object {
   const native = container(
     'initContainers',

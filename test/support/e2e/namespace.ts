@@ -3,14 +3,15 @@ import { ApiError, pathOf, type Api } from './api.ts';
 import { claimKind, etcdClusters, namespaces, podKind, volumes } from './kinds.ts';
 import { until } from './wait.ts';
 
+/** Creates the namespace of a scenario, with the restricted Pod Security level enforced. */
 export async function createNamespace(api: Api, name: string): Promise<void> {
   const labels = { 'etcdoperator.dev/e2e': 'true', 'pod-security.kubernetes.io/enforce': 'restricted' };
   await api.create(namespaces, { metadata: { name, labels } });
 }
 
 /**
- * Deletes it, and waits until it and every volume that was claimed from it are gone. Its content goes first: a namespace that is deleted
- * with Pods in it looks again only after half of their grace period.
+ * Deletes a namespace, and waits until it and every volume that was claimed from it are gone. Its content goes first: a namespace that is
+ * deleted with Pods in it is checked again only after half of their grace period.
  */
 export async function removeNamespace(api: Api, name: string): Promise<void> {
   for (const kind of [etcdClusters, podKind, claimKind]) {
@@ -33,6 +34,7 @@ async function deleteRemainingPods(api: Api, namespace: string): Promise<string[
   return pods.map(({ name }) => `Pod ${name}`);
 }
 
+/** Polls until `left` lists no remaining object. */
 function waitUntilGone(what: string, left: () => Promise<string[]>): Promise<boolean> {
   return until(`${what} to be gone`, async () => {
     const found = await left();
@@ -40,6 +42,7 @@ function waitUntilGone(what: string, left: () => Promise<string[]>): Promise<boo
   });
 }
 
+/** The phase and conditions of a namespace that is being deleted, as text. Empty once it is gone. */
 async function describeRemaining(api: Api, name: string): Promise<string[]> {
   try {
     const { status } = await api.get(namespaces, { name });
@@ -51,6 +54,7 @@ async function describeRemaining(api: Api, name: string): Promise<string[]> {
   }
 }
 
+/** The name and phase of each PersistentVolume that was claimed from this namespace. */
 async function volumesOf(api: Api, namespace: string): Promise<string[]> {
   const all = await api.list(volumes, {});
   return all

@@ -6,17 +6,18 @@ import { ownerNode } from './operator.ts';
 import type { ScenarioRun } from './scenario.ts';
 import { until } from './wait.ts';
 
-/** Runs DNS, the volume provisioner and the entry point from the host, so it is only ever cordoned or drained. */
+/** The node that runs DNS, the volume provisioner and the entry point from the host. Scenarios only ever cordon or drain it. */
 export const infrastructureNode = 'node1';
+/** The timeout of `kubectl drain`. */
 const drainSeconds = 600;
-/** Members and the operator. What else there is in a cluster has no second replica here, so its drain would prove nothing. */
+/** The `kubectl drain` flag that selects only members and the operator. Other Pods have no second replica here, so draining them would prove nothing. */
 const drainSelector = ['--pod-selector=app.kubernetes.io/name in (etcd, etcd-operator)'];
 
 export async function nodeNames({ api }: ScenarioRun): Promise<string[]> {
   return (await api.list(nodeKind, {})).map(({ metadata }) => metadata.name).sort();
 }
 
-/** A node that may be cut off or lost: the replica that works on the run goes on elsewhere. */
+/** Picks a node that a scenario may partition or lose: neither the infrastructure node nor that of the operator replica which owns the namespace. */
 export async function expendableNode(run: ScenarioRun): Promise<string> {
   const busy = [infrastructureNode, await ownerNode(run)];
   const free = (await nodeNames(run)).find((name) => !busy.includes(name));
@@ -24,7 +25,7 @@ export async function expendableNode(run: ScenarioRun): Promise<string> {
   return free;
 }
 
-/** New Pods wait for a node where all are cordoned. One node, or all. */
+/** Cordons or uncordons one node, or all. While all are cordoned, new Pods stay Pending. */
 export async function setCordoned({ api }: ScenarioRun, unschedulable: boolean, only?: string): Promise<void> {
   for (const { metadata } of await api.list(nodeKind, {})) {
     if (only !== undefined && metadata.name !== only) continue;
@@ -32,7 +33,7 @@ export async function setCordoned({ api }: ScenarioRun, unschedulable: boolean, 
   }
 }
 
-/** `kubectl drain`, which waits for the budget. `kubectl uncordon` follows when the run ends. */
+/** Runs `kubectl drain` on a node, which waits for the PodDisruptionBudget. The node is uncordoned when the scenario ends. */
 export async function drain(run: ScenarioRun, node: string, which: readonly string[] = drainSelector): Promise<void> {
   const startedAt = performance.now();
   const args = ['drain', node, ...which, '--delete-emptydir-data', `--timeout=${drainSeconds}s`];
@@ -56,7 +57,7 @@ export async function partitionNode(run: ScenarioRun, node: string): Promise<() 
   };
 }
 
-/** The machine is gone for good: nothing of it answers any more, and its object is deleted. */
+/** Simulates the permanent loss of a node: freezes its kubelet, cuts its network, and deletes its Node object. Undone when the scenario ends. */
 export async function loseNode(run: ScenarioRun, node: string): Promise<void> {
   const local = localOf(run);
   const kubelet = `kubelet-${node}`;
@@ -72,6 +73,7 @@ export async function loseNode(run: ScenarioRun, node: string): Promise<void> {
   run.logProgress(`lost ${node}`);
 }
 
+/** Waits until a node is Ready and has no taints. */
 async function untilReady({ api }: ScenarioRun, name: string): Promise<void> {
   await until(`${name} to be Ready`, async () => {
     const { status, spec } = await api.get(nodeKind, { name });
@@ -82,6 +84,7 @@ async function untilReady({ api }: ScenarioRun, name: string): Promise<void> {
   });
 }
 
+/** The local Kubernetes cluster that a scenario runs on. Fails on an external cluster, whose nodes the tests cannot control. */
 export function localOf({ local }: ScenarioRun): Cluster {
   assertInvariant(local !== undefined, 'the nodes are not ours');
   return local;

@@ -9,7 +9,7 @@ import { installOperatorVersion, lastDump, operatorPodNames } from './operator.t
 import type { ScenarioRun } from './scenario.ts';
 import { until } from './wait.ts';
 
-/** Installs that release until the end of the scenario. Resolves to its image. */
+/** Replaces the operator with an earlier release until the end of the scenario. Resolves to that release's image. */
 export async function installEarlierRelease(run: ScenarioRun, release: PinnedRelease): Promise<string> {
   const { local } = run;
   assertInvariant(local !== undefined, 'the nodes are not ours');
@@ -20,7 +20,7 @@ export async function installEarlierRelease(run: ScenarioRun, release: PinnedRel
   return earlier.image;
 }
 
-/** A replica that is being deleted can still lead, and would do the work that is expected of the other version. */
+/** Installs another operator version, and waits until the old Pods are gone: a terminating replica can still lead, and do the new version's work. */
 export async function replaceOperator(
   run: ScenarioRun,
   another?: Parameters<typeof installOperatorVersion>[1],
@@ -43,6 +43,7 @@ export async function waitUntilObserved(run: ScenarioRun, clusters: readonly str
 /** Values to compare, by the name shown in a failure. The values stay out of failures, because some are private keys. */
 export type Fingerprints = ReadonlyMap<string, string>;
 
+/** The names of the fingerprints that changed or vanished between two readings, joined by commas. */
 export const changedNames = (before: Fingerprints, after: Fingerprints): string =>
   [...before.keys()].filter((name) => after.get(name) !== before.get(name)).join(', ');
 

@@ -11,9 +11,12 @@ import { leaseKind, podKind } from './kinds.ts';
 import { until } from './wait.ts';
 
 export const operatorNamespace = 'etcd-operator-system';
+/** The port of the operator's debug pages. */
 const debugPort = 8082;
 const requestTimeoutMs = 60_000;
+/** The namespace and name of the operator's Lease. */
 const operator = { namespace: operatorNamespace, name: 'etcd-operator' };
+/** The namespace and label selector of the operator's Pods. */
 const operatorPods = { namespace: operatorNamespace, labels: 'app.kubernetes.io/name=etcd-operator' };
 
 /** Installs another operator on the local cluster. Without one: that of this checkout, which the other scenarios test. */
@@ -32,8 +35,8 @@ export async function installOperatorVersion(
 }
 
 /**
- * Kills every replica at once: by SIGKILL where the nodes are ours, so that nothing is handed over, else by deleting its Pod without grace.
- * New Pods are made by the Deployment. Answers who worked on the run.
+ * Kills every operator replica at once: by SIGKILL on a local cluster, so that nothing is handed over, else by deleting its Pod without grace.
+ * The Deployment creates new Pods. Resolves to the identity of the replica that owned the scenario's namespace.
  */
 export async function killOperator(run: ScenarioRun): Promise<string> {
   const holder = await namespaceOwner(run);
@@ -43,11 +46,12 @@ export async function killOperator(run: ScenarioRun): Promise<string> {
   return holder;
 }
 
-/** The names of its Pods. */
+/** Lists the names of the operator's Pods. */
 export async function operatorPodNames({ api }: ScenarioRun): Promise<readonly string[]> {
   return (await api.list(podKind, operatorPods)).map(({ metadata }) => metadata.name);
 }
 
+/** Kills one operator replica: SIGKILL on a local cluster, and then deletion of its Pod without a grace period. */
 async function killReplica({ api, local }: ScenarioRun, name: string): Promise<void> {
   const pod = { namespace: operatorNamespace, name };
   // One whose container does not run yet is dead enough.
@@ -56,7 +60,7 @@ async function killReplica({ api, local }: ScenarioRun, name: string): Promise<v
   await api.delete(podKind, pod, { gracePeriodSeconds: 0 });
 }
 
-/** Waits until another process than this one leads the work on the run: at once after a handover, else within 15 s. */
+/** Waits until another operator process than this one owns the scenario's namespace: at once after a handover, else within 15 s. */
 export async function waitForOtherOwner(run: ScenarioRun, before: string): Promise<void> {
   await until(`another operator than ${before} to work here`, async () => {
     const now = await namespaceOwner(run);
@@ -64,21 +68,24 @@ export async function waitForOtherOwner(run: ScenarioRun, before: string): Promi
   });
 }
 
+/** Reads the operator's leader election Lease. */
 export const operatorLease = ({ api }: Pick<ScenarioRun, 'api'>): Promise<Lease> => api.get(leaseKind, operator);
 
-/** An identity is the name of a Pod, and eight characters of the process. */
+/** The Pod name in an operator replica's identity, which is that name plus eight hex digits for the process. */
 export const podOf = (identity: string): string => identity.replace(/-[0-9a-f]{8}$/, '');
 
-/** The identity of the process that works in the namespace of the run. */
+/** The identity of the operator process that reconciles the scenario's namespace. */
 export const namespaceOwner = async (run: ScenarioRun): Promise<string> =>
   replicaOwning(await operatorLease(run), run.namespace);
 
+/** The name of the operator Pod that reconciles the scenario's namespace. */
 export const ownerPod = async (run: ScenarioRun): Promise<string> => podOf(await namespaceOwner(run));
 
 /** The Pod of the replica that holds the Lease. */
 export const leadingPod = async (run: ScenarioRun): Promise<string> =>
   podOf((await operatorLease(run)).spec?.holderIdentity ?? '');
 
+/** The node of the operator Pod that reconciles the scenario's namespace. */
 export async function ownerNode(run: ScenarioRun): Promise<string> {
   const { spec } = await run.api.get(podKind, { namespace: operatorNamespace, name: await ownerPod(run) });
   return spec?.nodeName ?? '';
@@ -112,7 +119,7 @@ export async function lastDump(run: ScenarioRun, cluster: string): Promise<strin
   return fetchDebugPage(run, await ownerPod(run), `/observed?cluster=${run.namespace}/${cluster}`);
 }
 
-/** Its debug pages are served to its own Pod only, hence the way through the kubelet. Throws the text of a page that is not OK. */
+/** Fetches a debug page of an operator Pod by `kubectl port-forward`, because it is served only inside the Pod. Throws the text of a page that is not OK. */
 export async function fetchDebugPage(
   { kubeconfig, local }: ScenarioRun,
   pod: string,

@@ -4,20 +4,23 @@ import { ApiError } from './api.ts';
 import type { ScenarioRun } from './scenario.ts';
 import { until } from './wait.ts';
 
+/** The API resource descriptor of any kind whose objects have a spec. */
 export type AnyKind = Kind<KubeObject & { readonly spec: object }>;
 
+/** Builds the API resource descriptor of a kind in admissionregistration.k8s.io. */
 const admissionKind = (kind: string, plural: string, version = 'v1'): AnyKind => ({
   apiVersion: `admissionregistration.k8s.io/${version}`,
   kind,
   plural,
   namespaced: false,
 });
+/** The API resource descriptors for ValidatingAdmissionPolicy and its binding. */
 export const validatingPolicyKinds = [
   admissionKind('ValidatingAdmissionPolicy', 'validatingadmissionpolicies'),
   admissionKind('ValidatingAdmissionPolicyBinding', 'validatingadmissionpolicybindings'),
 ] as const;
 
-/** They are beta before Kubernetes 1.36. */
+/** The API resource descriptors for MutatingAdmissionPolicy and its binding, in the served version: they are beta before Kubernetes 1.36. */
 export async function mutatingPolicyKinds({ api }: ScenarioRun): Promise<Policy['kinds']> {
   const stable = await api.raw('GET', '/apis/admissionregistration.k8s.io/v1');
   const version = stable.includes('mutatingadmissionpolicies') ? 'v1' : 'v1beta1';
@@ -27,6 +30,7 @@ export async function mutatingPolicyKinds({ api }: ScenarioRun): Promise<Policy[
   ];
 }
 
+/** An admission policy for a scenario to install, with its binding and the text that shows that it is active. */
 interface Policy {
   readonly kinds: readonly [AnyKind, AnyKind];
   readonly policy: object;
@@ -35,7 +39,7 @@ interface Policy {
   readonly shows: string;
 }
 
-/** For new Pods in the namespace of the run. */
+/** Installs an admission policy for new Pods in the scenario's namespace, and waits until it is active. It is removed when the scenario ends. */
 export async function applyPolicy(run: ScenarioRun, { kinds: [policies, bindings], policy, binding, shows }: Policy) {
   const { api, namespace: name } = run;
   const rule = { apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE'], resources: ['pods'] };
@@ -53,7 +57,7 @@ export async function applyPolicy(run: ScenarioRun, { kinds: [policies, bindings
   });
 }
 
-/** Resolves to the Pod as it would be created, or to the refusal. */
+/** Creates a plain Pod as a dry run, to probe admission. Resolves to the Pod as it would be created, or to the refusal. */
 async function tryOrdinaryPod({ api, namespace }: ScenarioRun): Promise<string> {
   const securityContext = {
     allowPrivilegeEscalation: false,

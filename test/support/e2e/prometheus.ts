@@ -13,12 +13,14 @@ import { podKind } from './kinds.ts';
 import type { ScenarioRun } from './scenario.ts';
 import { until } from './wait.ts';
 
+/** One sample of a Prometheus instant query: its labels, time and value. */
 export interface QueryResult {
   readonly metric: Readonly<Record<string, string>>;
   /** A time, and the value. */
   readonly value: readonly [number, string];
 }
 
+/** A client for the Prometheus server that a scenario has started. */
 export interface Prometheus {
   /** The answer of now. */
   query(expr: string): Promise<readonly QueryResult[]>;
@@ -26,9 +28,12 @@ export interface Prometheus {
   callApi(path: string, parameters: Readonly<Record<string, string>>): Promise<string>;
 }
 
+/** The node in whose network Prometheus runs. */
 const node = nodeNamed('node1');
+/** The port on which Prometheus listens. */
 const port = 9090;
 
+/** Starts a real Prometheus with our scrape configuration and alert rules on a local node, until the scenario ends. */
 export async function startPrometheus(run: ScenarioRun): Promise<Prometheus> {
   const { local, api } = run;
   assertInvariant(local !== undefined, 'the nodes are not ours');
@@ -63,6 +68,7 @@ export async function startPrometheus(run: ScenarioRun): Promise<Prometheus> {
   };
 }
 
+/** The content of prometheus.yaml: our scrape jobs and rules, run every second. */
 async function configuration(run: ScenarioRun): Promise<object> {
   return {
     global: { scrape_interval: '1s', evaluation_interval: '1s' },
@@ -71,14 +77,14 @@ async function configuration(run: ScenarioRun): Promise<object> {
   };
 }
 
-/** The Prometheus of Debian cannot ask Kubernetes for Pods. */
+/** Replaces a scrape job's Kubernetes service discovery with static targets, because Debian's Prometheus cannot ask Kubernetes for Pods. */
 async function withTargets({ api }: ScenarioRun, { kubernetes_sd_configs: [search], ...others }: ScrapeConfig) {
   const [namespace] = search.namespaces?.names ?? [];
   const found = await api.list(podKind, { namespace, labels: search.selectors[0].label });
   return { ...others, static_configs: found.flatMap(targetsOf) };
 }
 
-/** A target for each port, with the labels that Prometheus gives a Pod that it has found in Kubernetes. */
+/** A Prometheus scrape target for each port of a Pod, with the labels that Kubernetes service discovery would give it. */
 function targetsOf({ metadata, spec, status }: Stored<Pod>): readonly object[] {
   const { name, namespace = '', labels = {} } = metadata;
   const ports = spec?.containers.flatMap((container) => container.ports ?? []) ?? [];
@@ -90,5 +96,5 @@ function targetsOf({ metadata, spec, status }: Stored<Pod>): readonly object[] {
   });
 }
 
-/** Alerts fire at once. How long they wait is tested with `promtool`. */
+/** The Prometheus rules without their `for:` durations, so that alerts fire at once. The durations are tested with `promtool`. */
 const rulesWithoutDelay = (): string => rulesFile().replaceAll(/^ +for: .*\n/gm, '');

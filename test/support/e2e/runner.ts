@@ -7,8 +7,9 @@ import type { IsolationGroup, Scenario } from './scenario.ts';
 /** How many scenarios of a group run at the same time on one cluster. The groups run one after another. */
 const groupConcurrency: Readonly<Record<IsolationGroup, number>> = { calm: 3, operator: 1, nodes: 1 };
 
-/** Scenarios that disrupt nodes or the operator wait much and work little. */
+/** The order of isolation groups that runs non-disruptive scenarios first. Those that disrupt nodes or the operator mostly wait and use little CPU. */
 export const calmFirst: readonly IsolationGroup[] = ['calm', 'operator', 'nodes'];
+/** The order of isolation groups that first runs the scenarios which disrupt the operator or nodes. */
 export const disruptiveFirst: readonly IsolationGroup[] = ['operator', 'nodes', 'calm'];
 
 /** What one attempt at a scenario came to. Whatever the error, its namespace is gone unless `left` says what is still there. */
@@ -21,6 +22,7 @@ export interface AttemptOutcome {
 /** Runs a scenario once in a namespace of its own, checks what must hold at the end, saves diagnostics, cleans up. Never throws. */
 export type Attempt = (scenario: Scenario) => Promise<AttemptOutcome>;
 
+/** The final result of an end-to-end scenario, after any retry: passed, flaky or failed, with its duration and details. */
 export interface ScenarioVerdict {
   readonly name: string;
   readonly passed: boolean;
@@ -31,6 +33,7 @@ export interface ScenarioVerdict {
   readonly details: string;
 }
 
+/** The input of `runScenarios`: the queue of scenarios, the group order, the throttle, how to attempt one, and where verdicts go. */
 export interface RunOptions {
   /** Runs on other clusters take from it as well. */
   readonly waiting: Scenario[];
@@ -40,7 +43,7 @@ export interface RunOptions {
   readonly onVerdict: (verdict: ScenarioVerdict) => void;
 }
 
-/** Takes what waits until nothing is left. One verdict for each that it took, also for those that could not start because their group had stopped. */
+/** Runs scenarios from the queue, group by group, until it is empty. Returns a verdict for each one taken, even if its group had stopped before it. */
 export async function runScenarios({
   waiting,
   order,
@@ -68,16 +71,19 @@ export async function runScenarios({
   return verdicts;
 }
 
+/** Removes and returns the first queued scenario of this isolation group. */
 function takeNext(waiting: Scenario[], lane: IsolationGroup): Scenario | undefined {
   const index = waiting.findIndex((scenario) => scenario.lane === lane);
   return index === -1 ? undefined : waiting.splice(index, 1)[0];
 }
 
+/** A scenario's verdict, and what its cleanup left behind, if anything. */
 interface ScenarioResult {
   readonly verdict: ScenarioVerdict;
   readonly left?: string | undefined;
 }
 
+/** Runs a scenario, and retries it once if it missed a deadline and left nothing behind. */
 async function runWithRetry(scenario: Scenario, attempt: Attempt): Promise<ScenarioResult> {
   const startedAt = performance.now();
   let outcome = await attempt(scenario);
@@ -97,11 +103,13 @@ async function runWithRetry(scenario: Scenario, attempt: Attempt): Promise<Scena
   return { verdict, left: outcome.left };
 }
 
+/** The failed result of a scenario that was skipped because an earlier one left something behind. */
 function notStarted({ name }: Scenario, stopped: string): ScenarioResult {
   const details = `not started: an earlier scenario left behind ${stopped}`;
   return { verdict: { name, passed: false, flaky: false, seconds: 0, details } };
 }
 
+/** Describes a failed attempt at a scenario: its error, what it left behind, and where its diagnostics are. */
 function formatOutcome({ error, diagnostics, left }: AttemptOutcome): string {
   const why = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
   return [

@@ -10,7 +10,7 @@ const s3Credentials = { accessKeyID: 'the-access-key', secretAccessKey: 'the-sec
 
 const secretKind: Kind<KubeObject> = { apiVersion: 'v1', kind: 'Secret', plural: 'secrets', namespaced: true };
 
-/** The Secret with the credentials that the server accepts. */
+/** Creates the Secret with the credentials that the test S3 server accepts. */
 export async function createS3Credentials({ api, namespace }: ScenarioRun, name = 'keys'): Promise<void> {
   await createSecret({ api, namespace }, name, s3Credentials);
 }
@@ -24,7 +24,7 @@ export async function createSecret(
   await api.create(secretKind, secret);
 }
 
-/** A server with one bucket, which is a folder. Resolves to the destination for it. */
+/** Starts an S3 server in a Pod, with one bucket backed by a folder. Resolves to the backup destination for it. */
 export async function startS3({ api, namespace, local }: ScenarioRun, node?: string): Promise<Destination> {
   const { archive, reference } = await ensureImage('versitygw', () => undefined);
   await local?.loadImage(archive);

@@ -5,6 +5,7 @@ import type { Requirement } from '../../../tools/testing/requirements.ts';
 import type { Api } from './api.ts';
 
 /**
+ * What an end-to-end scenario disrupts, which decides whether it can run beside others.
  * calm: touches nothing but its own namespace; several run at a time.
  * operator: kills or reconfigures the operator, which all share; runs alone.
  * nodes: touches nodes or their disks; runs alone, and only on the local cluster.
@@ -12,11 +13,13 @@ import type { Api } from './api.ts';
 export type IsolationGroup = 'calm' | 'operator' | 'nodes';
 
 /**
+ * Which test runs include an end-to-end scenario.
  * core: one for each capability; every run takes them.
  * full: all others; `npm test -- --all` takes them, and `--only` with their name.
  */
 export type ScenarioLevel = 'core' | 'full';
 
+/** The definition of an end-to-end test: its name, isolation group, prerequisites and body. */
 export interface Scenario {
   readonly name: string;
   readonly level: ScenarioLevel;
@@ -34,7 +37,7 @@ export interface Scenario {
   run(run: ScenarioRun): Promise<void>;
 }
 
-/** Where scenarios run. */
+/** The Kubernetes cluster that end-to-end scenarios run on, with its API client and kubectl. */
 export interface TestEnv {
   readonly api: Api;
   /** Its standard output; throws with its standard error when it fails. */

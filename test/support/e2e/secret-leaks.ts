@@ -7,7 +7,7 @@ import { assertInvariant } from './failures.ts';
 import { secretKind } from './kinds.ts';
 import type { ScenarioRun } from './scenario.ts';
 
-/** Each of these must name the cluster. Otherwise the search would prove nothing. */
+/** The diagnostics files that must exist and mention the scenario's namespace. Otherwise the search for leaked secrets would prove nothing. */
 const requiredFiles = [
   /^objects\.yaml$/,
   /^describe\.txt$/,
@@ -16,6 +16,7 @@ const requiredFiles = [
   /^etcd-operator-.*\.log$/,
 ];
 
+/** Asserts that no password or private key of the namespace's Secrets is in an object, Event, log or dump. */
 export async function expectNoSecretLeaks(run: ScenarioRun): Promise<void> {
   const found = await run.api.list(secretKind, { namespace: run.namespace });
   const folder = await saveDiagnostics(run, `secrets-of-${run.namespace}`, 'no error');

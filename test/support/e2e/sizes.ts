@@ -6,6 +6,7 @@ import type { ScenarioRun } from './scenario.ts';
 import { expectServedThroughout, createClusterWithWriter } from './under-writer.ts';
 import { expectNoOutage } from './writer.ts';
 
+/** The member counts that a test scales a cluster through, in order, and the rest of its spec. */
 export interface ResizeSequence {
   /** Sizes, the first of which the cluster is made with. */
   readonly sizes: readonly [number, ...number[]];
@@ -29,6 +30,7 @@ export async function runResizeSequence(
   expectNoOutage(await writer.verify(others.at(-1) ?? first));
 }
 
+/** The settings for rapid random changes of a cluster's size: how many, how often, and the final size. */
 export interface ResizeStorm {
   /** How often the size is changed. */
   readonly changes: number;

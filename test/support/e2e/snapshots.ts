@@ -9,16 +9,17 @@ import type { ScenarioRun } from './scenario.ts';
 import { until } from './wait.ts';
 import type { Write, Writer } from './writer.ts';
 
-/** A volume for snapshots. */
+/** Creates the PVC `backups`, in which a scenario stores snapshots. */
 export async function createBackupClaim({ api, namespace }: ScenarioRun): Promise<void> {
   const resources = { requests: { storage: '1Gi' } };
   const spec = { accessModes: ['ReadWriteOnce'], resources };
   await api.create(claimKind, { metadata: { name: 'backups', namespace }, spec });
 }
 
+/** The backup destination for the PVC `backups`. */
 export const volumeDestination = { type: 'VolumeClaim', volumeClaim: { claimName: 'backups' } } as const;
 
-/** `spec`: other fields of its spec. */
+/** Applies an EtcdSnapshot of the cluster `etcd`, stored on the backup PVC. `spec` adds or overrides fields. */
 export async function createSnapshot({ api, namespace }: ScenarioRun, name: string, spec: object = {}): Promise<void> {
   const object: object = {
     metadata: { name, namespace },
@@ -27,6 +28,7 @@ export async function createSnapshot({ api, namespace }: ScenarioRun, name: stri
   await api.apply(etcdSnapshots, object);
 }
 
+/** Waits until an EtcdSnapshot has succeeded, and returns it. */
 export async function waitForSnapshot(run: ScenarioRun, name: string): Promise<Stored<EtcdSnapshot>> {
   const startedAt = performance.now();
   const done = await until(`the snapshot ${name} to be complete`, async () => {
@@ -53,6 +55,7 @@ export async function snapshotUnderLoad(
   return written;
 }
 
+/** Creates an EtcdOperation that restores the cluster `etcd` from this EtcdSnapshot. */
 export async function requestSnapshotRestore(
   run: ScenarioRun,
   name: string,
@@ -66,7 +69,7 @@ export async function requestSnapshotRestore(
   await run.api.create(etcdOperations, object);
 }
 
-/** The result of an operation that brings back the snapshot `first`. */
+/** Restores the EtcdSnapshot named `first` with an EtcdOperation, and resolves to that operation's result. */
 export async function restoreFirstSnapshot(run: ScenarioRun, name: string, clusterID: string): Promise<string> {
   const { api, namespace } = run;
   await requestSnapshotRestore(run, name, clusterID, 'first');
@@ -78,7 +81,7 @@ export async function restoreFirstSnapshot(run: ScenarioRun, name: string, clust
   });
 }
 
-/** The member has these writes, or later ones to the same keys. `found`: the revision of the last write to each key. */
+/** Asserts that a member has these writes, or later ones to the same keys. `found`: the revision of the last write to each key. */
 export function expectMemberHasWrites(
   member: string,
   found: ReadonlyMap<string, number>,
@@ -89,7 +92,7 @@ export function expectMemberHasWrites(
   assertInvariant(lost.length === 0, `${member} lacks ${String(lost.length)} acknowledged writes, first ${first}`);
 }
 
-/** Each member answers this user, and has these writes or later ones to the same keys. */
+/** Asserts that each member answers this user, and has these writes or later ones to the same keys. */
 export async function expectAllWrites(
   run: ScenarioRun,
   cluster: string,

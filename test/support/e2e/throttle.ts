@@ -2,13 +2,14 @@
 import { cpus } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-/** Resolves when the next scenario can begin. To be disposed of when that scenario has ended. */
+/** Waits for a free slot to run a scenario in. Dispose of the result when that scenario has ended. */
 export type AcquireSlot = () => Promise<Disposable>;
 
-/** So many always run: where others keep the machine busy, waiting for them would take for ever. */
+/** How many scenarios may run at once whatever the CPU load. If other work keeps the machine busy, waiting for idle time would never end. */
 const minConcurrency = 2;
-/** Of all processors' time. */
+/** The share of all CPU time that must be idle before another scenario starts. */
 const minIdleFraction = 0.25;
+/** How long CPU idle time is measured before another scenario starts. */
 const idleSampleMs = 5000;
 
 /** Grants slots in order, each as soon as the CPUs have idle time or fewer than `minConcurrency` are taken. */
@@ -28,7 +29,7 @@ export function createThrottle(hasRoom: () => Promise<boolean> = hasIdleTime): A
   };
 }
 
-/** Measured for a few seconds, in which the scenario that began last shows what it takes. */
+/** Whether the CPUs are idle enough for another scenario. Measures for a few seconds, so that the load of the last one started shows. */
 async function hasIdleTime(): Promise<boolean> {
   const before = processorTimes();
   await sleep(idleSampleMs);
@@ -36,6 +37,7 @@ async function hasIdleTime(): Promise<boolean> {
   return after.idle - before.idle >= minIdleFraction * (after.all - before.all);
 }
 
+/** The idle time and the total time of all CPUs so far, in milliseconds. */
 function processorTimes(): { idle: number; all: number } {
   const times = cpus().map(({ times }) => times);
   const sum = (figures: readonly number[]) => figures.reduce((a, b) => a + b, 0);

@@ -4,6 +4,7 @@ import { applyCluster, waitUntilSettled, type ClusterSpecInput } from './etcdclu
 import type { ScenarioRun } from './scenario.ts';
 import { expectNoOutage, startWriter, type Writer, type WriterOptions } from './writer.ts';
 
+/** The member names of a new test cluster, and the client that writes to it continuously. */
 export interface ClusterWithWriter {
   /** The members that the cluster was created with. */
   readonly names: readonly string[];
@@ -23,7 +24,7 @@ export async function createClusterWithWriter(
   return { names, writer: await startWriter(run, cluster, options) };
 }
 
-/** Writes are still acknowledged, each acknowledged write is on this many members, and quorum was never lost. */
+/** Asserts that writes are still acknowledged, that each acknowledged write is on this many members, and that there was no long write outage. */
 export async function expectServedThroughout(writer: Writer, members: number): Promise<void> {
   await writer.waitForWrites(50);
   expectNoOutage(await writer.verify(members));

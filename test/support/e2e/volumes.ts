@@ -6,7 +6,7 @@ import { claimKind, podKind, volumes } from './kinds.ts';
 import type { MemberPod } from './members.ts';
 import type { ScenarioRun } from './scenario.ts';
 
-/** Claim and Pod are deleted, and the volume goes with the claim. */
+/** Destroys a member's data by deleting its PVC and its Pod. The volume goes with the PVC. */
 export async function loseClaim(run: ScenarioRun, { metadata: { name } }: MemberPod): Promise<void> {
   const { api, namespace } = run;
   await api.delete(claimKind, { namespace, name });
@@ -30,7 +30,7 @@ export async function loseVolume(run: ScenarioRun, pod: MemberPod): Promise<void
   run.logProgress(`deleted the volume and the Pod of ${name}`);
 }
 
-/** The folder behind a member's claim, as seen from here. */
+/** The path on the host of the folder that backs a member's PVC. */
 export async function volumeFolderOf(
   { api, namespace, local }: ScenarioRun,
   { metadata, spec }: MemberPod,

@@ -2,15 +2,15 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { DeadlineMissed, InvariantViolation } from './failures.ts';
 
-/** Far more than any machine needs: slowness fails no test, only a state that never comes. */
+/** The default timeout of a wait in a scenario. Far more than any machine needs, so that only a state that never comes fails a test. */
 export const waitTimeoutSeconds = 600;
-/** Not shorter: many concurrent waits strain an API server that shares two cores with everything else. */
+/** The pause between polls of a wait. Not shorter: many concurrent waits strain an API server that shares two cores with everything else. */
 const pollIntervalMs = 400;
 
-/** For violations that may last only a moment. */
+/** The pause between checks of an invariant. Short, because a violation may last only a moment. */
 const fastPollIntervalMs = 200;
 
-/** One observation: either the state has come, with what the caller wants to know of it, or what is seen instead. */
+/** The result of one poll: `is` with a value if the awaited state is reached, else `seen` with a description of the current state. */
 export type Observation<T> = { readonly is: T } | { readonly seen: string };
 
 /** Polls until the state is reached. An error of `look` counts as what was seen; an invariant violation ends the wait. */
@@ -81,6 +81,7 @@ export async function expectThroughout<T>(
   }
 }
 
+/** Polls until the signal aborts, and throws `InvariantViolation` as soon as the condition does not hold. A poll that throws is ignored. */
 async function pollInvariant(
   what: string,
   look: () => Promise<Observation<unknown>>,
@@ -93,10 +94,12 @@ async function pollInvariant(
   }
 }
 
+/** The `DeadlineMissed` error for a wait that timed out, with what was last seen. */
 function deadlineError(what: string, seconds: number, { seen }: { seen: string }): DeadlineMissed {
   return new DeadlineMissed(`waited ${seconds} s for ${what}; last seen: ${seen}`);
 }
 
+/** Turns an error of a poll into a "not yet" observation with its message. Rethrows an `InvariantViolation`. */
 function observationOfError(error: unknown): { seen: string } {
   if (error instanceof InvariantViolation) throw error;
   return { seen: error instanceof Error ? error.message : String(error) };

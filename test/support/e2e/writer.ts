@@ -7,15 +7,19 @@ import { memberURLs, secureMemberURLs } from './members.ts';
 import type { ScenarioRun } from './scenario.ts';
 import { until } from './wait.ts';
 
+/** The HTTP port on which the test writer's Pod reports progress and takes commands. */
 const port = 8080;
+/** How long the test writer may take to verify its acknowledged writes at all members. */
 const verifyDeadlineMs = 600_000;
 
+/** The test writer's counts of acknowledged and uncertain writes, and its longest gap without an acknowledgement. */
 export interface WriterProgress {
   readonly acknowledged: number;
   readonly maybe: number;
   readonly longestGap: { readonly ms: number; readonly from: string; readonly to: string };
 }
 
+/** The result of the test writer's final check: its progress, lost writes, contradictions, and what each member answered. */
 export interface WriterReport extends WriterProgress {
   readonly lost: readonly { readonly member: string; readonly key: string; readonly found: string }[];
   readonly contradictions: readonly string[];
@@ -27,16 +31,19 @@ export interface WriterReport extends WriterProgress {
   }[];
 }
 
+/** The key and revision of a write that etcd acknowledged. */
 export interface Write {
   readonly key: string;
   readonly revision: number;
 }
 
+/** An acknowledged etcd write, with the time of the acknowledgement. */
 export interface TimedWrite extends Write {
   /** When it was acknowledged, in milliseconds since the epoch. */
   readonly time: number;
 }
 
+/** Controls a client Pod that writes to etcd continuously, and verifies afterwards that no acknowledged write was lost. */
 export interface Writer {
   progress(): Promise<WriterProgress>;
   /** Every write that was acknowledged until now. */
@@ -49,6 +56,7 @@ export interface Writer {
   verify(members: number): Promise<WriterReport>;
 }
 
+/** The settings of the Pod that writes to etcd during a scenario: rate, node, endpoint, credentials and reconnection. */
 export interface WriterOptions {
   /** Attempts per second: each costs every member, and what is lost shows with few as well. */
   readonly rate?: number;
@@ -68,16 +76,18 @@ export interface WriterOptions {
   readonly members?: () => Promise<readonly string[]>;
 }
 
-/** Far beyond what an election and new connections take on any machine. What is shorter is logged, and evaluated by the benchmark only. */
+/**
+ * The gap between acknowledged writes that counts as an outage: far beyond any election and reconnection. Shorter gaps are logged, and
+ * evaluated only by the benchmark.
+ */
 const maxWriteGapMs = 60_000;
 
+/** Asserts that the longest gap between acknowledged writes is below `maxWriteGapMs`. */
 export function expectNoOutage({ longestGap: { ms, from } }: WriterProgress): void {
   assertInvariant(ms < maxWriteGapMs, `no write was acknowledged for ${ms} ms, from ${from}`);
 }
 
-/**
- * Starts to write to the client Service. However the run ends, what was acknowledged is looked for at every member that answers.
- */
+/** Starts a Pod that writes continuously to the client Service. However the scenario ends, its acknowledged writes are verified at each member that answers. */
 export async function startWriter(run: ScenarioRun, cluster: string, options: WriterOptions = {}): Promise<Writer> {
   const endpoint = options.endpoint ?? (await getCluster(run, cluster)).status?.endpoint ?? '';
   const name = options.name ?? `${cluster}-writer`;
@@ -130,6 +140,7 @@ export async function startWriter(run: ScenarioRun, cluster: string, options: Wr
   };
 }
 
+/** Parses the test writer's JSON Lines record into its acknowledged writes. Skips those whose outcome is unknown. */
 function parseWriteRecord(record: string): readonly TimedWrite[] {
   const [header = '', ...lines] = record.trim().split('\n');
   const started = Date.parse(JSON.parse(header).started);
@@ -146,11 +157,13 @@ function expectNoLostWrites({ lost, contradictions }: WriterReport): void {
   if (contradictions.length > 0) throw new InvariantViolation(contradictions.slice(0, 3).join('; '));
 }
 
+/** Summarizes the test writer's report in one line: acknowledged and uncertain writes, and the longest gap. */
 function formatReport({ acknowledged, maybe, longestGap }: WriterReport, members: number): string {
   const summary = `${acknowledged} acknowledged writes are on each of ${members} members`;
   return `${summary}, ${maybe} may have happened, longest gap ${longestGap.ms} ms from ${longestGap.from}`;
 }
 
+/** The settings of the test writer's Pod, with its TLS Secret resolved and an optional command. */
 interface PodOptions extends Omit<WriterOptions, 'secret'> {
   /** Has the certificate of the writer. */
   readonly secret: string | undefined;
@@ -161,6 +174,7 @@ interface PodOptions extends Omit<WriterOptions, 'secret'> {
 export const writerProxy = ({ namespace }: ScenarioRun, name: string): string =>
   `/api/v1/namespaces/${namespace}/pods/${name}:${port}/proxy`;
 
+/** Builds the manifest of the Pod that writes to etcd during a scenario and records each write. */
 export function writerPod(run: ScenarioRun, name: string, endpoint: string, options: PodOptions): Pod {
   const { command = ['run'], rate = 20, node, secret, user = '', connect = 'after-timeout' } = options;
   const record = ['--record', '/record/record.jsonl', `--user=${user}`, `--connect=${connect}`];

@@ -6,6 +6,7 @@ import { request } from 'node:https';
 import { pipeline } from 'node:stream/promises';
 import type { Apiserver } from './apiserver.ts';
 
+/** The hooks with which a test drops requests or rewrites responses in the proxy to kube-apiserver. */
 export interface ProxyOptions {
   /** Sees each request. False: it gets no answer. */
   readonly passes?: (request: IncomingMessage) => boolean;
@@ -13,12 +14,14 @@ export interface ProxyOptions {
   readonly rewrite?: (chunks: AsyncIterable<Buffer>) => AsyncIterable<Buffer>;
 }
 
+/** A running test proxy in front of kube-apiserver, with a kubeconfig that points at it. */
 export interface ApiProxy {
   /** The path of a kubeconfig that leads through the proxy. */
   readonly kubeconfig: string;
   close(): void;
 }
 
+/** Starts a loopback proxy in front of kube-apiserver, in which a test can see and drop requests and rewrite responses. */
 export async function startApiProxy(server: Apiserver, options: ProxyOptions): Promise<ApiProxy> {
   const { passes = () => true, rewrite = (chunks) => chunks } = options;
   const config = JSON.parse(await readFile(server.kubeconfig, 'utf8'));

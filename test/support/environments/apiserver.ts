@@ -13,6 +13,7 @@ import { ensureBinaries } from '../../../tools/build/binaries.ts';
 import { lowCpuGoEnv } from '../../../tools/cluster/components.ts';
 import { startLocalEtcd } from './local-etcd.ts';
 
+/** A real kube-apiserver that runs for a test, without controllers, scheduler or kubelet. */
 export interface Apiserver {
   /** The path of a kubeconfig file of a system:masters user. */
   readonly kubeconfig: string;
@@ -24,12 +25,13 @@ export interface Apiserver {
   stop(): Promise<void>;
 }
 
-/** Built programs start in a few seconds; more than this means that it will not come. */
+/** How long kube-apiserver may take to get ready. It needs a few seconds, so a longer wait means that it has failed. */
 const readyWithinMs = 60_000;
 
+/** Builds the kube-apiserver and etcd binaries if they are missing, and resolves to a lookup of their paths. */
 const programs = () => ensureBinaries(['kubernetes', 'etcd-3.6'], (line) => process.stderr.write(`${line}\n`));
 
-/** Resolves when it answers /readyz. Builds the programs first where they are missing. */
+/** Starts a real kube-apiserver with its own etcd, and resolves when it answers /readyz. Builds missing binaries first. */
 export async function startApiserver(): Promise<Apiserver> {
   const etcd = await startLocalEtcd((await programs())('etcd-3.6', 'etcd'), 1);
   // For a test that ends without stopping it.
@@ -50,7 +52,7 @@ export async function startApiserver(): Promise<Apiserver> {
   }
 }
 
-/** The same over an etcd that runs already. */
+/** Starts a real kube-apiserver on an etcd that already runs, and resolves when it is ready. */
 export async function startApiserverOver(etcdFlags: readonly string[]): Promise<Apiserver> {
   const program = await programs();
   const folder = await mkdtemp(join(tmpdir(), 'apiserver-'));
@@ -94,12 +96,13 @@ export async function startApiserverOver(etcdFlags: readonly string[]): Promise<
   }
 }
 
+/** The bearer token of the test API server's system:masters user. */
 const adminToken = 'of-the-admin';
 
-/** A user without roles. */
+/** The name and token of a user of the test API server who has no RBAC roles. */
 export const plainUser = { name: 'plain', token: 'of-the-plain-user' };
 
-/** It makes its serving certificate itself, in its folder. */
+/** Writes the key and token files of a test kube-apiserver, and returns its flags. It creates its own serving certificate in its folder. */
 async function apiserverFlags(folder: string, url: string): Promise<string[]> {
   const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const key = join(folder, 'service-account.key');
@@ -125,6 +128,7 @@ async function apiserverFlags(folder: string, url: string): Promise<string[]> {
   ];
 }
 
+/** Polls kube-apiserver's /readyz until it is OK. Throws if the process ends or the wait times out. */
 async function waitUntilReady(url: string, lives: () => boolean): Promise<void> {
   const end = Date.now() + readyWithinMs;
   while (!(await isReady(url))) {
@@ -134,6 +138,7 @@ async function waitUntilReady(url: string, lives: () => boolean): Promise<void> 
   }
 }
 
+/** Whether kube-apiserver answers /readyz with 200. */
 function isReady(url: string): Promise<boolean> {
   return new Promise((resolve) => {
     const asking = request(`${url}/readyz`, { rejectUnauthorized: false, agent: false, timeout: 1000 }, (answer) => {

@@ -6,12 +6,15 @@ import { azuriteProgram } from './azurite.ts';
 import { FaultyProxy } from './faulty-proxy.ts';
 import { bucket, startServer } from './store.ts';
 
+/** An Azurite blob server behind a fault-injecting proxy, with a direct client for its container. */
 export interface AzureTestEnv extends FaultyTestEnv {
   /** For what the agent never does. */
   readonly container: ContainerClient;
 }
 
+/** The name and key of the Azurite storage account. */
 export const account = { accountName: 'account', accountKey: Buffer.from('the key of the account').toString('base64') };
+/** The Azure SDK credential for the Azurite storage account. */
 export const sharedKey = new StorageSharedKeyCredential(account.accountName, account.accountKey);
 
 export async function startAzureTestEnv(): Promise<AzureTestEnv> {

@@ -8,7 +8,7 @@ import { readerOf, readFieldEnd, readHeader, writePut } from '../../../src/etcd/
 import { metricValue } from '../../../src/values/prometheus.ts';
 import type { MemberSite } from './etcd.ts';
 
-/** Keys of 48 bytes below one prefix. */
+/** Describes a bulk write to etcd: how many keys of 48 bytes to put below one prefix, and with which values. */
 export interface BulkPuts {
   readonly prefix: string;
   readonly count: number;
@@ -27,10 +27,11 @@ export async function forEachConcurrently(count: number, concurrency: number, wo
   await Promise.all(Array.from({ length: concurrency }, worker));
 }
 
-/** A number from the metrics of a member. */
+/** Reads one Prometheus metric of an etcd member. NaN if it is absent. */
 export const memberMetric = async ({ host }: MemberSite, name: string): Promise<number> =>
   metricValue(await (await fetch(`http://${host}:2379/metrics`)).text(), name) ?? Number.NaN;
 
+/** A gRPC client that quickly writes many keys and leases to an etcd member without TLS. */
 export class BulkClient implements Disposable {
   /** The highest revision of a response. */
   revision = 0n;

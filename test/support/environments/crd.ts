@@ -11,14 +11,21 @@ import type { RawSpec } from '../builders/spec-types.ts';
 import { startApiserver } from './apiserver.ts';
 import { rawApi, type ApiResponse, type RawApi } from './raw-api.ts';
 
+/** The API path of CustomResourceDefinitions. */
 export const crdsPath = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
+/** The API path of the EtcdCluster CRD. */
 export const clusterCrdPath = `${crdsPath}/etcdclusters.etcdoperator.dev`;
+/** The API path of the EtcdClusters in the namespace `default`. */
 export const clustersPath = '/apis/etcdoperator.dev/v1alpha1/namespaces/default/etcdclusters';
+/** The API path of the EtcdOperations in the namespace `default`. */
 export const operationsPath = '/apis/etcdoperator.dev/v1alpha1/namespaces/default/etcdoperations';
+/** The API path of the EtcdSnapshots in the namespace `default`. */
 export const snapshotsPath = '/apis/etcdoperator.dev/v1alpha1/namespaces/default/etcdsnapshots';
+/** The API path of the EtcdSnapshotSchedules in the namespace `default`. */
 export const schedulesPath = '/apis/etcdoperator.dev/v1alpha1/namespaces/default/etcdsnapshotschedules';
+/** The API path of the EtcdUsers in the namespace `default`. */
 export const usersPath = '/apis/etcdoperator.dev/v1alpha1/namespaces/default/etcdusers';
-/** By the kind of a sample. */
+/** The API path in the namespace `default` for each kind that sample manifests use. */
 export const pathsByKind: Readonly<Partial<Record<string, string>>> = {
   EtcdCluster: clustersPath,
   EtcdOperation: operationsPath,
@@ -33,8 +40,10 @@ export const pathsByKind: Readonly<Partial<Record<string, string>>> = {
   Deployment: '/apis/apps/v1/namespaces/default/deployments',
   NetworkPolicy: '/apis/networking.k8s.io/v1/namespaces/default/networkpolicies',
 };
+/** The query parameter that makes the API server reject unknown and duplicate fields. */
 export const strictValidation = 'fieldValidation=Strict';
 
+/** A real kube-apiserver with our CRDs installed, and shortcuts to create, patch and read an EtcdCluster. */
 export interface CrdTestEnv {
   readonly api: RawApi;
   /** Its path. */
@@ -49,7 +58,7 @@ export interface CrdTestEnv {
   stop(): Promise<void>;
 }
 
-/** Everything is about one cluster, `default/etcd`, unless another name is given. */
+/** Starts a real kube-apiserver and installs our CRDs. Its requests are for the EtcdCluster `default/etcd`, unless another name is given. */
 export async function startCrdTestEnv(): Promise<CrdTestEnv> {
   const server = await startApiserver();
   const api = await rawApi(server.kubeconfig);
@@ -99,6 +108,7 @@ export function validationMessages(answer: ApiResponse): string[] {
     .sort();
 }
 
+/** Repeats a request until the response has this HTTP status, for at most four minutes. Returns the last response. */
 export async function retryUntilStatus(ask: () => Promise<ApiResponse>, status: number): Promise<ApiResponse> {
   const end = Date.now() + 240_000;
   for (;;) {
@@ -108,6 +118,7 @@ export async function retryUntilStatus(ask: () => Promise<ApiResponse>, status: 
   }
 }
 
+/** Creates a CRD, or replaces the EtcdCluster CRD on a conflict, and waits until its objects are served. */
 async function install(api: RawApi, object: Record<string, unknown>, served: string): Promise<void> {
   const created = await api.create(crdsPath, object);
   if (created.status === 409) {

@@ -22,7 +22,7 @@ import { FakeEtcd } from '../fakes/etcd.ts';
 import { FakeDisk } from '../fakes/raft-log.ts';
 import { freeze, pidOf } from './freeze.ts';
 
-/** Where one member runs: an address of its own, and a disk. */
+/** The name, address, peer URL and TLS settings of one test etcd member. Each has its own address and disk. */
 export interface MemberSite {
   readonly name: string;
   readonly host: string;
@@ -32,6 +32,7 @@ export interface MemberSite {
   readonly secured?: TLSOptions;
 }
 
+/** Starts, stops, freezes and damages etcd members for contract tests, backed by real processes or by the fake. */
 export interface TestEnv {
   readonly etcd: Etcd;
   readonly version: string;
@@ -62,13 +63,16 @@ export interface TestEnv {
   close(): Promise<void>;
 }
 
+/** A contract test environment whose members are real etcd processes, with the folder of their data directories. */
 export interface RealTestEnv extends TestEnv {
   /** Has the data directory of each place, with the name of the place. */
   readonly folder: string;
 }
 
+/** The etcd options of test members, unless a test overrides them. */
 const defaults: EtcdOptions = { autoCompaction: { mode: 'Periodic', period: '5m' }, checkAtBoot: true };
 
+/** Creates a contract test environment whose members run in the in-memory `FakeEtcd`. */
 export function fakeTestEnv(version: string): TestEnv {
   const etcd = new FakeEtcd();
   // Small databases are defragmented when the call returns.
@@ -124,11 +128,12 @@ export function fakeTestEnv(version: string): TestEnv {
   };
 }
 
-/** Real processes, each at a loopback address of its own with etcd's usual ports. Builds what is not built yet. */
+/** Creates a test environment of real etcd processes, each on its own loopback address with etcd's usual ports. Builds missing binaries. */
 export async function realEtcd(minor: Minor, ...others: readonly Minor[]): Promise<RealTestEnv> {
   return realTestEnv(versions.etcd[minor], await programsOf([minor, ...others]));
 }
 
+/** Builds the etcd binaries of these minor versions if needed, and returns their paths by full version. */
 async function programsOf(minors: readonly Minor[]): Promise<Map<string, string>> {
   const programs = new Map<string, string>();
   for (const each of minors) {
@@ -139,13 +144,14 @@ async function programsOf(minors: readonly Minor[]): Promise<Map<string, string>
   return programs;
 }
 
-/** An early patch of 3.4. Members can also start with the later one, and with these minors. */
+/** Creates a test environment that runs an early patch release of etcd 3.4. Members can also start with the later patch, and with these minors. */
 export async function earlyPatchEtcd(...others: readonly Minor[]): Promise<RealTestEnv> {
   const [folder = ''] = await ensurePrograms([earlyEtcdRecipe()], () => undefined);
   const programs = await programsOf(['3.4', ...others]);
   return realTestEnv(versions.prebuilt.etcd, programs.set(versions.prebuilt.etcd, join(folder, 'etcd')));
 }
 
+/** Creates a contract test environment that runs these etcd binaries, with data directories in a temporary folder. */
 async function realTestEnv(version: string, programs: ReadonlyMap<string, string>): Promise<RealTestEnv> {
   const folder = await mkdtemp(join(tmpdir(), 'etcd-contract-'));
   const etcd = createEtcd();
@@ -205,6 +211,7 @@ async function realTestEnv(version: string, programs: ReadonlyMap<string, string
   };
 }
 
+/** An etcd child process of a test, with its recent log output and how it ended. */
 interface EtcdProcess {
   readonly child: ChildProcess;
   readonly gone: Promise<unknown>;
@@ -213,6 +220,7 @@ interface EtcdProcess {
   stopped: boolean;
 }
 
+/** Spawns an etcd process that dies with the test, and records its log tail and any unexpected exit. */
 function launch(program: string, args: readonly string[], variables: Readonly<Record<string, string>>): EtcdProcess {
   // It must not outlive the test, however that ends.
   const command = ['--pdeathsig', 'KILL', program, ...args];
@@ -240,12 +248,14 @@ function launch(program: string, args: readonly string[], variables: Readonly<Re
   return launched;
 }
 
+/** Sends this signal to an etcd process, and waits until it has exited. */
 async function stopProcess(running: EtcdProcess, signal: 'SIGKILL' | 'SIGTERM'): Promise<void> {
   running.stopped = true;
   running.child.kill(signal);
   await running.gone;
 }
 
+/** Activates a NOSPACE or CORRUPT alarm in a real etcd, through its Maintenance API. */
 async function raiseAlarm(place: MemberSite, { memberID = 0n, type }: Alarm): Promise<void> {
   const client = new Client(`${place.host}:2379`, credentials.createInsecure(), { 'grpc.enable_http_proxy': 0 });
   const request = create(AlarmRequestSchema, {
@@ -257,17 +267,18 @@ async function raiseAlarm(place: MemberSite, { memberID = 0n, type }: Alarm): Pr
   client.close();
 }
 
-/** Found nowhere else in the file of a database. */
+/** The value that tests write to this key: a text that occurs nowhere else in the database file, so that it can be found and corrupted. */
 const valueOf = (key: string): string => `the value of ${key}`;
 
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
 
-/** By etcd's own HTTP gateway: the operator itself never writes a key. */
+/** Posts a KV request to a member's JSON gateway, because the operator's own etcd client never writes a key. */
 async function post({ name, host }: MemberSite, call: string, body: object): Promise<void> {
   const answer = await fetch(`http://${host}:2379/v3/kv/${call}`, { method: 'POST', body: JSON.stringify(body) });
   if (!answer.ok) throw new Error(`${call} at ${name}: ${await answer.text()}`);
 }
 
+/** Writes values of 1 MiB until etcd reports that its quota is exceeded. Throws if it accepts 16. */
 async function fill(place: MemberSite, keys: 'one key' | 'many keys' = 'many keys'): Promise<void> {
   const value = Buffer.alloc(1024 * 1024).toString('base64');
   for (let n = 0; n < 16; n += 1) {
@@ -278,11 +289,12 @@ async function fill(place: MemberSite, keys: 'one key' | 'many keys' = 'many key
   throw new Error(`${place.name} took 16 MiB, whatever its quota`);
 }
 
+/** Describes a test member without TLS that has this name and host. */
 function memberSiteAt(name: string, host: string): MemberSite {
   return { name, host, serverName: name, peerURL: `http://${host}:2380` };
 }
 
-/** One of sixteen million addresses, so that two runs side by side don't meet. */
+/** A random one of the sixteen million addresses in 127.0.0.0/8, so that concurrent test runs don't collide. */
 function randomLoopbackAddress(): string {
   const byte = () => 1 + Math.floor(Math.random() * 254);
   return `127.${byte()}.${byte()}.${byte()}`;

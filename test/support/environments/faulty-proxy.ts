@@ -7,6 +7,7 @@ import type { Server as NetServer } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import type { KeyPair } from '../../../src/pki/certificate.ts';
 
+/** An HTTP request as the fault-injecting proxy records it: method, URL, headers and body size. */
 export interface ProxiedRequest {
   readonly method: string;
   /** Path and query. */
@@ -16,13 +17,14 @@ export interface ProxiedRequest {
   readonly size: number;
 }
 
+/** A fixed HTTP response that the fault-injecting proxy sends instead of forwarding the request. */
 export interface CannedResponse {
   readonly status: number;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string;
 }
 
-/** The store gets the request, and the client its answer, but not as they were. */
+/** A proxy fault that alters the request to the object store, or cuts off the response after some bytes. */
 export interface Tampering {
   /** The store gets this request. */
   readonly instead?: ProxiedRequest;
@@ -32,11 +34,17 @@ export interface Tampering {
   readonly next?: 'reset' | 'end' | 'silence';
 }
 
-/** With `lostAnswer`, the store executes the request, and then the connection breaks. The other strings and a `CannedResponse` keep the request from it. */
+/**
+ * What the proxy does wrong with one request. With `lostAnswer`, the store executes it, and then the connection breaks. With the other strings
+ * and a `CannedResponse`, the store never gets it.
+ */
 export type Fault = 'reset' | 'silence' | 'lostAnswer' | CannedResponse | Tampering;
+/** Chooses the fault for a proxied request. Undefined forwards it unchanged. */
 export type FaultInjector = (seen: ProxiedRequest) => Fault | undefined;
+/** A predicate on the HTTP requests that pass the fault-injecting proxy. */
 export type RequestMatcher = (seen: ProxiedRequest) => boolean;
 
+/** A loopback HTTP proxy in front of an object store. It records each request, and injects the faults that a test chooses. */
 export class FaultyProxy {
   /** The port of the store. */
   target = 0;
@@ -100,6 +108,7 @@ export class FaultyProxy {
   }
 }
 
+/** Relays the store's response to the client, cut off as the `Tampering` says. */
 async function answerWith(answer: IncomingMessage, response: ServerResponse, change: Tampering): Promise<void> {
   const { after = Infinity, next = 'reset' } = change;
   const hidden = ['connection', ...(next === 'end' ? ['content-length'] : [])];
@@ -115,10 +124,11 @@ async function answerWith(answer: IncomingMessage, response: ServerResponse, cha
   else if (next === 'reset') response.destroy();
 }
 
+/** A copy of these HTTP headers without the named ones. */
 const omit = (headers: IncomingHttpHeaders, names: readonly string[]): IncomingHttpHeaders =>
   Object.fromEntries(Object.entries(headers).filter(([name]) => !names.includes(name)));
 
-/** On a free port of loopback. */
+/** Makes a server listen on a free loopback port, and resolves to that port. */
 export async function listen(server: NetServer): Promise<number> {
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const address = server.address();
@@ -126,15 +136,16 @@ export async function listen(server: NetServer): Promise<number> {
   return address.port;
 }
 
+/** Matches every proxied request. */
 export const anyRequest: RequestMatcher = () => true;
 
-/** For the first requests that match. */
+/** Injects a fault into the first `count` requests that match. */
 export function faultTimes(count: number, matches: RequestMatcher, fault: Fault): FaultInjector {
   let left = count;
   return (seen) => (matches(seen) && (left -= 1) >= 0 ? fault : undefined);
 }
 
-/** For all requests, from the first one that matches until the time is over. */
+/** Injects a fault into all requests for this long, starting with the first one that matches. */
 export function faultDuring(milliseconds: number, matches: RequestMatcher, fault: Fault): FaultInjector {
   let end: number | undefined;
   return (seen) => {
@@ -143,7 +154,7 @@ export function faultDuring(milliseconds: number, matches: RequestMatcher, fault
   };
 }
 
-/** Of the requests that match, those with these numbers. The first has number 1. */
+/** Narrows a request matcher to the matches with these ordinal numbers. The first has number 1. */
 export function nthRequests(matches: RequestMatcher, ...numbers: readonly number[]): RequestMatcher {
   let count = 0;
   return (seen) => matches(seen) && numbers.includes((count += 1));

@@ -4,11 +4,12 @@ import { createServer } from 'node:http';
 import { listen } from './faulty-proxy.ts';
 import type { BaseImage } from './registry.ts';
 
+/** A running read-only HTTP server on loopback, which stands in for a registry or a download site. */
 export interface FileServer extends AsyncDisposable {
   readonly port: number;
 }
 
-/** `files`: the content by the path of the URL. Other paths get the status `otherwise`. */
+/** Starts a loopback HTTP server for `files`, the content by URL path. Other paths get the status `otherwise`. */
 export async function serveFiles(files: ReadonlyMap<string, readonly Buffer[]>, otherwise = 404): Promise<FileServer> {
   const server = createServer((request, response) => {
     const pieces = files.get(request.url ?? '');
@@ -24,7 +25,7 @@ export async function serveFiles(files: ReadonlyMap<string, readonly Buffer[]>, 
   };
 }
 
-/** The paths under which a registry serves this image. */
+/** The manifests and blobs of an image, by the URL paths under which a registry serves them. */
 export function registryFiles(repository: string, tag: string, { index, images }: BaseImage) {
   const file = (path: string, pieces: readonly Buffer[]) => [`/v2/${repository}/${path}`, pieces] as const;
   return new Map([

@@ -20,11 +20,13 @@ import {
   type KubeObject,
 } from '../../../src/kube/objects.ts';
 
-/** Go writes it into JSON as it is, and no other text has it. */
+/** The character that stands for a huge annotation until a proxy expands it. Go writes it into JSON unescaped, and no other text has it. */
 const placeholder = '\u007f';
 
+/** The 250 kB of filler that replace each placeholder in a response of the API server. */
 const padding = Buffer.alloc(250_000, 'x');
 
+/** Replaces each placeholder character in a response stream with 250 kB of filler, so that small stored objects arrive as huge ones. */
 export async function* expandPlaceholders(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   for await (const chunk of chunks) {
     let from = 0;
@@ -36,7 +38,7 @@ export async function* expandPlaceholders(chunks: AsyncIterable<Buffer>): AsyncG
   }
 }
 
-/** Object number `n` of each kind. Every second one belongs to the first cluster, and every second EtcdUser names `foreign`. */
+/** Builds object number `n` of each watched kind for a flood test. Every second one belongs to the first cluster, and every second EtcdUser names `foreign`. */
 function objectsOf(namespace: string, n: number, foreign: Name): readonly (readonly [Kind<KubeObject>, object])[] {
   const name = `flood-${String(n)}`;
   const clusterName = n % 2 === 0 ? 'flood-0' : name;
@@ -62,7 +64,7 @@ function objectsOf(namespace: string, n: number, foreign: Name): readonly (reado
   ];
 }
 
-/** Creates the objects with the numbers from `first` up to before `end`. */
+/** Floods a namespace with objects of each kind that the operator watches, numbered from `first` up to before `end`. */
 export async function createFloodObjects(
   kube: Kube,
   namespace: string,

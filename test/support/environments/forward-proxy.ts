@@ -5,6 +5,7 @@ import { connect, type Socket } from 'node:net';
 import { pipeline } from 'node:stream';
 import { listen } from './faulty-proxy.ts';
 
+/** A running HTTP forward proxy for tests of HTTP_PROXY and HTTPS_PROXY, with the targets that it was asked for. */
 export interface ForwardProxy {
   readonly port: number;
   /** Host and port of each request or tunnel that was let through. */
@@ -12,7 +13,7 @@ export interface ForwardProxy {
   close(): Promise<void>;
 }
 
-/** `login` is user:password. */
+/** Starts an HTTP forward proxy that connects only to loopback, whatever host is asked for. It requires `login` (user:password), if given. */
 export async function startForwardProxy(login?: string): Promise<ForwardProxy> {
   const targets: string[] = [];
   const sockets = new Set<Socket>();
@@ -58,4 +59,5 @@ export async function startForwardProxy(login?: string): Promise<ForwardProxy> {
   };
 }
 
+/** A callback that discards stream errors. */
 const ignore = (): void => undefined;

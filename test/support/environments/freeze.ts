@@ -2,6 +2,7 @@ import type { ChildProcess } from 'node:child_process';
 import { readdir, readFile } from 'node:fs/promises';
 import { setTimeout as delay } from 'node:timers/promises';
 
+/** How long a process may take to stop all its threads after SIGSTOP. */
 const stopsWithinMs = 20_000;
 
 /**
@@ -17,18 +18,20 @@ export async function freeze(pid: number): Promise<void> {
   }
 }
 
+/** The PID of a child process. Throws if it was not started. */
 export function pidOf({ pid, spawnfile }: ChildProcess): number {
   if (pid === undefined) throw new Error(`${spawnfile} was not started`);
   return pid;
 }
 
+/** Whether all threads of a process are stopped, as after SIGSTOP. */
 async function isStopped(pid: number): Promise<boolean> {
   const threads = await readdir(`/proc/${pid}/task`);
   const states = await Promise.all(threads.map((thread) => stateOf(`/proc/${pid}/task/${thread}/stat`)));
   return states.every((state) => state === 'T');
 }
 
-/** The letter behind the name in parentheses, proc(5). None of a thread that has just ended. */
+/** Reads a thread's state letter from its stat file, see proc(5). Undefined for a thread that has just ended. */
 async function stateOf(file: string): Promise<string | undefined> {
   const text = await readFile(file, 'utf8').catch(() => '');
   return text.slice(text.lastIndexOf(')') + 2)[0];

@@ -4,27 +4,33 @@ import type { FaultyTestEnv } from '../../contract/stores/outages.contract.ts';
 import { FaultyProxy, type CannedResponse, type FaultInjector, type RequestMatcher } from './faulty-proxy.ts';
 import { bucket, startServer, storeProgram } from './store.ts';
 
+/** A fake Google Cloud Storage server behind a fault-injecting proxy, with a mock of the GCE metadata server. */
 export interface GoogleTestEnv extends FaultyTestEnv {
   readonly metadata: FaultyProxy;
   /** The port of the store for another proxy in front of it. */
   readonly port: number;
 }
 
+/** Builds a canned HTTP response with a JSON body. */
 export const jsonResponse = (status: number, body: object, headers = {}): CannedResponse => ({
   status,
   headers: { 'content-type': 'application/json', ...headers },
   body: JSON.stringify(body),
 });
 
+/** The mock GCE metadata server's response with the access token of a Pod. */
 export const podToken = jsonResponse(
   200,
   { access_token: 'of-the-pod', expires_in: 3600 },
   { 'metadata-flavor': 'Google' },
 );
 
+/** Matches a request that uploads one chunk of a resumable GCS upload. */
 const isPart: RequestMatcher = ({ method }) => method === 'PUT';
+/** Matches the request that uploads the final chunk of a resumable GCS upload. */
 const isLast: RequestMatcher = (seen) => isPart(seen) && seen.headers['content-range']?.endsWith('/*') === false;
 
+/** Starts a fake Google Cloud Storage server, its fault-injecting proxy and a mock metadata server, and points this process at them. */
 export async function startGoogleTestEnv(): Promise<GoogleTestEnv> {
   const program = await storeProgram('fake-gcs-server');
   const [proxy, front, metadata] = await Promise.all([FaultyProxy.start(), FaultyProxy.start(), FaultyProxy.start()]);
@@ -66,8 +72,8 @@ export async function startGoogleTestEnv(): Promise<GoogleTestEnv> {
 }
 
 /**
- * Google ignores the bytes of an upload that it has already, and remembers an upload that is over. This server would append the bytes again, and
- * forget the upload. After a last part, an object has the name, be it that of this upload or another one.
+ * Answers repeated upload chunks as real GCS does, which ignores bytes that it has and remembers a finished upload. The fake server would
+ * append them again, and forget the upload. After a last chunk, an object has the name, from this upload or another one.
  */
 function ignoringKnownParts(): FaultInjector {
   const known = new Set<string>();

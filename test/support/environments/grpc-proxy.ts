@@ -2,11 +2,13 @@
 import { once } from 'node:events';
 import { connect, createServer, type IncomingHttpHeaders, type ServerHttp2Stream } from 'node:http2';
 
-/** Returns true for a call that is not forwarded. */
+/** A hook that sees each gRPC call in the test proxy. It returns true for a call that must not be forwarded. */
 export type Interceptor = (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => boolean;
 
+/** A callback that discards stream errors. */
 const ignore = () => undefined;
 
+/** Starts an HTTP/2 proxy in front of an etcd member, in which a test can hold or answer single gRPC calls. */
 export async function startGrpcProxy(host: string, intercepts: Interceptor) {
   const server = createServer().on('session', (session) => {
     const upstream = connect(`http://${host}:2379`).on('error', ignore);
@@ -29,9 +31,10 @@ export async function startGrpcProxy(host: string, intercepts: Interceptor) {
   return { url: `http://127.0.0.1:${Object(server.address()).port}`, [Symbol.dispose]: () => void server.close() };
 }
 
+/** Whether a gRPC call is etcd's LeaseTimeToLive. */
 export const isLookup = (headers: IncomingHttpHeaders) => headers[':path']?.endsWith('/LeaseTimeToLive') === true;
 
-/** Answers as a follower that cannot reach the peer port of its leader. */
+/** Fails each LeaseTimeToLive call with a timeout, as a follower does that cannot reach the peer port of its leader. */
 export const failLeaseLookups: Interceptor = (stream, headers) => {
   if (isLookup(headers))
     stream.respond({ 'grpc-status': '14', 'grpc-message': 'etcdserver: request timed out' }, { endStream: true });

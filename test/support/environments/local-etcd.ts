@@ -7,8 +7,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freeze, pidOf } from './freeze.ts';
 
+/** How long a local etcd member may take to get healthy after its start. */
 const healthTimeoutMs = 20_000;
 
+/** One real etcd process on loopback, which a test can start, freeze and kill. */
 export interface LocalMember {
   readonly name: string;
   readonly clientURL: string;
@@ -21,6 +23,7 @@ export interface LocalMember {
   kill(): Promise<void>;
 }
 
+/** A real etcd cluster on loopback for tests, without Kubernetes or TLS. */
 export interface LocalEtcd extends AsyncDisposable {
   readonly members: readonly LocalMember[];
   readonly clientURLs: readonly string[];
@@ -52,6 +55,7 @@ export async function startLocalEtcd(program: string, size: number): Promise<Loc
   return { members, clientURLs: members.map((one) => one.clientURL), [Symbol.asyncDispose]: dispose };
 }
 
+/** The name, data folder, URLs and initial cluster that a local etcd process starts with. */
 interface MemberConfig {
   readonly name: string;
   readonly folder: string;
@@ -60,6 +64,7 @@ interface MemberConfig {
   readonly initialCluster: string;
 }
 
+/** Creates the handle for one etcd process on loopback, without starting it. */
 function createLocalMember(
   program: string,
   { name, folder, clientURL, peerURL, initialCluster }: MemberConfig,
@@ -90,6 +95,7 @@ function createLocalMember(
   };
 }
 
+/** Polls an etcd member's /health until it is OK. Throws after `healthTimeoutMs`. */
 async function waitUntilHealthy(clientURL: string, name: string): Promise<void> {
   const end = Date.now() + healthTimeoutMs;
   for (;;) {
@@ -103,7 +109,7 @@ async function waitUntilHealthy(clientURL: string, name: string): Promise<void> 
   }
 }
 
-/** Free at this moment: all are held at once so that none is given twice. */
+/** Finds this many loopback ports that are free at this moment. All are held at once, so that none is returned twice. */
 export async function freePorts(count: number): Promise<number[]> {
   const servers = Array.from({ length: count }, () => createServer().listen(0, '127.0.0.1'));
   await Promise.all(servers.map((server) => once(server, 'listening')));

@@ -23,8 +23,10 @@ import { MemoryStore } from '../fakes/memory-store.ts';
 import { runRestore, runTool, startStandaloneEtcd } from './restores.ts';
 import { task } from '../builders/snapshot-task.ts';
 
+/** The dependencies of an agent in a test that discards its progress and never stops it. */
 const silentAgentTools = { progress: () => undefined, stopping: new AbortController().signal, silenceMs: 20_000 };
 
+/** Polls an etcd member's /health until it is OK. Throws if its process exits. */
 export async function waitUntilHealthy(env: RealTestEnv, place: MemberSite): Promise<void> {
   const answers = () =>
     fetch(`http://${place.host}:2379/health`).then(
@@ -38,6 +40,7 @@ export async function waitUntilHealthy(env: RealTestEnv, place: MemberSite): Pro
   }
 }
 
+/** A real etcd member whose continuous backup a test writes entry by entry, without a recorder, so that it decides each timestamp. */
 export class ManualHistory {
   readonly store = new MemoryStore();
   place: MemberSite;
@@ -149,6 +152,7 @@ export class ManualHistory {
 
 type DistributiveOmit<T, K extends PropertyKey> = T extends unknown ? Omit<T, K> : never;
 
+/** What `restoreAsPod` restores and how: the snapshot, the history to replay, the revision bump, decryption keys and the clock. */
 export interface RestoreOptions extends Partial<Omit<FetchTask, 'replay'>> {
   readonly replay?: DistributiveOmit<NonNullable<FetchTask['replay']>, 'copy'>;
   readonly revisionJump?: number;
@@ -159,7 +163,7 @@ export interface RestoreOptions extends Partial<Omit<FetchTask, 'replay'>> {
   readonly now?: () => number;
 }
 
-/** Resolves when the restored member serves. */
+/** Restores a new etcd member from a backup store by the same steps as the restore Pod, and resolves when it serves. */
 export async function restoreAsPod(
   env: RealTestEnv,
   minor: Minor,

@@ -6,17 +6,20 @@ import { makeCgroups, removeCgroups } from '../../../tools/cluster/cgroups.ts';
 import { cgroupMount, detectHost } from '../../../tools/cluster/host.ts';
 import { cgroupOf } from '../../../tools/cluster/node.ts';
 
+/** A cgroup with a memory limit, in which a test spawns programs. */
 export interface MemoryLimit {
   spawn(program: string, args: readonly string[]): ChildProcess;
   /** After its programs have ended. */
   remove(): Promise<void>;
 }
 
+/** The mount point and memory limit file of cgroup v1 and v2. */
 const layouts = {
   v1: { mount: join(cgroupMount, 'memory'), limit: 'memory.limit_in_bytes' },
   v2: { mount: cgroupMount, limit: 'memory.max' },
 };
 
+/** Creates a cgroup with this memory limit, in which the kernel kills a program that exceeds it. */
 export async function memoryLimit(bytes: number): Promise<MemoryLimit> {
   const run = `limit-${String(process.pid)}`;
   const host = detectHost();

@@ -65,13 +65,14 @@ export class MigrationWriters implements AsyncDisposable {
   }
 }
 
+/** Rejects if the promise has not settled within this time, by default one second. */
 export const withTimeout = <T>(call: Promise<T>, milliseconds = 1_000): Promise<T> =>
   Promise.race([
     call,
     delay(milliseconds, undefined, { ref: false }).then(() => Promise.reject(new Error('no answer'))),
   ]);
 
-/** One address, and each connection goes to the next of `targets`. While `admits` gives false, new connections are refused and open ones stay. */
+/** Starts a round-robin TCP proxy to `targets` that stands in for a Service. While `admits` gives false, it refuses new connections and keeps open ones. */
 export async function startServiceProxy(
   host: string,
   targets: () => readonly MemberSite[],

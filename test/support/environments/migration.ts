@@ -27,6 +27,7 @@ import { createIssuer, eventually, peerName, writeTLSFiles } from './standby-mem
 import { base64, gateway } from './gateway.ts';
 import { runTool } from './restores.ts';
 
+/** The etcd versions, sizes, options and TLS settings of the source and the standby in a live migration test. */
 export interface MigrationOptions {
   /** The minors. */
   readonly from: Minor;
@@ -39,14 +40,17 @@ export interface MigrationOptions {
   readonly copyTLS?: Partial<TLSOptions>;
 }
 
+/** The shared secret with which tests authenticate to the feeder, the process that replicates a source etcd to a standby. */
 export const feederKey = 'a long random text';
 
+/** A client certificate as the files of a TLS Secret: ca.crt, tls.crt and tls.key. */
 export const filesOf = ({ authorities, certificate, key }: ClientIdentity) => ({
   'ca.crt': authorities,
   'tls.crt': certificate,
   'tls.key': key,
 });
 
+/** A test harness for live migration without Kubernetes: a real source etcd, the feeder process and real standby members. The test plays the operator. */
 export class Migration implements AsyncDisposable {
   readonly env: RealTestEnv;
   readonly issue: Awaited<ReturnType<typeof createIssuer>>;

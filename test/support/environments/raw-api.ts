@@ -5,6 +5,7 @@ import { Agent, request } from 'node:https';
 import { text } from 'node:stream/consumers';
 import { parse } from 'yaml';
 
+/** A Kubernetes API response: its HTTP status and body, and for a refusal its message and causes. */
 export interface ApiResponse {
   readonly status: number;
   /** Of a refusal: the server's Status. */
@@ -14,8 +15,10 @@ export interface ApiResponse {
   readonly object: Record<string, unknown>;
 }
 
+/** The format of a Kubernetes PATCH request: merge patch, server-side apply or JSON Patch. */
 export type PatchType = 'merge-patch' | 'apply-patch' | 'json-patch';
 
+/** A minimal Kubernetes API client that sends any body to any path, and returns refusals instead of throwing. */
 export interface RawApi {
   get(path: string): Promise<ApiResponse>;
   create(path: string, object: unknown): Promise<ApiResponse>;
@@ -25,22 +28,26 @@ export interface RawApi {
   close(): void;
 }
 
+/** The fields of a kubeconfig file that the raw API client reads: server, CA and token. */
 interface Kubeconfig {
   readonly clusters: readonly [{ readonly cluster: Readonly<Record<'server' | 'certificate-authority', string>> }];
   readonly users: readonly [{ readonly user: { readonly token: string } }];
 }
 
+/** The body of a Kubernetes API response, with the fields that a Status has on a refusal. */
 interface ApiStatus extends Record<string, unknown> {
   readonly message?: string;
   readonly details?: { readonly causes?: readonly { readonly message: string }[] };
 }
 
+/** The URL, bearer token and HTTPS agent for requests to an API server. */
 interface Connection {
   readonly server: string;
   readonly token: string;
   readonly agent: Agent;
 }
 
+/** Creates a minimal Kubernetes API client from a kubeconfig with a token, for requests that the operator's client would never send. */
 export async function rawApi(kubeconfig: string): Promise<RawApi> {
   const { clusters, users }: Kubeconfig = parse(await readFile(kubeconfig, 'utf8'));
   const { server, 'certificate-authority': authority } = clusters[0].cluster;
@@ -59,6 +66,7 @@ export async function rawApi(kubeconfig: string): Promise<RawApi> {
   };
 }
 
+/** Sends one HTTPS request to the API server, and parses the response, whatever its status. */
 async function call(to: Connection, method: string, path: string, type: string, sent: unknown): Promise<ApiResponse> {
   const headers = { authorization: `Bearer ${to.token}`, 'content-type': type };
   const asking = request(`${to.server}${path}`, { method, headers, agent: to.agent, timeout: 30_000 });

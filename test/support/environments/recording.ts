@@ -33,8 +33,10 @@ import { flattenBatches } from '../builders/histories.ts';
 import { runTool, startStandaloneEtcd } from './restores.ts';
 import { task as snapshotTask, toolsWith } from '../builders/snapshot-task.ts';
 
+/** Short intervals for the continuous backup recorder in tests, with periodic hashing turned off. */
 const fastIntervals = { lookMs: 50, firstHashMs: Infinity, hashMs: Infinity, lineMs: 50, listMs: 100, againMs: 50 };
 
+/** A test harness for continuous backup: a real etcd cluster, a recorder that stores its writes, base snapshots, and their replay by real etcd. */
 export class Recording implements AsyncDisposable {
   readonly env: RealTestEnv;
   readonly minor: Minor;
@@ -225,7 +227,7 @@ export class Recording implements AsyncDisposable {
   }
 }
 
-/** All keys with their revisions, versions and leases, as etcd sends them. */
+/** Reads all keys of a member with their revisions, versions and leases, as the raw bytes that etcd sends. */
 export async function keysAt(at: { readonly host: string; readonly serverName: string }, certificates?: string) {
   const connection = new EtcdConnection(
     at,

@@ -8,7 +8,7 @@ import type { Minor } from '../../../src/etcd/versions.ts';
 import type { MemberSite, RealTestEnv } from './etcd.ts';
 import { runRestore, startForceNewCluster } from './restores.ts';
 
-/** Resolves to the new member, which has not started. Its cluster token is `new`. */
+/** Rebuilds a member from an old member's data directory, as the restore Pod does. Resolves to the new member, not started, with the cluster token `new`. */
 export async function recoverAsPod(env: RealTestEnv, minor: Minor, from: string, attempts = 1): Promise<MemberSite> {
   const place = env.place(`new-${basename(from)}`);
   const { name, peerURL, host } = place;

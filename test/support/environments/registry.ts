@@ -18,10 +18,12 @@ import { startServer, type StoreServer } from './store.ts';
 /** What a registry asks its users for: nothing, a password with each request, or a token of this server. */
 export type RegistryAuth = 'none' | 'password' | { readonly tokensFrom: string };
 
+/** The username and password that the test image registry accepts. */
 export const registryUser = { username: 'the-user', password: 'the-password' };
+/** The content of the test image registry's password file. */
 const htpasswd = `${registryUser.username}:$2a$04$sK7Jkw3YU8RxXNHC4ZjWz.nIQZMyxeeeHc9jdkYvr1jzMqs1xOHPi\n`;
 
-/** Its name is localhost with the port. */
+/** Starts a real container image registry on loopback. Its name is localhost with the port. */
 export async function startRegistry(login: RegistryAuth): Promise<StoreServer & { readonly name: string }> {
   const program = (await ensureBinaries(['registry'], (line) => process.stderr.write(`${line}\n`)))(
     'registry',
@@ -47,12 +49,13 @@ export async function startRegistry(login: RegistryAuth): Promise<StoreServer & 
   return { ...server, name: `localhost:${server.port}` };
 }
 
+/** A multi-platform OCI base image: its index, and the image for each architecture. */
 export interface BaseImage {
   readonly index: Content;
   readonly images: readonly Artifact[];
 }
 
-/** One compressed layer for each processor, and settings as a public base image has them. */
+/** Builds a tiny multi-platform OCI image: one compressed layer for each architecture, and settings as a public base image has them. */
 export function smallBaseImage(architectures: readonly string[] = ['amd64', 'arm64']): BaseImage {
   const images = architectures.map((architecture) => {
     const layer = tar([{ path: 'processor', mode: 0o644, content: { file: [Buffer.from(architecture)] } }]);

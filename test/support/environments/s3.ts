@@ -4,18 +4,25 @@ import type { FaultyTestEnv } from '../../contract/stores/outages.contract.ts';
 import { FaultyProxy, type CannedResponse, type RequestMatcher } from './faulty-proxy.ts';
 import { bucket, startServer, storeProgram } from './store.ts';
 
+/** The access key and secret key that the test S3 server accepts. */
 export const s3Keys = { accessKeyID: 'the-access-key', secretAccessKey: 'the-secret-key' };
 
+/** Matches an S3 request that uploads one part of a multipart upload. */
 export const isPart: RequestMatcher = ({ url }) => url.includes('partNumber=');
+/** Matches an S3 PUT of a whole object, not of a part. */
 export const isPut: RequestMatcher = (seen) => seen.method === 'PUT' && !isPart(seen);
+/** Matches the S3 request that completes a multipart upload. */
 export const isCompletion: RequestMatcher = ({ method, url }) => method === 'POST' && url.includes('uploadId=');
+/** Matches the S3 request that finishes writing an object: a single PUT, or the completion of a multipart upload. */
 export const isLast: RequestMatcher = (seen) => isPut(seen) || isCompletion(seen);
+/** Matches an S3 GetObject request. */
 const isDownload: RequestMatcher = ({ url }) => url.includes('x-id=GetObject');
 
+/** The backup destination for the test bucket at this S3 endpoint. */
 export const s3At = (endpoint: string, more: Partial<S3Destination> = {}) =>
   ({ type: 'S3', s3: { bucket, endpoint, pathStyle: true, credentialsSecret: 'credentials', ...more } }) as const;
 
-/** `direct`: the destination leads past the proxy, which reads a whole request before the store can refuse it. */
+/** Starts a real S3 server behind a fault-injecting proxy. `direct` bypasses the proxy, which reads a whole request before the store can refuse it. */
 export async function startS3TestEnv(
   more: Partial<S3Destination> = {},
   way: 'direct' | 'proxy' = 'proxy',

@@ -4,7 +4,7 @@ import type { Server, ServerResponse } from 'node:http';
 import { join } from 'node:path';
 import { createKube, type KubeClient, type KubeOptions } from '../../../src/kube/client.ts';
 
-/** `folder` gets the kubeconfig. */
+/** Creates the operator's real Kubernetes client for a test's scripted HTTP server on loopback. The kubeconfig is written to `folder`. */
 export async function connectToScriptedApi(
   server: Server,
   folder: string,
@@ -24,6 +24,7 @@ export async function connectToScriptedApi(
   return createKube({ kubeConfig: path, userAgent: 'test', ...options });
 }
 
+/** Sends an HTTP response with this status and a JSON body. */
 export function reply(response: ServerResponse, status: number, body: unknown): void {
   response.writeHead(status, { 'Content-Type': 'application/json' }).end(JSON.stringify(body));
 }

@@ -8,6 +8,7 @@ import type { Etcd } from '../../../src/etcd/etcd.ts';
 import { issueAuthority, issueLeaf } from '../../../src/pki/issue.ts';
 import type { MemberSite } from './etcd.ts';
 
+/** A test etcd member's TLS settings, with functions that issue client certificates and create clients for it. */
 export interface SecureMember {
   readonly place: MemberSite;
   identityOf(commonName: string | undefined): Promise<ClientIdentity>;
@@ -16,6 +17,7 @@ export interface SecureMember {
   close(): Promise<void>;
 }
 
+/** Creates a CA and certificate files with which a test member serves both http and https, and can issue certificates for its clients. */
 export async function secureMember(plain: MemberSite): Promise<SecureMember> {
   const folder = await mkdtemp(join(tmpdir(), 'secure-member-'));
   const lifetime = { startsAt: Date.now() - 3_600_000, endsAt: Date.now() + 3_600_000 };

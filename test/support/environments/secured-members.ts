@@ -12,11 +12,15 @@ import { issueLeaf, issueRevocationList, type Lifetime } from '../../../src/pki/
 import { realEtcd, type TestEnv, type MemberSite } from './etcd.ts';
 
 export const hourMs = 3_600_000;
+/** The validity of test certificates: from an hour ago to an hour from now. */
 export const lifetime: Lifetime = { startsAt: Date.now() - hourMs, endsAt: Date.now() + hourMs };
+/** The DNS name in every test member's certificate by which peers accept each other. */
 const identityName = 'peers.example';
 
+/** Overrides for the validity or the peer name of a test member's certificate. */
 type LeafChanges = Partial<Lifetime> & { readonly identity?: string };
 
+/** A test harness of three real etcd members with TLS, whose certificates, CAs and revocation lists change on disk as a kubelet changes them. */
 export class SecuredMembers {
   readonly env: TestEnv;
   readonly places: readonly MemberSite[];

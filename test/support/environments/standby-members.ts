@@ -19,13 +19,15 @@ import { issueAuthority, issueLeaf } from '../../../src/pki/issue.ts';
 import type { MemberSite, RealTestEnv } from './etcd.ts';
 import { runTool } from './restores.ts';
 
+/** Encodes an etcd InternalRaftRequest as the payload of a raft entry. */
 export const encodeEntry = (request: MessageInitShape<typeof InternalRaftRequestSchema>): Uint8Array =>
   toBinary(InternalRaftRequestSchema, create(InternalRaftRequestSchema, request));
 
+/** The payload of a raft entry whose transaction puts one key. */
 export const putEntry = (key: string, value = key, lease = 0n): Uint8Array =>
   encodeEntry({ txn: { success: [{ requestPut: { key: Buffer.from(key), value: Buffer.from(value), lease } }] } });
 
-/** Repeats until it neither throws nor gives `false`. */
+/** Retries a function until it neither throws nor returns `false`, for at most a minute. Resolves to its result. */
 export async function eventually<T>(env: RealTestEnv, works: () => Promise<T | false> | T | false): Promise<T> {
   for (const end = Date.now() + 60_000; ; await env.tick()) {
     try {
@@ -38,11 +40,13 @@ export async function eventually<T>(env: RealTestEnv, works: () => Promise<T | f
   }
 }
 
+/** Downloads a snapshot of an etcd member into memory. */
 export async function snapshotOf(at: Endpoint): Promise<Buffer> {
   const stream = await snapshotOpener()(at);
   return buffer(stream.pieces).finally(() => stream.cancel());
 }
 
+/** The DNS name in the test certificates by which the members and the feeder accept each other as peers. */
 export const peerName = 'peer.example';
 
 /** Creates a CA, and returns a function that issues certificates from it. */
@@ -55,7 +59,7 @@ export async function createIssuer(name: string) {
   });
 }
 
-/** Writes the files of a member. */
+/** Writes a member's CA, certificate and key into a folder, and returns the TLS options that point at them. */
 export async function writeTLSFiles(
   folder: string,
   identity: ClientIdentity,
@@ -69,6 +73,7 @@ export async function writeTLSFiles(
   return { peer: 'Off', client: 'Off', peerName, requireCertificate: false, ...authorities, ...folders, ...modes };
 }
 
+/** The name, size, snapshot and optional certificate issuer of a standby cluster in a test. */
 interface StandbyOptions {
   readonly name: string;
   readonly size: number;
@@ -77,9 +82,10 @@ interface StandbyOptions {
   readonly issue?: Awaited<ReturnType<typeof createIssuer>>;
 }
 
+/** The real etcd members of a test standby, with functions to restore, start and call them, and to open a raft feeder for them. */
 export type StandbyMembers = Awaited<ReturnType<typeof startStandbyMembers>>;
 
-/** Restores and starts the members. Disposing of the result kills them. */
+/** Restores real standby members from one snapshot, with extra voters for a feeder, and starts them. Disposing of the result kills them. */
 export async function startStandbyMembers(
   env: RealTestEnv,
   minor: Minor,
@@ -124,6 +130,7 @@ export async function startStandbyMembers(
   return copy;
 }
 
+/** Allocates an address for a test member and, given an issuer, writes its certificate for peer TLS. */
 async function createMemberSite(env: RealTestEnv, name: string, issue: StandbyOptions['issue']): Promise<MemberSite> {
   const place = env.place(name);
   if (issue === undefined) return place;
@@ -132,12 +139,14 @@ async function createMemberSite(env: RealTestEnv, name: string, issue: StandbyOp
   return { ...place, peerURL: place.peerURL.replace('http:', 'https:'), secured: tls };
 }
 
+/** A standby member with the snapshot, cluster token and voter list that its data directory is restored with. */
 type MemberToRestore = MemberSite & {
   readonly token: string;
   readonly from: Buffer;
   readonly voters: readonly string[];
 };
 
+/** Replaces a standby member's data directory with one that is restored from a snapshot, with the given voters. */
 async function restore(env: RealTestEnv, minor: Minor, { from, voters, ...member }: MemberToRestore): Promise<void> {
   const folder = join(env.folder, `${member.name}-restore`);
   await mkdir(folder);

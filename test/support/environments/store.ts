@@ -12,6 +12,7 @@ import type { RetryPolicy } from '../../../src/stores/retry.ts';
 import type { Store } from '../../../src/stores/store.ts';
 import { ensureBinaries } from '../../../tools/build/binaries.ts';
 
+/** A backup store for contract tests: its destination, valid and invalid credentials, and how to stop its server. */
 export interface StoreTestEnv {
   readonly destination: Destination;
   /** The same store, whose bucket does not exist. */
@@ -29,11 +30,13 @@ export interface StoreTestEnv {
   close(): Promise<void>;
 }
 
+/** The name of the bucket in each test object store. */
 export const bucket = 'snapshots';
 
-/** Gives up soon on an outage, but not on silence, because a busy machine makes real servers slow. */
+/** The store retry policy of tests. It gives up soon on an outage, but not on silence, because a busy machine makes real servers slow. */
 export const shortTimeouts: RetryPolicy = { outageMs: 1_000, silenceMs: 20_000, pauseMs: 50, stallMs: 60_000 };
 
+/** The optional volume path, CA and retry policy with which a test opens a backup store. */
 interface OpenOptions {
   readonly volume?: string | undefined;
   readonly ca?: string;
@@ -56,6 +59,7 @@ export async function openStoreWith(
   }
 }
 
+/** A running server process of a test object store or registry, with its port and data folder. */
 export interface StoreServer {
   readonly port: number;
   /** With a slash at the end. */
@@ -97,6 +101,7 @@ export async function startServer(command: (port: number, folder: string) => rea
   };
 }
 
+/** The path of the S3 or GCS test server's binary, which is built if it is missing. */
 export async function storeProgram(name: 'versitygw' | 'fake-gcs-server'): Promise<string> {
   return (await ensureBinaries([name], (line) => process.stderr.write(`${line}\n`)))(name, name);
 }
@@ -111,6 +116,7 @@ async function freePort(): Promise<number> {
   return address.port;
 }
 
+/** Whether this loopback port accepts TCP connections. */
 async function isListening(port: number): Promise<boolean> {
   const socket = connect(port, '127.0.0.1');
   try {

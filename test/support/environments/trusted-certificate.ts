@@ -3,7 +3,7 @@ import { getCACertificates, setDefaultCACertificates } from 'node:tls';
 import type { KeyPair } from '../../../src/pki/certificate.ts';
 import { issueAuthority, issueLeaf } from '../../../src/pki/issue.ts';
 
-/** For a server on loopback. */
+/** Issues a certificate for a server on loopback, from a new CA that it adds to the default CAs of this process. */
 export async function trustedCertificate(): Promise<KeyPair> {
   const lifetime = { startsAt: Date.now() - 60_000, endsAt: Date.now() + 86_400_000 };
   const authority = await issueAuthority('cloud', lifetime);

@@ -5,9 +5,12 @@ import { join } from 'node:path';
 import { operatorVersion } from '../../../src/version.ts';
 import { checkout } from '../../../tools/build/catalog.mjs';
 
+/** The entry for the operator's Helm chart in an umbrella chart's `dependencies`. */
 const operatorChart = { name: 'etcd-operator', version: operatorVersion };
+/** The entry for the CRDs' Helm chart in an umbrella chart's `dependencies`. */
 const crdChart = { name: 'etcd-operator-crds', version: operatorVersion, condition: 'etcd-operator.crds.enabled' };
 
+/** The Helm template of the umbrella chart's EtcdCluster. */
 const cluster = `{{- with .Values.cluster }}
 apiVersion: etcdoperator.dev/v1alpha1
 kind: EtcdCluster
@@ -18,7 +21,7 @@ spec: {{ toJson .spec }}
 {{- end }}
 `;
 
-/** Resolves to a new folder. The value `cluster` has the namespace and the spec. */
+/** Writes a Helm chart that depends on ours and has an EtcdCluster. Resolves to its new folder. The value `cluster` has the namespace and the spec. */
 export async function umbrellaChart(): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'umbrella-'));
   await mkdir(join(folder, 'templates'));
@@ -30,7 +33,7 @@ export async function umbrellaChart(): Promise<string> {
   return folder;
 }
 
-/** Replaces the copies of our charts. With `unlisted`, Chart.yaml has no `dependencies`, and Helm still uses the operator's chart. */
+/** Sets which of our charts an umbrella chart contains. With `unlisted`, Chart.yaml has no `dependencies`, and Helm still uses the operator's chart. */
 export async function dependOn(folder: string, which: 'both' | 'operator' | 'unlisted'): Promise<void> {
   const dependencies = which === 'both' ? [operatorChart, crdChart] : [operatorChart];
   await rm(join(folder, 'charts'), { recursive: true, force: true });
@@ -41,7 +44,7 @@ export async function dependOn(folder: string, which: 'both' | 'operator' | 'unl
   await writeFile(join(folder, 'Chart.yaml'), JSON.stringify(about));
 }
 
-/** Makes it depend on a later version, in which EtcdClusters have this short name too. */
+/** Adds a short name to the EtcdCluster CRD in an umbrella chart's subcharts, to simulate a later version of them. */
 export async function withShortName(folder: string, name: string): Promise<void> {
   for (const file of ['etcd-operator/templates/crd-etcdclusters.yaml', 'etcd-operator-crds/crds/etcdclusters.yaml']) {
     const path = join(folder, 'charts', file);

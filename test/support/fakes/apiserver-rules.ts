@@ -5,17 +5,21 @@ import type { Kind, KubeObject, ObjectMeta } from '../../../src/kube/objects.ts'
 import { wholeQuantity } from '../../../src/values/quantity.ts';
 import { isObject, jsonEquals, jsonClone, type Json, type JsonObject } from './fields.ts';
 
+/** The API resource descriptor of any Kubernetes kind. */
 export type AnyKind = Kind<KubeObject>;
 
-/** An object as stored: its metadata is always there. */
+/** A Kubernetes object as the fake API server stores it: its metadata is always there. */
 export interface StoredObject extends KubeObject {
   metadata: ObjectMeta;
   spec?: JsonObject;
   status?: JsonObject;
 }
 
+/** The kinds that have no status subresource. */
 const withoutStatus = new Set(['ConfigMap', 'Secret', 'Lease', 'Event', 'StorageClass']);
+/** The kinds whose objects have no `metadata.generation`. */
 const withoutGeneration = new Set([...withoutStatus, 'Service', 'PersistentVolumeClaim', 'Node']);
+/** The finalizer that keeps a PVC while a Pod uses it. */
 const claimProtection = 'kubernetes.io/pvc-protection';
 
 /** The object that the server stores for a POST, before it gets its UID and timestamps. */
@@ -41,9 +45,10 @@ export function allocateClusterIP(service: StoredObject, others: readonly Stored
   service.spec = { ...service.spec, clusterIP };
 }
 
+/** Matches a lowercase RFC 1123 subdomain, as object names must be. */
 const dnsName = /^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$/;
 
-/** Of an object about to be created, its name completed. */
+/** Rejects invalid metadata of an object about to be created, as the API server does. A generated name must be filled in already. */
 export function validateMetadata(kind: AnyKind, { name, generateName, namespace, resourceVersion }: ObjectMeta): void {
   if (resourceVersion) throw kubeRefusal('Invalid', 'resourceVersion should not be set on objects to be created');
   if (!name) throw kubeRefusal('Invalid', 'name or generateName is required');
@@ -80,10 +85,12 @@ export function applyUpdate(
   return result;
 }
 
+/** An object without its metadata and status: the part whose change increments the generation. */
 function specOf(item: StoredObject): unknown {
   return { ...item, metadata: undefined, status: undefined };
 }
 
+/** Rejects an update that changes immutable fields of a Pod or PVC spec, as the API server does. */
 function validateImmutableFields(kind: AnyKind, live: StoredObject, next: StoredObject): void {
   if (kind.kind === 'Pod' && !jsonEquals(fixedPodSpec(live, live), fixedPodSpec(next, live))) {
     throw kubeRefusal(
@@ -96,7 +103,7 @@ function validateImmutableFields(kind: AnyKind, live: StoredObject, next: Stored
   }
 }
 
-/** What admission says to a claim that asks for another size. `expandable`: names of the classes that allow it. */
+/** Rejects a PVC resize as the API server does: if it is unbound, shrinks, or its StorageClass is not among the `expandable` ones. */
 export function validateExpansion(live: StoredObject, next: StoredObject, expandable: readonly string[]): void {
   const before = requestOf(live);
   const after = requestOf(next);
@@ -114,12 +121,14 @@ export function validateExpansion(live: StoredObject, next: StoredObject, expand
   throw kubeRefusal('Forbidden', `persistentvolumeclaims "${live.metadata.name}" is forbidden: ${why}`);
 }
 
+/** The storage request of a PVC, in bytes. 0 if it has none. */
 function requestOf({ spec = {} }: StoredObject): number {
   const requests = isObject(spec['resources']) ? spec['resources']['requests'] : undefined;
   const storage = isObject(requests) ? requests['storage'] : undefined;
   return typeof storage === 'string' ? (wholeQuantity(storage) ?? 0) : 0;
 }
 
+/** Rejects an update that adds a finalizer to an object that is being deleted. */
 function validateFinalizers(live: ObjectMeta, next: ObjectMeta): void {
   const added = (next.finalizers ?? []).filter((finalizer) => live.finalizers?.includes(finalizer) !== true);
   if (live.deletionTimestamp === undefined || added.length === 0) return;
@@ -127,7 +136,7 @@ function validateFinalizers(live: ObjectMeta, next: ObjectMeta): void {
   throw kubeRefusal('Invalid', `metadata.finalizers: Forbidden: ${why}, found new finalizers ${added.join()}`);
 }
 
-/** The node is set once, by the scheduler. */
+/** The immutable part of a Pod's spec. It includes `nodeName` once the scheduler has set that. */
 function fixedPodSpec({ spec = {} }: StoredObject, live: StoredObject): unknown {
   const containers = Array.isArray(spec['containers']) ? spec['containers'] : [];
   const withoutImages = containers.map((container) => (isObject(container) ? { ...container, image: '' } : container));
@@ -135,13 +144,13 @@ function fixedPodSpec({ spec = {} }: StoredObject, live: StoredObject): unknown 
   return { ...spec, nodeName, containers: withoutImages, tolerations: undefined, activeDeadlineSeconds: undefined };
 }
 
-/** The volume is set once, when the claim is bound. */
+/** The immutable part of a PVC's spec. It includes `volumeName` once the PVC is bound. */
 function fixedClaimSpec({ spec = {} }: StoredObject, live: StoredObject): unknown {
   const volumeName = live.spec?.['volumeName'] === undefined ? undefined : spec['volumeName'];
   return { ...spec, volumeName, resources: undefined };
 }
 
-/** What an apply to this object or subresource can own: everything but the identity and the other half. */
+/** The fields of an object that a server-side apply to it or to this subresource can own. Name, UID and other identifying metadata are never among them. */
 export function applicableFieldsOf(object: KubeObject, subresource: Subresource | undefined): JsonObject {
   const {
     apiVersion: _,
@@ -155,9 +164,10 @@ export function applicableFieldsOf(object: KubeObject, subresource: Subresource 
   return jsonClone({ ...others, status, metadata: { labels, annotations, ownerReferences, finalizers } });
 }
 
-/** How DELETE asks for what the object owns to be treated. */
+/** The propagation policy of a DELETE: what happens to the object's dependents. */
 export type Propagation = 'Background' | 'Foreground' | 'Orphan';
 
+/** The finalizers that a DELETE adds for each propagation policy. */
 const finalizersByPropagation = { Background: [], Foreground: ['foregroundDeletion'], Orphan: ['orphan'] } as const;
 
 /** The finalizers after a DELETE with this propagation. The garbage collector removes the added ones. */
@@ -182,6 +192,7 @@ export function releasedFinalizers(item: StoredObject, pods: readonly StoredObje
   return pods.some(uses) ? undefined : finalizers.filter((finalizer) => finalizer !== claimProtection);
 }
 
+/** The names of the PVCs that a Pod's volumes refer to. */
 function claimsOf(pod: StoredObject): Json[] {
   const volumes = Array.isArray(pod.spec?.['volumes']) ? pod.spec['volumes'] : [];
   return volumes.flatMap((volume) => {
@@ -190,6 +201,7 @@ function claimsOf(pod: StoredObject): Json[] {
   });
 }
 
+/** Throws Conflict if a request's UID or resourceVersion differs from that of the stored object. */
 export function checkPreconditions(
   live: StoredObject,
   asked: { uid?: string | undefined; resourceVersion?: string | undefined },
@@ -206,20 +218,24 @@ export function isOfKind(kind: AnyKind, item: StoredObject): boolean {
   return item.apiVersion === kind.apiVersion && item.kind === kind.kind;
 }
 
+/** Whether an object is in the namespace, and has the labels, that a list or watch selects. */
 export function inScope({ namespace, labels = {} }: Scope, item: StoredObject): boolean {
   if (namespace !== undefined && item.metadata.namespace !== namespace) return false;
   return Object.entries(labels).every(([name, value]) => item.metadata.labels?.[name] === value);
 }
 
+/** The fake API server's storage key for an object: API version, kind, namespace and name. */
 export function keyOf(kind: { apiVersion?: string | undefined; kind?: string | undefined }, at: Name): string {
   return [kind.apiVersion, kind.kind, at.namespace ?? '', at.name].join(' ');
 }
 
+/** The namespace and name of a stored Kubernetes object. */
 export function nameOf({ metadata }: StoredObject): Name {
   const name = metadata.name ?? '';
   return metadata.namespace === undefined ? { name } : { namespace: metadata.namespace, name };
 }
 
+/** Creates the `KubeError` with which the fake API server refuses a request. */
 export function kubeRefusal(code: KubeCode, message: string): KubeError {
   return new KubeError(code, message);
 }

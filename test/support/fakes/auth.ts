@@ -6,9 +6,11 @@ import { etcdRefusal } from './etcd-errors.ts';
 import type { AuthChange, LogEntry, RunningMember } from './raft-log.ts';
 import { minorNumberOf } from './versions.ts';
 
+/** The changes to users, roles and passwords in a fake raft log. */
 const changesIn = (log: readonly LogEntry[]): readonly AuthChange[] =>
   log.flatMap((each) => (each.type === 'auth' ? [each.change] : []));
 
+/** The users, roles, permissions and auth switch that result from replaying a fake raft log. */
 export const authOf = (log: readonly LogEntry[]): readonly AuthEntry[] =>
   changesIn(log).reduce(
     (all: readonly AuthEntry[], change) =>
@@ -16,15 +18,16 @@ export const authOf = (log: readonly LogEntry[]): readonly AuthEntry[] =>
     [],
   );
 
-/** By user, in base64. */
+/** The latest password of each user in a fake raft log, in base64. */
 export const passwordsOf = (log: readonly LogEntry[]): Readonly<Record<string, string | undefined>> =>
   Object.fromEntries(changesIn(log).flatMap((change) => ('user' in change ? [[change.user, change.password]] : [])));
 
+/** A change to etcd's users or roles as a client requests it, where a password can still be a seed to derive it from. */
 export type RequestedAuthChange =
   | Exclude<AuthChange, { user: string }>
   | { readonly user: string; readonly password: string | SeededPassword | undefined };
 
-/** etcd does not show that a user has no password. */
+/** Converts a requested auth change to its form in the log: derives a seeded password, and drops a user's no-password option, which etcd does not show. */
 function asStored(change: RequestedAuthChange): AuthChange {
   if ('entry' in change)
     return change.entry.kind === 'User' ? { ...change, entry: { kind: 'User', user: change.entry.user } } : change;
@@ -36,8 +39,10 @@ function asStored(change: RequestedAuthChange): AuthChange {
   };
 }
 
+/** Whether authentication is enabled after this fake raft log. */
 export const isAuthOn = (log: readonly LogEntry[]): boolean => authOf(log).some(({ kind }) => kind === 'Enabled');
 
+/** The auth entries that the fake etcd returns when it is asked for these users and roles. */
 export const authEntriesNamed = (log: readonly LogEntry[], { users, roles }: AuthNames): readonly AuthEntry[] =>
   authOf(log).filter(
     (entry) =>
@@ -46,23 +51,25 @@ export const authEntriesNamed = (log: readonly LogEntry[], { users, roles }: Aut
       ('user' in entry ? users.includes(entry.user) : roles.includes(entry.role)),
   );
 
+/** Adds or removes one auth entry. Removing a user or role also removes its grants and permissions. */
 function applyAuthChange(all: readonly AuthEntry[], entry: AuthEntry, isWanted: boolean): readonly AuthEntry[] {
   const others = all.filter((each) => !isReplaced(each, entry) && (isWanted || !isPartOf(each, entry)));
   return isWanted ? [...others, entry] : others;
 }
 
-/** A permission replaces the one for the same keys. */
+/** Whether a new auth entry replaces an existing one: it is equal, or a permission of the same role for the same keys. */
 const isReplaced = (each: AuthEntry, entry: AuthEntry): boolean =>
   deepEqual(each, entry) ||
   (each.kind === 'Permission' &&
     entry.kind === 'Permission' &&
     deepEqual({ ...each, access: '' }, { ...entry, access: '' }));
 
+/** Whether an auth entry refers to this user or role, and so is deleted with it. */
 const isPartOf = (each: AuthEntry, whole: AuthEntry): boolean =>
   (whole.kind === 'User' && 'user' in each && each.user === whole.user) ||
   (whole.kind === 'Role' && 'role' in each && each.role === whole.role);
 
-/** Throws where etcd refuses the change. `violations`: what no operator may do. */
+/** Builds the raft log entry for an auth change, or throws where etcd refuses it. Adds to `violations` what no operator may do. */
 export function authEntry(
   run: RunningMember,
   asked: RequestedAuthChange,
@@ -79,6 +86,7 @@ export function authEntry(
   return { type: 'auth', change };
 }
 
+/** The error with which etcd would refuse this change to users or roles, if any. */
 function refusalReason(all: readonly AuthEntry[], change: AuthChange): string | undefined {
   const lacks = (needed: readonly AuthEntry[]) => needed.some((entry) => !all.some((each) => deepEqual(each, entry)));
   if ('user' in change)
@@ -89,16 +97,19 @@ function refusalReason(all: readonly AuthEntry[], change: AuthChange): string | 
   return entry.kind !== 'Enabled' && lacks([entry]) ? 'name not found' : undefined;
 }
 
+/** etcd's bcrypt error for a base64 password of more than 72 bytes, or undefined. */
 const passwordLengthError = (password = ''): string | undefined =>
   Buffer.from(password, 'base64').length > 72 ? 'bcrypt: password length exceeds 72 bytes' : undefined;
 
+/** Whether the etcd user or role to be added exists already. */
 const isTaken = (all: readonly AuthEntry[], entry: AuthEntry): boolean =>
   (entry.kind === 'User' || entry.kind === 'Role') && all.some((each) => deepEqual(each, entry));
 
+/** Whether an auth entry belongs to the user root or, if it names no user, to the role root. */
 const isRootEntry = (entry: AuthEntry): boolean =>
   'user' in entry ? entry.user === 'root' : 'role' in entry && entry.role === 'root';
 
-/** What must exist before. */
+/** The users, roles or grants that must exist before etcd accepts this auth entry. */
 function prerequisitesOf(entry: AuthEntry): readonly AuthEntry[] {
   if (entry.kind === 'Enabled') return [{ kind: 'UserRole', user: 'root', role: 'root' }];
   if (entry.kind === 'Permission') return [{ kind: 'Role', role: entry.role }];

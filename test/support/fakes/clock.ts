@@ -1,11 +1,13 @@
 // A clock that stands still until a test moves it. Implements Clock.
 import type { Clock } from '../../../src/kube/clock.ts';
 
+/** A pending callback of the fake clock, and the time at which it is due. */
 interface Timer {
   readonly at: number;
   readonly call: () => void;
 }
 
+/** A `Clock` that stands still until a test advances it. */
 export class FakeClock implements Clock {
   #now: number;
   #timers: Timer[] = [];

@@ -2,6 +2,7 @@
 import type { ObjectMeta } from '../../../src/kube/objects.ts';
 import type { StoredObject } from './apiserver-rules.ts';
 
+/** The changes of one pass of the fake Kubernetes garbage collector: owner references to drop, objects to delete, finalizers to remove. */
 export interface GarbageCollection {
   /** Objects, and the owners that they are left with. */
   readonly disowned: readonly {
@@ -13,6 +14,7 @@ export interface GarbageCollection {
   readonly released: readonly { readonly item: StoredObject; readonly left: readonly string[] }[];
 }
 
+/** Computes one pass of the Kubernetes garbage collector over these objects, for background, foreground and orphan deletion. */
 export function collectGarbage(items: readonly StoredObject[]): GarbageCollection {
   const orphaning = items.filter((item) => isDeleting(item, 'orphan'));
   const foreground = items.filter((item) => isDeleting(item, 'foregroundDeletion'));
@@ -33,12 +35,14 @@ export function collectGarbage(items: readonly StoredObject[]): GarbageCollectio
   };
 }
 
+/** Whether an object is being deleted and still has this finalizer. */
 const isDeleting = ({ metadata }: StoredObject, finalizer: string): boolean =>
   metadata.deletionTimestamp !== undefined && metadata.finalizers?.includes(finalizer) === true;
 
+/** The owner references of a Kubernetes object. */
 const ownersOf = ({ metadata }: StoredObject) => metadata.ownerReferences ?? [];
 
-/** No owner of it is there any more, but for those that wait for it to go. */
+/** Whether the garbage collector must delete an object: each of its owners is gone, or waits for it in a foreground deletion. */
 function isGarbage(items: readonly StoredObject[], foreground: readonly StoredObject[], item: StoredObject): boolean {
   const owners = ownersOf(item);
   const stays = ({ uid }: { readonly uid: string }) =>
@@ -49,5 +53,6 @@ function isGarbage(items: readonly StoredObject[], foreground: readonly StoredOb
 const blocksOwnerDeletion = (item: StoredObject, owner: StoredObject): boolean =>
   ownersOf(item).some(({ uid, blockOwnerDeletion }) => uid === owner.metadata.uid && blockOwnerDeletion === true);
 
+/** The finalizers of an object, without this one. */
 const finalizersWithout = ({ metadata }: StoredObject, finalizer: string): string[] =>
   (metadata.finalizers ?? []).filter((each) => each !== finalizer);

@@ -2,9 +2,13 @@
 import { claimKind, podKind, volumeKind, type Claim, type KubeObject } from '../../../src/kube/objects.ts';
 import type { OtherClient } from './kube.ts';
 
-/** `NewPod`: the file system grows only when remounted. `Never`: nothing happens, and nothing is reported. An object: it fails with this error. */
+/**
+ * How the fake CSI driver expands a volume. `NewPod`: the file system grows only when remounted. `Never`: nothing happens, and nothing is
+ * reported. An object: it fails with this error.
+ */
 export type ExpansionBehavior = 'Online' | 'NewPod' | 'Never' | { readonly error: string; readonly infeasible?: true };
 
+/** A fake CSI driver: expands PVCs that request more than their capacity, and deletes the volumes of deleted PVCs. */
 export class FakeDriver {
   manner: ExpansionBehavior = 'Online';
   /** What becomes of a volume when its PVC is deleted. */
@@ -66,15 +70,18 @@ export class FakeDriver {
   }
 }
 
+/** Whether a bound PVC requests another size than its capacity. */
 const needsExpansion = ({ spec, status }: Claim): boolean =>
   status?.phase === 'Bound' && spec?.resources?.requests?.['storage'] !== status.capacity?.['storage'];
 
+/** The status patch for a PVC whose expansion is complete. */
 const expandedStatus = ({ spec }: Claim) => ({
   capacity: spec?.resources?.requests,
   conditions: null,
   allocatedResourceStatuses: null,
 });
 
+/** The status patch for a PVC whose expansion has failed in the CSI controller. */
 const failedStatus = ({ error, infeasible }: Extract<ExpansionBehavior, object>) => ({
   conditions: [{ type: 'ControllerResizeError', status: 'True', message: error }],
   ...(infeasible === true ? { allocatedResourceStatuses: { storage: 'ControllerResizeInfeasible' } } : {}),

@@ -5,6 +5,7 @@ import type { FakeDisk, Identity, RunningMember } from './raft-log.ts';
 import { joinRefusal, startRefusal, versionDanger } from './versions.ts';
 import { membershipOf, type FakeRaft } from './raft.ts';
 
+/** The flags, version and disk with which a fake etcd process starts. */
 export interface StartOptions {
   readonly host: string;
   readonly name: string;
@@ -24,11 +25,14 @@ export interface StartOptions {
   readonly quota?: number;
 }
 
+/** The outcome of starting a fake etcd: the running member and the safety rules that its start violated, or its exit message. */
 export type StartResult =
   { readonly run: RunningMember; readonly violations: readonly string[] } | { readonly exit: string };
 
+/** Derives a fake member ID from a peer URL and the cluster token. */
 export const memberIDOf = (peerURL: string, token: string): bigint => hash(`${peerURL} ${token}`);
 
+/** Starts a fake etcd process as the real one would: it restarts from the data on its disk, or bootstraps or joins from an empty disk, or exits. */
 export function joinOrBootstrap(options: StartOptions, raft: FakeRaft): StartResult {
   const { disk } = options;
   if ([...raft.running.values()].some((run) => run.disk === disk && run.diskKeepsIt)) {
@@ -45,11 +49,13 @@ export function joinOrBootstrap(options: StartOptions, raft: FakeRaft): StartRes
   return { run: newProcess(options, identity, joined), violations };
 }
 
+/** The identity that a starting fake member takes, and the member list that it knows before it has a raft log. */
 interface ResolvedIdentity {
   readonly identity: Identity;
   readonly joined: readonly MemberListEntry[];
 }
 
+/** Starts a fake member from the data on its disk. It exits if it was removed, or if its version cannot use that data. */
 function restart(identity: Identity, { disk, version }: StartOptions): ResolvedIdentity | { readonly exit: string } {
   const known = membershipOf({ log: disk.log, joined: [] });
   const why = startRefusal(version, disk);
@@ -58,6 +64,7 @@ function restart(identity: Identity, { disk, version }: StartOptions): ResolvedI
   return { identity, joined: [] };
 }
 
+/** Starts a fake member on an empty disk: checks `--initial-cluster`, and then bootstraps or joins. */
 function firstStart(options: StartOptions, raft: FakeRaft): ResolvedIdentity | { readonly exit: string } {
   const listed = options.initialCluster.split(',').map((one) => {
     const [name = '', peerURL = ''] = one.split('=');
@@ -75,8 +82,10 @@ function firstStart(options: StartOptions, raft: FakeRaft): ResolvedIdentity | {
   return options.state === 'new' ? bootstrap(options, listed, peer) : join(options, listed, peer);
 }
 
+/** The names and peer URLs in etcd's `--initial-cluster`. */
 type InitialCluster = readonly { readonly name: string; readonly peerURL: string }[];
 
+/** Derives the IDs for a fake member of a new cluster. It exits if a peer knows it as bootstrapped already. */
 function bootstrap(
   options: StartOptions,
   listed: InitialCluster,
@@ -100,6 +109,7 @@ function bootstrap(
   return { identity: { clusterID, memberID, name: options.name, peerURL: options.peerURL }, joined: members };
 }
 
+/** Gets a fake member's identity from a peer of an existing cluster. It exits without a peer, or if the version or the member list does not match. */
 function join(
   options: StartOptions,
   listed: InitialCluster,
@@ -120,7 +130,7 @@ function join(
   return { identity, joined: members };
 }
 
-/** Unsafe starts that etcd would not notice, and by which a cluster would lose writes. */
+/** Describes what is unsafe about this start of a member, such as an empty or older disk: etcd would not notice, and the cluster would lose writes. */
 function startViolations(options: StartOptions, identity: Identity, raft: FakeRaft): string[] {
   const who = `${identity.name} (${identity.memberID.toString(16)})`;
   const found: string[] = [];
@@ -137,9 +147,10 @@ function startViolations(options: StartOptions, identity: Identity, raft: FakeRa
   return found;
 }
 
-/** With data, a member can change between http and https. */
+/** A peer URL without its scheme, because a member with data can change between http and https. */
 const hostOf = (url: string): string => url.replace(/^https?:/, '');
 
+/** The initial state of a fake etcd process, which neither leads nor serves yet. */
 function newProcess(options: StartOptions, identity: Identity, joined: readonly MemberListEntry[]): RunningMember {
   const { host, version, disk, snapshotCount = 10_000, quota = 2_147_483_648 } = options;
   const state = { diskKeepsIt: true, leads: false, leader: 0n, serves: false, fed: 0, snapshots: 0 };
@@ -148,6 +159,7 @@ function newProcess(options: StartOptions, identity: Identity, joined: readonly 
   return { ...identity, peerURL: options.peerURL, ...state, ...is };
 }
 
+/** A 64-bit hash of a text, for fake member and cluster IDs. */
 function hash(text: string): bigint {
   return createHash('sha1').update(text).digest().readBigUInt64BE();
 }

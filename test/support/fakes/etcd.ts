@@ -31,6 +31,7 @@ import {
   type CopyDisk,
 } from './raft.ts';
 
+/** The timing of the fake etcd, in ticks: how long a learner takes to catch up, and how long voters must be connected before a membership change. */
 export interface FakeEtcdSettings {
   /** Ticks until a learner has all of the leader's log. */
   readonly learnerTicks?: number;
@@ -38,8 +39,10 @@ export interface FakeEtcdSettings {
   readonly settleTicks?: number;
 }
 
+/** The message with which etcd exits after its member was removed from the cluster. */
 const removedMessage = 'the member has been permanently removed from the cluster';
 
+/** In-memory etcd members behind the `Etcd` interface, for tests of the reconcile loop. They advance by `tick()`, and record unsafe operator actions. */
 export class FakeEtcd implements Etcd {
   /** What no operator may ever do; a test asserts that it is empty. */
   violations: string[] = [];

@@ -2,12 +2,14 @@
 import type { DisruptionBudgetObject, Pod } from '../../../src/kube/objects.ts';
 import { kubeRefusal } from './apiserver-rules.ts';
 
+/** The name of a PodDisruptionBudget, and its status after an eviction. */
 export interface BudgetUpdate {
   /** The name of the budget. */
   readonly name: string;
   readonly status: Status;
 }
 
+/** The counters in a PodDisruptionBudget's status that decide an eviction. */
 type Status = Required<Pick<NonNullable<DisruptionBudgetObject['status']>, keyof typeof initialStatus>>;
 
 /** The budget's status after this Pod is evicted, or undefined if the eviction does not count. Throws if it is refused. */
@@ -27,6 +29,7 @@ export function applyEviction(budgets: readonly DisruptionBudgetObject[], pod: P
   );
 }
 
+/** Why a PodDisruptionBudget refuses an eviction, in the API server's words. Undefined if it allows one. */
 function refusalReason({ metadata }: DisruptionBudgetObject, status: Status): string | undefined {
   const { observedGeneration, currentHealthy, desiredHealthy, disruptionsAllowed } = status;
   if (observedGeneration < (metadata?.generation ?? 0)) return 'is still being processed by the server.';
@@ -34,9 +37,10 @@ function refusalReason({ metadata }: DisruptionBudgetObject, status: Status): st
   return `needs ${String(desiredHealthy)} healthy pods and has ${String(currentHealthy)} currently`;
 }
 
+/** The name of a Pod or PodDisruptionBudget. */
 const nameOf = ({ metadata }: DisruptionBudgetObject | Pod): string => metadata?.name ?? '';
 
-/** The status that the disruption controller computes soon after each change. It drops Pods from `disruptedPods` once they are being deleted. */
+/** The PodDisruptionBudget status that the disruption controller computes soon after each change. Terminating Pods are dropped from `disruptedPods`. */
 export function budgetStatusOf(budget: DisruptionBudgetObject, pods: readonly Pod[]) {
   const over = pods.filter((pod) => coversPod(budget, pod));
   const staying = over.filter(({ metadata }) => metadata?.deletionTimestamp === undefined);
@@ -60,6 +64,7 @@ const initialStatus = {
   disruptionsAllowed: 0,
 };
 
+/** Whether a PodDisruptionBudget selects this Pod. */
 function coversPod({ metadata, spec }: DisruptionBudgetObject, pod: Pod): boolean {
   const asked = Object.entries(spec?.selector?.matchLabels ?? {});
   return (
@@ -68,8 +73,10 @@ function coversPod({ metadata, spec }: DisruptionBudgetObject, pod: Pod): boolea
   );
 }
 
+/** Whether a Pod has the condition Ready. */
 const isReady = ({ status }: Pod): boolean =>
   status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') === true;
 
+/** Whether a Pod is terminating, Pending, Succeeded or Failed, so that its eviction ignores the PodDisruptionBudget. */
 const hasEnded = ({ metadata, status }: Pod): boolean =>
   metadata?.deletionTimestamp !== undefined || ['Pending', 'Succeeded', 'Failed'].includes(status?.phase ?? '');

@@ -18,12 +18,13 @@ import { withoutUndefined } from '../../../src/values/without-undefined.ts';
 import { isFeederPod } from './feeder-pod.ts';
 import { FakeSwitch, type SwitchEnv } from './switch.ts';
 
-/** The parts of the test environment that the feeders use. */
+/** The parts of the test environment that the fake feeders of a standby cluster use. */
 interface FeederEnv extends SwitchEnv {
   readonly feeders: FakeFeeders;
   readonly now: number;
 }
 
+/** The in-memory state of one fake feeder: its base snapshot, the standby that it replicates to, the revision reached, and why it halted. */
 interface FeederProcess {
   readonly base?: StandbyBase | undefined;
   readonly copy?: StandbyTarget | undefined;
@@ -32,6 +33,7 @@ interface FeederProcess {
   readonly halt?: FeederState['halt'];
 }
 
+/** Simulates the source etcd of a standby cluster and the feeder Pods that replicate from it, for tests of the reconcile loop. */
 export class FakeFeeders implements FeederClient {
   source: Omit<SourceState, 'time'> = {
     clusterID: 'abc',

@@ -17,6 +17,7 @@ export function jsonClone(value: unknown): unknown {
   return copyOf(value);
 }
 
+/** Deep-copies a JSON value. Drops undefined fields, and turns undefined array elements into null. */
 function copyOf(value: unknown): unknown {
   if (isArray(value)) return value.map((each) => copyOf(each) ?? null);
   if (!isObject(value)) return value;
@@ -47,7 +48,7 @@ export function jsonEquals(a: unknown, b: unknown): boolean {
   return fields.length === others.length && fields.every((field) => jsonEquals(left[field], right[field]));
 }
 
-/** RFC 7386. */
+/** Applies a JSON merge patch (RFC 7386), and returns the result. */
 export function mergePatch(target: Json | undefined, patch: Json): Json {
   if (!isObject(patch)) return patch;
   const result: JsonObject = isObject(target) ? { ...target } : {};
@@ -58,16 +59,17 @@ export function mergePatch(target: Json | undefined, patch: Json): Json {
   return result;
 }
 
-/** The fields that a manager set by apply, as paths. */
+/** For each field manager, the paths of the fields that it has set by server-side apply. */
 export type FieldOwners = Map<string, Set<string>>;
 
+/** The field manager of a server-side apply, and the object as it was first created. */
 interface ApplyOptions {
   readonly manager: string;
   /** As it was made by a POST, which goes on owning what it set. */
   readonly made?: Json | undefined;
 }
 
-/** Server-side apply, forced: what the manager set before, leaves out now, and shares with nobody, goes. */
+/** Does a forced server-side apply. Removes each field that the manager set before, omits now, and shares with no other manager. */
 export function applyFields(
   live: JsonObject,
   applied: JsonObject,
@@ -87,6 +89,7 @@ export function applyFields(
   return isObject(result) ? result : {};
 }
 
+/** Merges an applied value into the live one: objects by field, keyed lists by element. All other values are replaced. */
 function mergeApplied(live: Json | undefined, applied: Json, field: string): Json {
   if (isObject(applied)) {
     const result: JsonObject = isObject(live) ? { ...live } : {};
@@ -96,7 +99,7 @@ function mergeApplied(live: Json | undefined, applied: Json, field: string): Jso
   return isArray(applied) && isArray(live) ? mergeLists(live, applied, field) : applied;
 }
 
-/** What is applied has the order in which it was applied. */
+/** Merges an applied list into the live one by its merge key, or replaces it if it has none. Applied elements come last, in their applied order. */
 function mergeLists(live: readonly Json[], applied: Json[], field: string): Json[] {
   if (keyOf(field, applied) === undefined) return applied;
   const isSame = (a: Json, b: Json) => elementName(field, a) === elementName(field, b);
@@ -111,6 +114,7 @@ function mergeLists(live: readonly Json[], applied: Json[], field: string): Json
   return [...others, ...own];
 }
 
+/** Adds the path of each leaf field and keyed list element of an applied value to a set, to track field ownership. */
 function collectPaths(value: Json, path: readonly string[], into: Set<string>): void {
   const field = path.at(-1) ?? '';
   if (isObject(value) && keysOf(value).length > 0) {
@@ -126,7 +130,7 @@ function collectPaths(value: Json, path: readonly string[], into: Set<string>): 
   }
 }
 
-/** A null says nothing in an apply. */
+/** The fields of a JSON object that are neither null nor undefined, because a server-side apply ignores those. */
 function entriesOf(object: JsonObject): [string, Json][] {
   return Object.entries(object).flatMap(([name, value]) =>
     value === undefined || value === null ? [] : [[name, value]],
@@ -139,6 +143,7 @@ function isOwnedByCreate(live: Json, made: Json | undefined, path: readonly stri
   return value !== undefined && jsonEquals(value, valueAt(live, path, ''));
 }
 
+/** The JSON value at a field path, in which list elements are addressed by their merge key. */
 function valueAt(value: Json | undefined, [head, ...rest]: readonly string[], field: string): Json | undefined {
   if (head === undefined || value === undefined) return value;
   if (isArray(value))
@@ -169,7 +174,7 @@ function removePath(value: Json | undefined, path: readonly string[], field: str
   return keysOf(result).length > 0 ? result : undefined;
 }
 
-/** Lists whose elements have a name of their own, by the field they stand in. All other lists are set and owned as a whole. */
+/** The merge keys of lists in a server-side apply, by field name. All other lists are set and owned as a whole. */
 const listKeys: Readonly<Record<string, readonly string[]>> = {
   conditions: ['type'],
   containers: ['name'],
@@ -184,6 +189,7 @@ const listKeys: Readonly<Record<string, readonly string[]>> = {
   finalizers: [],
 };
 
+/** The merge key of a list in a server-side apply. Undefined if the list is atomic. */
 function keyOf(field: string, list: readonly Json[]): readonly string[] | undefined {
   const key = listKeys[field];
   if (key === undefined) return undefined;
@@ -191,6 +197,7 @@ function keyOf(field: string, list: readonly Json[]): readonly string[] | undefi
   return list.every(named) ? key : undefined;
 }
 
+/** The text that identifies a list element in a field path: the values of its merge key, or the scalar itself. */
 function elementName(field: string, element: Json): string {
   if (!isObject(element)) return JSON.stringify(element);
   return JSON.stringify((listKeys[field] ?? []).map((key) => element[key] ?? null));

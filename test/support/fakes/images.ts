@@ -7,8 +7,10 @@ import type { OtherClient } from './kube.ts';
 /** The version that an image reports, or why its container cannot start. */
 export type ImageBehavior = { readonly version: string } | { readonly reason: string; readonly message: string };
 
+/** Whether a Pod is an image check Pod, which pulls etcd images and prints their versions. */
 export const isImagePod = ({ metadata }: Pod): boolean => metadata?.labels?.[labels.imagesFor] !== undefined;
 
+/** Simulates how image check Pods are scheduled and run: each container reports its etcd version, or fails to pull its image. */
 export class FakeImages {
   readonly #kube: OtherClient;
   /** The nodes have no place for one more Pod. */
@@ -89,20 +91,22 @@ export class FakeImages {
   }
 }
 
-/** Where a Pod is. For an image Pod also where it is about to be. */
+/** The node that a Pod is bound to or, for an unscheduled image check Pod, the one that its node affinity names. */
 export const nodeOf = ({ spec }: Pod): string | undefined =>
   spec?.nodeName ?? requiredNodeAffinityOf(spec)?.nodeSelectorTerms[0]?.matchFields?.[0]?.values?.[0];
 
 const requiredNodeAffinityOf = (spec: Pod['spec']) =>
   spec?.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
 
+/** The status of a Pod for which the scheduler finds no node. */
 const unschedulable = {
   conditions: [{ type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message: '0/3 nodes are available' }],
 };
 
-/** By its kubelet. */
+/** The status of a Pod that its kubelet has rejected because the node is full. */
 const rejected = { phase: 'Failed', reason: 'OutOfpods', message: 'Node did not have enough resource: pods' };
 
+/** Wraps a Pod status in a patch. */
 const patchOf = (status: object): KubeObject => {
   const patch = { metadata: {}, status };
   return patch;

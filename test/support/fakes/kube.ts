@@ -18,8 +18,10 @@ import type { WatchSignal } from './watch-history.ts';
 import type { Propagation } from './apiserver-rules.ts';
 import { FakeServer, type ServerOptions } from './server.ts';
 
+/** A kind of request to the Kubernetes API, as the fake client counts and fails them. */
 export type Verb = 'get' | 'list' | 'watch' | 'log' | 'create' | 'apply' | 'patch' | 'delete' | 'evict';
 
+/** One write of the operator to the fake Kubernetes API: its verb, object and sequence number. */
 export interface Write {
   readonly verb: Exclude<Verb, 'get' | 'list' | 'watch' | 'log'>;
   readonly kind: string;
@@ -30,6 +32,7 @@ export interface Write {
   readonly n: number;
 }
 
+/** An error that the fake Kubernetes client throws at the next matching call. */
 export interface InjectedFailure {
   readonly error: Error;
   /** Only the next such call; absent: whichever comes next. */
@@ -40,6 +43,7 @@ export interface InjectedFailure {
   readonly happens?: boolean;
 }
 
+/** The settings of `FakeKube`: those of its server, and hooks before and after each write of the operator. */
 export interface FakeKubeOptions extends ServerOptions {
   /** Called before the write; a throw stops it. */
   readonly beforeWrite?: (write: Write) => void;
@@ -47,7 +51,7 @@ export interface FakeKubeOptions extends ServerOptions {
   readonly afterWrite?: (write: Write) => void;
 }
 
-/** The client of everybody but the operator. It can do more than `Kube`. */
+/** The fake Kubernetes client for everybody but the operator, such as kubelets and users. It can do more than `Kube`. */
 export interface OtherClient extends Kube {
   /** As the kubelet at the end of a Pod: it is gone at once. */
   remove<T extends KubeObject>(kind: Kind<T>, at: Name): void;
@@ -57,6 +61,7 @@ export interface OtherClient extends Kube {
   deleteBy<T extends KubeObject>(kind: Kind<T>, at: Name, propagation: Propagation): void;
 }
 
+/** The operator's Kubernetes client over an in-memory API server. It records writes, and lets a test fail or forbid calls. */
 export class FakeKube implements Kube {
   readonly #options: FakeKubeOptions;
   readonly #server: FakeServer;
@@ -211,8 +216,10 @@ export class FakeKube implements Kube {
   }
 }
 
+/** Whether a Kubernetes API verb changes an object. */
 const isWrite = (verb: Verb): verb is Write['verb'] => !['get', 'list', 'watch', 'log'].includes(verb);
 
+/** One request to the fake Kubernetes API: verb, kind, object name and subresource. */
 interface Call {
   readonly verb: Verb;
   readonly kind: string;
@@ -220,16 +227,19 @@ interface Call {
   readonly subresource: Subresource | undefined;
 }
 
+/** The resource that an API call addresses, such as `Pod` or `Pod/status`. */
 const resourceOf = ({ kind, subresource }: Call): string =>
   subresource === undefined ? kind : `${kind}/${subresource}`;
 
+/** Wraps each call to the fake Kubernetes API, to record it or make it fail. */
 type CallInterceptor = <R>(call: Call, change: () => R) => R;
 
+/** Whether an injected failure applies to this API call, by verb, kind and subresource. */
 function matchesCall(failure: InjectedFailure, call: Call): boolean {
   return (['verb', 'kind', 'subresource'] as const).every((part) => (failure[part] ?? call[part]) === call[part]);
 }
 
-/** Kube as one manager sees it, every call going `through` a function. */
+/** Creates a `Kube` client of the fake API server for one field manager. Each call goes through the interceptor. */
 function viewOf(server: FakeServer, manager: string, pass: CallInterceptor): Kube {
   const through: CallInterceptor = (call, change) => pass(call, () => withErrorContext(call, change));
   const call = (verb: Verb, { kind }: { kind: string }, at: Partial<Name>, subresource?: Subresource): Call => ({
@@ -273,7 +283,7 @@ function viewOf(server: FakeServer, manager: string, pass: CallInterceptor): Kub
   };
 }
 
-/** Puts what was tried in front of the refusal, as the real client does. */
+/** Runs an API call, and prefixes a `KubeError` with the verb, kind and name, as the real client does. */
 function withErrorContext<R>({ verb, kind, name }: Call, change: () => R): R {
   try {
     return change();
@@ -283,6 +293,7 @@ function withErrorContext<R>({ verb, kind, name }: Call, change: () => R): R {
   }
 }
 
+/** Turns the callbacks of a fake watch into an async stream of watch events, until the watch ends or is aborted. */
 async function* events<T>(
   signal: AbortSignal,
   open: (emit: (signal: WatchSignal) => void) => () => void,

@@ -29,6 +29,7 @@ import { enterCrashLoop, terminatedState, statusOf, type ContainerExit, type San
 /** Why a Pod does not start: the scheduler's message if it gets no node, or the kubelet's if its container does not start. */
 export type StartBlocker = { readonly unschedulable: string } | { readonly reason: string; readonly message: string };
 
+/** Simulates the scheduler, the volume binder and all kubelets, and runs member Pods in `FakeEtcd`. Each `sync()` takes every Pod one step further. */
 export class FakeKubelet {
   /** Pods are spread over so many, and come back to the node where they were. */
   nodes = 1;
@@ -347,14 +348,16 @@ export class FakeKubelet {
   }
 }
 
-/** It waits for its ticket. */
+/** Whether a member's container cannot start because its ticket, the ConfigMap with its bootstrap settings, is missing. */
 const isAwaitingTicket = ({ state }: Sandbox): boolean => state?.waiting?.reason === 'CreateContainerConfigError';
 
+/** Wraps a spec or status in a patch for a Kubernetes object. */
 const patchOf = (fields: { readonly spec?: object; readonly status?: object | undefined }): KubeObject => ({
   metadata: {},
   ...fields,
 });
 
+/** The UID of a Pod or PVC. */
 const uidOf = ({ metadata }: Pod | Claim): string => metadata?.uid ?? '';
 
 const namespacedNameOf = ({ metadata }: Pod | Claim) => ({
@@ -362,6 +365,7 @@ const namespacedNameOf = ({ metadata }: Pod | Claim) => ({
   name: metadata?.name ?? '',
 });
 
+/** Gets a PVC, or undefined if it does not exist. */
 async function orAbsent(kube: Kube, name: { namespace: string; name: string }): Promise<Claim | undefined> {
   try {
     return await kube.get(claimKind, name);

@@ -12,20 +12,23 @@ import { etcdRefusal } from './etcd-errors.ts';
 import type { TestEnv } from '../loop/loop.ts';
 import type { LogEntry } from './raft-log.ts';
 
-/** Each change of the user itself, which ends its tokens. */
+/** The log's changes to one etcd user: creation, deletion and new passwords. Each invalidates the user's tokens. */
 const changesOf = (log: readonly LogEntry[], user: string) =>
   log
     .flatMap((each) => (each.type === 'auth' ? [each.change] : []))
     .filter((each) => ('user' in each ? each.user === user : each.entry.kind === 'User' && each.entry.user === user));
 
+/** Whether an etcd user has the role root. */
 const isRoot = (log: readonly LogEntry[], user: string): boolean =>
   authOf(log).some((each) => each.kind === 'UserRole' && each.user === user && each.role === 'root');
 
+/** Whether these credentials have the current password of a fake etcd user with the role root. */
 export function acceptsRootPassword(log: readonly LogEntry[], { user, password }: EtcdCredentials): boolean {
   const last = changesOf(log, user).at(-1);
   return last !== undefined && 'password' in last && last.password === btoa(password) && isRoot(log, user);
 }
 
+/** Adds password logins and auth tokens to `FakeEtcd`, for members that ask for no client certificate. The operator's real code decides when to log in. */
 export class FakeLogins {
   /** The user of each login that has reached etcd. */
   readonly tried: string[] = [];
@@ -91,9 +94,11 @@ export class FakeLogins {
   }
 }
 
+/** Refuses an unauthenticated call to a fake member if its peers use TLS. Otherwise returns no token. */
 function unlessPeersUseTLS(pod: PodFacts | undefined): undefined {
   if (pod?.tls?.peer === 'On') throw etcdRefusal('Refused', 'peers use TLS');
   return undefined;
 }
 
+/** A `JSON.stringify` replacer that writes bigints as strings. */
 const textOf = (_: string, value: unknown): unknown => (typeof value === 'bigint' ? String(value) : value);

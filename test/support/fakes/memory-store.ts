@@ -2,6 +2,7 @@
 import { StoreError } from '../../../src/errors.ts';
 import type { Store } from '../../../src/stores/store.ts';
 
+/** An in-memory backup store for tests, which records each change and meets the same contract as the real stores. */
 export class MemoryStore implements Store {
   readonly objects: Map<string, Buffer>;
   /** What interrupted writes have left. */

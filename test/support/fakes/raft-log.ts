@@ -2,11 +2,13 @@
 import type { AuthEntry } from '../../../src/etcd/auth.ts';
 import type { MemberListEntry } from '../../../src/etcd/etcd.ts';
 
+/** A change to the fake etcd's authentication: an entry such as a user or role is added or removed, or a password is set. */
 export type AuthChange =
   | { readonly entry: AuthEntry; readonly isWanted: boolean }
   /** In base64. Absent: a random one. */
   | { readonly user: string; readonly password: string | undefined };
 
+/** An entry in the raft log of the fake etcd. */
 export type LogEntry =
   | { readonly type: 'bootstrap'; readonly members: readonly MemberListEntry[] }
   | { readonly type: 'lead'; readonly term: number }
@@ -32,6 +34,7 @@ export type LogEntry =
   | { readonly type: 'clean' }
   | { readonly type: 'nothing' };
 
+/** The cluster ID, member ID, name and peer URL that a fake etcd member keeps on its disk. */
 export interface Identity {
   readonly clusterID: bigint;
   readonly memberID: bigint;
@@ -39,7 +42,7 @@ export interface Identity {
   readonly peerURL: string;
 }
 
-/** A volume: empty until an etcd has started on it. */
+/** The volume of a fake etcd member, with its identity and raft log. Empty until an etcd has started on it. */
 export class FakeDisk {
   identity: Identity | undefined;
   log: readonly LogEntry[] = [];
@@ -49,7 +52,7 @@ export class FakeDisk {
   damage = '';
 }
 
-/** An etcd process. */
+/** The state of a running fake etcd process: its identity, disk, raft log and role. */
 export interface RunningMember extends Identity {
   readonly host: string;
   readonly version: string;

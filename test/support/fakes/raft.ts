@@ -5,9 +5,10 @@ import type { MemberListEntry } from '../../../src/etcd/etcd.ts';
 import { type LogEntry, FakeDisk, type RunningMember } from './raft-log.ts';
 import { versionEntries } from './versions.ts';
 
-/** Copies disks, each of them once: a process has the same as the kubelet that started it. */
+/** Copies a fake disk when a test environment is forked. Each disk is copied once, so that a process and its kubelet still share it. */
 export type CopyDisk = (disk: FakeDisk) => FakeDisk;
 
+/** Creates a function that copies fake disks, and returns the same copy whenever it gets the same disk. */
 export function createDiskCopier(): CopyDisk {
   const copies = new Map<FakeDisk, FakeDisk>();
   return (disk) => {
@@ -17,14 +18,16 @@ export function createDiskCopier(): CopyDisk {
   };
 }
 
+/** The current members of a fake etcd cluster, and the IDs of the removed ones. */
 export interface Membership {
   readonly members: readonly MemberListEntry[];
   readonly removed: ReadonlySet<bigint>;
 }
 
-/** Logs never change, and what follows from one is asked for many times. */
+/** Caches the membership that results from each fake raft log. Logs never change, and it is asked for many times. */
 const membershipCache = new WeakMap<readonly LogEntry[], Membership & Pick<RunningMember, 'joined'>>();
 
+/** The cluster membership as one fake member knows it from its raft log. Cached. */
 export function membershipOf({ log, joined }: Pick<RunningMember, 'log' | 'joined'>): Membership {
   const before = membershipCache.get(log);
   if (before?.joined === joined) return before;
@@ -33,6 +36,7 @@ export function membershipOf({ log, joined }: Pick<RunningMember, 'log' | 'joine
   return now;
 }
 
+/** Computes the cluster membership by applying a fake raft log to the initial member list. */
 function replayMembership(log: readonly LogEntry[], joined: readonly MemberListEntry[]): Membership {
   const members = new Map(joined.map((member) => [member.id, member]));
   const removed = new Set<bigint>();
@@ -40,24 +44,30 @@ function replayMembership(log: readonly LogEntry[], joined: readonly MemberListE
   return { members: [...members.values()], removed };
 }
 
+/** The raft term at the end of a fake log. */
 export const termOf = (log: readonly LogEntry[]) =>
   log.reduce((term, entry) => (entry.type === 'lead' ? entry.term : term), 1);
 
+/** The etcd revision at the end of a fake raft log. */
 export const revisionOf = (log: readonly LogEntry[]) =>
   BigInt(1 + log.filter(({ type }) => type === 'write' || type === 'clean').length);
 
+/** Counts the writes below `checkKeyPrefix` in a fake raft log since those test keys were last deleted. */
 export const checkKeysIn = (log: readonly LogEntry[]): number =>
   log
     .slice(log.findLastIndex(({ type }) => type === 'clean') + 1)
     .filter((entry) => entry.type === 'write' && entry.key.startsWith(checkKeyPrefix)).length;
 
+/** The voting members that a fake etcd member knows of. */
 export const votersOf = (run: RunningMember) => membershipOf(run).members.filter((member) => !member.isLearner);
 
+/** Whether these members are a majority of the voters that the leader knows of. */
 export function isQuorum(leader: RunningMember, holders: readonly RunningMember[]): boolean {
   const voters = votersOf(leader);
   return voters.filter(({ id }) => holders.some((each) => each.memberID === id)).length > voters.length / 2;
 }
 
+/** The raft model behind `FakeEtcd`: elections, replication and partitions, tick by tick. It keeps raft's guarantees, but has no messages. */
 export class FakeRaft {
   readonly running = new Map<string, RunningMember>();
   /** Above 0, the raft snapshot of each new learner has its first announcement already. The learner repeats it after so many ticks. */
@@ -236,6 +246,7 @@ export class FakeRaft {
 /** How many entries of real etcd one fake entry stands for, when raft snapshots are counted. */
 export const realEntriesPerFakeEntry = 250;
 
+/** Applies one fake raft log entry to the member list and the set of removed IDs. */
 function applyEntry(entry: LogEntry, members: Map<bigint, MemberListEntry>, removed: Set<bigint>): void {
   const change = (id: bigint, changed: Partial<MemberListEntry>) => {
     const member = members.get(id);
@@ -251,10 +262,12 @@ function applyEntry(entry: LogEntry, members: Map<bigint, MemberListEntry>, remo
   removed.add(entry.id);
 }
 
+/** Whether fake member `a` beats `b` in an election: by the later term, then the longer log, then the lower ID. */
 function winsElection(a: RunningMember, b: RunningMember): boolean {
   const terms = termOf(a.log) - termOf(b.log);
   const order = terms === 0 ? a.log.length - b.log.length : terms;
   return order === 0 ? a.memberID < b.memberID : order > 0;
 }
 
+/** The map key for the connection from one fake member to another. */
 const linkKey = (a: RunningMember, b: RunningMember) => `${a.host} ${b.host}`;

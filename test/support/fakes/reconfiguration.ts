@@ -4,7 +4,7 @@ import { etcdRefusal } from './etcd-errors.ts';
 import type { RunningMember } from './raft-log.ts';
 import { votersOf, type FakeRaft } from './raft.ts';
 
-/** Etcd's strict check: so many voters must have been connected for some ticks. Before 3.5.30 and 3.6.11, all of them. */
+/** Throws as etcd's strict reconfiguration check does, unless a quorum of voters has been connected for some ticks. Before 3.5.30 and 3.6.11: all voters. */
 export function assertMayReconfigure(
   raft: FakeRaft,
   run: RunningMember,
@@ -19,6 +19,7 @@ export function assertMayReconfigure(
   if (raft.connectedVoters(run, ticks) < need) throw etcdRefusal('UnhealthyCluster', 'unhealthy cluster');
 }
 
+/** Throws as etcd does if removing this voter would leave too few started or connected voters for a quorum. */
 export function assertMayRemoveVoter(
   raft: FakeRaft,
   run: RunningMember,

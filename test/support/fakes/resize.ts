@@ -6,9 +6,10 @@ import { jsonEquals, jsonClone } from './fields.ts';
 import { kubeRefusal, type StoredObject } from './apiserver-rules.ts';
 import type { Sandbox } from './sandbox.ts';
 
+/** The resource requests and limits of a Pod's first container. */
 const resourcesIn = ({ spec }: Pod): Resources => spec?.containers[0]?.resources ?? {};
 
-/** Of `next`, only the resources of the first container are stored. */
+/** The Pod after a write to its `resize` subresource: only the first container's resources are taken from `next`. Throws if the QoS class would change. */
 export function resized(live: StoredObject, next: StoredObject): StoredObject {
   const pod: Pod = jsonClone(live);
   const resources = resourcesIn(jsonClone(next));
@@ -18,10 +19,10 @@ export function resized(live: StoredObject, next: StoredObject): StoredObject {
   return jsonClone({ ...pod, spec: { ...pod.spec, containers: [{ ...first, resources }, ...others] } });
 }
 
-/** `never`: as before Kubernetes 1.33. Otherwise what the kubelet answers to each resize. */
+/** How the fake kubelet answers each in-place Pod resize. `never`: not at all, as before Kubernetes 1.33. */
 export type ResizeBehavior = 'never' | 'done' | 'Deferred' | 'Infeasible';
 
-/** The status of the Pod, with what its container has now. */
+/** Adds the outcome of an in-place resize to a Pod status: the container's actual resources, and PodResizePending if they differ from the spec. */
 export function withResources(pod: Pod, status: Pod['status'], sandbox: Sandbox, how: ResizeBehavior): Pod['status'] {
   if (how === 'never') return status;
   const asked = resourcesIn(pod);

@@ -7,11 +7,13 @@ import { memberIDOf } from './etcd-start.ts';
 import type { LogEntry, FakeDisk } from './raft-log.ts';
 import { termOf } from './raft.ts';
 
+/** Whether a Pod restores a member's volume, or reads how far an old member's raft log goes. */
 export const isRestorePod = ({ metadata }: Pod): boolean => metadata?.labels?.[labels.restores] !== undefined;
 
-/** The writes in the snapshot. */
+/** The writes in the snapshot that every fake restore Pod restores. */
 export const snapshotEntries: readonly LogEntry[] = ['old-1', 'old-2', 'old-3'].map((key) => ({ type: 'write', key }));
 
+/** Simulates a restore Pod: fills an empty fake disk from the snapshot or a survivor's disk, or only reads the log's end. Returns the Pod's final status. */
 export function restoreTo(
   disk: FakeDisk,
   pod: Pod,
@@ -26,6 +28,7 @@ export function restoreTo(
   return agentExitStatus('finish', { ok: true, isRestored: true, ...source, ...replayed }, 'Succeeded');
 }
 
+/** Gives a fake disk these writes, and the identity and member list from the flags of the Pod's `restore` container. */
 function writeRestoredDisk(disk: FakeDisk, pod: Pod, writes: readonly LogEntry[]): void {
   const args = pod.spec?.initContainers?.find(({ name }) => name === 'restore')?.args ?? [];
   const value = (flag: string) => args.find((arg) => arg.startsWith(`--${flag}=`))?.slice(flag.length + 3) ?? '';
@@ -44,11 +47,12 @@ function writeRestoredDisk(disk: FakeDisk, pod: Pod, writes: readonly LogEntry[]
   disk.log = [{ type: 'bootstrap', members }, ...writes];
 }
 
-/** Users are a part of the data. */
+/** Whether a raft log entry is data that a restore keeps: a write, or a change to users and roles. */
 const isData = ({ type }: LogEntry): boolean => type === 'write' || type === 'auth';
+/** The term and index of the last raft entry on a fake disk. */
 const endOf = ({ log }: FakeDisk) => ({ term: termOf(log), index: log.length });
 
-/** The Pod has ended with this answer of an agent. */
+/** The status of a Pod whose agent container has exited with this answer as its termination message. */
 export function agentExitStatus(
   name: string,
   answer: { readonly ok: boolean; readonly [field: string]: unknown },

@@ -5,6 +5,7 @@ import type { Resources } from '../../../src/controllers/cluster/desired/amounts
 import { inQuorumGate } from '../../../src/crd/labels.ts';
 import type { Pod, Raw } from '../../../src/kube/objects.ts';
 
+/** The fake kubelet's runtime state for a member Pod: its IP, and its container's image, resources and state. */
 export interface Sandbox {
   readonly name: string;
   readonly ip: string;
@@ -27,11 +28,13 @@ export interface ContainerExit {
   readonly reason?: string;
 }
 
+/** Puts a fake container into CrashLoopBackOff, with this exit as its last state. */
 export function enterCrashLoop(sandbox: Sandbox, { message, exitCode, reason }: ContainerExit): void {
   sandbox.last = terminatedState(message, exitCode, reason);
   sandbox.state = { waiting: { reason: 'CrashLoopBackOff', message: 'back-off restarting failed container' } };
 }
 
+/** A container state `terminated` with this message, exit code and reason. */
 export const terminatedState = (
   message: string,
   exitCode = 1,
@@ -40,8 +43,10 @@ export const terminatedState = (
   terminated: { exitCode, reason, message },
 });
 
+/** Whether a Pod's sandbox exists: its container is not waiting in ContainerCreating. */
 const hasSandbox = (state: Sandbox['state']): boolean => state?.waiting?.reason !== 'ContainerCreating';
 
+/** The Pod status that the fake kubelet reports for a member. Ready also needs the quorum readiness gate. */
 export function statusOf(pod: Pod, { ip, started, state, last }: Sandbox, isReady: boolean): Pod['status'] {
   const runs = state?.running !== undefined;
   const before = pod.status?.conditions ?? [];
@@ -73,4 +78,5 @@ export function statusOf(pod: Pod, { ip, started, state, last }: Sandbox, isRead
   };
 }
 
+/** The UID of a Pod. */
 const uidOf = ({ metadata }: Pod): string => metadata?.uid ?? '';

@@ -36,6 +36,7 @@ import {
   type Propagation,
 } from './apiserver-rules.ts';
 
+/** The clock and the admission hook of the fake API server. */
 export interface ServerOptions {
   /** For timestamps. */
   readonly now?: () => Date;
@@ -43,12 +44,14 @@ export interface ServerOptions {
   readonly admit?: (kind: AnyKind, object: StoredObject) => StoredObject;
 }
 
+/** An object in the fake API server, with its kind and field managers. */
 interface Stored {
   readonly kind: AnyKind;
   readonly item: StoredObject;
   readonly owners: FieldOwners;
 }
 
+/** An in-memory Kubernetes API server with the behaviour that the operator depends on, including garbage collection and PVC protection. */
 export class FakeServer {
   readonly history: FakeWatchHistory;
   readonly #options: ServerOptions;
@@ -288,9 +291,11 @@ export class FakeServer {
   }
 }
 
+/** Whether a StorageClass allows volume expansion. */
 const allowsGrowth = (item: StoredObject & { allowVolumeExpansion?: boolean }): boolean =>
   item.allowVolumeExpansion === true;
 
+/** The five characters that the fake API server appends to a `generateName`, derived from a counter. */
 function suffix(n: number): string {
   return n.toString(36).padStart(5, 'x');
 }

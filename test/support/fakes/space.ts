@@ -3,7 +3,7 @@ import type { Alarm } from '../../../src/etcd/etcd.ts';
 import { etcdRefusal } from './etcd-errors.ts';
 import type { RunningMember } from './raft-log.ts';
 
-/** Bytes: of the newest values, and of older ones. */
+/** The bytes in a fake etcd database: of current values (`live`), and of older revisions that a compaction frees (`old`). */
 export interface DataSize {
   readonly live: number;
   readonly old: number;
@@ -11,8 +11,10 @@ export interface DataSize {
 
 /** Bytes of an empty database. */
 const emptyDatabase = 20_480;
+/** The live and old bytes of an empty fake etcd database. */
 const emptyDataSize: DataSize = { live: emptyDatabase, old: 0 };
 
+/** Models the database sizes, quota, alarms, compaction and defragmentation of `FakeEtcd`. */
 export class FakeSpace {
   /** How long a defragmentation takes. */
   ticks = 1;

@@ -2,9 +2,10 @@
 import { StoreError, type StoreCode } from '../../../src/errors.ts';
 import type { Store } from '../../../src/stores/store.ts';
 
-/** For each call that fails: the code, or a function that gives the code for some names. */
+/** Which methods of a backup store fail in a test: for each, the error code, or a function that gives the code for some object names. */
 export type StoreFaults = Readonly<Partial<Record<keyof Store, StoreCode | ((name: string) => StoreCode | undefined)>>>;
 
+/** Wraps a backup store so that the chosen calls throw a `StoreError`. */
 export function withFaults(store: Store, faults: StoreFaults): Store {
   function check(call: keyof Store, name: string): void {
     const fault = faults[call];
@@ -23,7 +24,7 @@ export function withFaults(store: Store, faults: StoreFaults): Store {
   };
 }
 
-/** A proxy answers for one object with a page of its own, and says that all is well. */
+/** Wraps a backup store so that reading one object succeeds with an HTML login page, as behind an intercepting proxy. */
 export const withLoginPageFor = (object: string, store: Store): Store => ({
   ...withFaults(store, {}),
   async *read(name) {
@@ -31,7 +32,7 @@ export const withLoginPageFor = (object: string, store: Store): Store => ({
   },
 });
 
-/** Credentials that can only write and read. S3 then also refuses an object that does not exist. */
+/** The store faults of credentials that can only write and read. S3 then also refuses a read of an object that does not exist. */
 export const writeAndReadOnly = (objects: ReadonlyMap<string, unknown>): StoreFaults => ({
   list: 'Refused',
   delete: 'Refused',

@@ -8,9 +8,10 @@ import type { FakeEtcd } from './etcd.ts';
 import type { OtherClient } from './kube.ts';
 import type { FakeKubelet } from './kubelet.ts';
 
+/** An order to the feeder during the cutover of a live migration: Fence, TakeOver or TakeBack. */
 type SwitchOrder = Extract<FeederOrder, { readonly operation: string }>;
 
-/** The parts of the test environment that a switch uses. */
+/** The parts of the test environment that the fake cutover of a live migration uses. */
 export interface SwitchEnv {
   readonly etcd: FakeEtcd;
   readonly kubelet: FakeKubelet;
@@ -21,11 +22,13 @@ export interface SwitchEnv {
   };
 }
 
-/** The Pods of the source have this label. */
+/** The labels on the Pods of the source etcd in a simulated live migration. */
 export const sourceLabels = { app: 'old' };
 
+/** For each cutover order, the standby phases in which the operator may send it. */
 const phaseFor = { Fence: ['Fencing'], TakeBack: ['TakingBack'], TakeOver: ['TakingOver', 'TakenOver'] };
 
+/** Simulates the feeder and the source etcd during the cutover of a live migration, and records orders that the operator must not send. */
 export class FakeSwitch {
   isFenced = false;
   isPromoted = false;

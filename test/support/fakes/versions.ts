@@ -4,7 +4,7 @@ import { minorNumber } from '../../../src/etcd/upgrade-path.ts';
 import { isVersionAtLeast } from '../../../src/etcd/versions.ts';
 import type { LogEntry, FakeDisk, RunningMember } from './raft-log.ts';
 
-/** X.Y; undefined until a leader has decided. */
+/** The etcd cluster version (X.Y) in a fake raft log. Undefined until a leader has decided. */
 export const clusterVersionOf = (log: readonly LogEntry[]): string | undefined =>
   log.findLast((entry) => entry.type === 'clusterVersion')?.is;
 
@@ -12,7 +12,7 @@ export const clusterVersionOf = (log: readonly LogEntry[]): string | undefined =
 export const downgradeOf = (log: readonly LogEntry[]): string | undefined =>
   log.findLast((entry) => entry.type === 'downgrade')?.to;
 
-/** What a leader writes when it knows the version of every member. */
+/** The raft entries with which a fake leader sets the cluster version or ends a downgrade, once it knows the version of every member. */
 export function versionEntries({ log, version: by }: RunningMember, servers: readonly string[]): readonly LogEntry[] {
   const minors = servers.map(minorNumberOf);
   const lowest = Math.min(...minors);
@@ -54,9 +54,13 @@ export function versionDanger(version: string, log: readonly LogEntry[]): string
     : undefined;
 }
 
+/** The storage version that a fake etcd member reports. Undefined before 3.6. */
 export const storageVersionOf = (version: string, log: readonly LogEntry[]): string | undefined =>
   minorNumberOf(version) < 6 ? undefined : `${clusterVersionOf(log) ?? minorText(version)}.0`;
 
+/** The X.Y of a version X.Y.Z. */
 const minorText = (version: string): string => version.replace(/\.\d+$/, '');
+/** The number Y of an etcd cluster version X.Y. */
 const minorOf = (clusterVersion: string): number => minorNumberOf(`${clusterVersion}.0`);
+/** The number Y of a version X.Y.Z, or 0 if it cannot be parsed. */
 export const minorNumberOf = (version: string): number => minorNumber(version) ?? 0;

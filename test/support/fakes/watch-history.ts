@@ -4,15 +4,17 @@ import type { Scope, WatchEvent } from '../../../src/kube/kube.ts';
 import { deepFreeze } from './fields.ts';
 import { inScope, isOfKind, type AnyKind, type StoredObject } from './apiserver-rules.ts';
 
+/** One write in the fake API server's history: its resourceVersion, and the object before and after. */
 export interface Change {
   readonly version: number;
   readonly before: StoredObject | undefined;
   readonly after: StoredObject | undefined;
 }
 
-/** One read of a watch; `end` with an error or without. */
+/** What a fake watch delivers next: an event, or its end with or without an error. */
 export type WatchSignal = { readonly event: WatchEvent<StoredObject> } | { readonly end: KubeError | undefined };
 
+/** The fake API server's log of writes: it assigns resourceVersions, and sends past and new events to watches. */
 export class FakeWatchHistory {
   #version = 100;
   #oldest = this.#version;
@@ -76,10 +78,11 @@ export class FakeWatchHistory {
   }
 }
 
+/** A frozen copy of a Kubernetes object with this resourceVersion. */
 const withResourceVersion = (item: StoredObject | undefined, resourceVersion: string): StoredObject =>
   deepFreeze({ ...item, metadata: { ...item?.metadata, resourceVersion } });
 
-/** As the selector sees it: an object that leaves it is deleted, one that enters it is added. */
+/** The watch events that a write causes for one selector. An object that leaves the selection is DELETED, and one that enters it is ADDED. */
 function eventsOf(kind: AnyKind, scope: Scope, { before, after }: Change): WatchEvent<StoredObject>[] {
   const sees = (item: StoredObject | undefined) => item !== undefined && isOfKind(kind, item) && inScope(scope, item);
   const was = sees(before);

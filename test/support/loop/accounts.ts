@@ -21,11 +21,13 @@ import { untilSettled } from './loop-end.ts';
 import { at, TestEnv, TestOperator } from './loop.ts';
 import { anyMember, isolatingSettings } from './users.ts';
 
+/** A `spec.auth` that lets EtcdUsers in the namespaces `team-*` have keys below `/apps/{namespace}/`. */
 export const delegatingAuth = {
   enabled: true,
   delegations: [{ namespaces: ['team-*'], prefix: '/apps/{namespace}/' }],
 };
 
+/** Creates a test environment with a settled three-member cluster that accepts EtcdUsers from the namespaces `team-*`. */
 export async function delegatingCluster(changes: SpecChanges = {}): Promise<TestEnv> {
   const env = new TestEnv();
   const spec = exampleSpec({ size: 3, ...isolatingSettings(), auth: delegatingAuth, ...changes });
@@ -34,40 +36,48 @@ export async function delegatingCluster(changes: SpecChanges = {}): Promise<Test
   return env;
 }
 
-/** `key`: `namespace/name`. */
+/** Splits `namespace/name` into its two parts. */
 export function nameOf(key: string) {
   const [namespace = '', name = ''] = key.split('/');
   return { namespace, name };
 }
 
+/** Creates an EtcdUser for the test cluster. */
 export const addUser = (
   { others }: Pick<TestEnv, 'others'>,
   key: string,
   spec: Partial<EtcdUserSpec> = {},
 ): Promise<EtcdUser> => others.create(etcdUsers, { metadata: nameOf(key), spec: { cluster: at, ...spec } });
 
+/** Patches the spec of an EtcdUser. */
 export const editUser = ({ others }: TestEnv, key: string, spec: object): Promise<EtcdUser> =>
   others.patch(etcdUsers, nameOf(key), { spec });
 
+/** Removes an EtcdUser from the fake API server at once, whatever its finalizers. */
 export const removeUser = ({ others }: TestEnv, key: string): void => others.remove(etcdUsers, nameOf(key));
 
+/** Patches the status of an EtcdUser, as its controller would. */
 export function setStatus({ others }: TestEnv, key: string, status: Partial<EtcdUserStatus>): Promise<EtcdUser> {
   const patch = { metadata: {}, status };
   return others.patch(etcdUsers, nameOf(key), patch, 'status');
 }
 
+/** The namespace and name of the ConfigMap in which the operator records what it has granted to the test cluster's EtcdUsers. */
 export const grantsRef = { ...at, name: grantsConfigMapName(at.name) };
+/** The namespace and name of the Secret with the seed from which the passwords of EtcdUsers are derived. */
 export const seedRef = { ...at, name: passwordSeedSecretName(at.name) };
 
+/** Reads the operator's record of its grants to EtcdUsers from their ConfigMap. Undefined if there is none. */
 export async function notesOf({ others }: Pick<TestEnv, 'others'>): Promise<Grants | undefined> {
   const text = (await orAbsent(others.get(configMapKind, grantsRef)))?.data?.[grantsKey];
   return text === undefined ? undefined : JSON.parse(text);
 }
 
+/** The operator's recorded grant for the EtcdUser `namespace/name`, if any. */
 export const grantOf = async (env: Pick<TestEnv, 'others'>, key: string): Promise<Grant | undefined> =>
   (await notesOf(env))?.grants.find(({ namespace, name }) => `${namespace}/${name}` === key);
 
-/** What the Secret of the application would have. */
+/** Derives the username and password that the Secret of an EtcdUser would have. */
 export async function credentialsOf(env: Pick<TestEnv, 'others'>, key: string) {
   const { uid = '', given } = (await grantOf(env, key)) ?? {};
   const { data } = await env.others.get(secretKind, seedRef);
@@ -75,10 +85,11 @@ export async function credentialsOf(env: Pick<TestEnv, 'others'>, key: string) {
   return { username, password: derivePassword(data?.[passwordSeedKey] ?? '', uid, turn) };
 }
 
+/** The users, roles and permissions in the fake etcd of a test environment. */
 export const authEntriesIn = async (env: TestEnv): Promise<readonly AuthEntry[]> =>
   authOf(env.etcd.logOf((await anyMember(env)).host));
 
-/** By user, without root and the end of the UID: what its roles allow. */
+/** The permissions that each etcd user but root has through its roles, by user name without the UID suffix. */
 export async function permissionsByUser(env: TestEnv): Promise<Record<string, readonly string[]>> {
   const all = await authEntriesIn(env);
   const ofRole = (role: string) =>
@@ -91,12 +102,13 @@ export async function permissionsByUser(env: TestEnv): Promise<Record<string, re
   return Object.fromEntries(users.map((user) => [user.replace(/(_.+)_.{5}/, '$1'), ofUser(user)]));
 }
 
+/** The names of the etcd users that were created for EtcdUsers, as their roles in the fake etcd show them. */
 export const accountsIn = async (env: TestEnv): Promise<readonly string[]> =>
   (await authEntriesIn(env)).flatMap((entry) =>
     entry.kind === 'Role' ? (parseAccountRole(entry.role)?.user ?? []) : [],
   );
 
-/** Until two reconciles in a row have changed neither etcd nor the notes, or the operator is stopped. */
+/** Reconciles until two passes in a row have written nothing but the EtcdCluster itself, or the operator is stopped. */
 export async function untilQuiet(env: TestEnv, operator: TestOperator): Promise<void> {
   for (let quiet = 0, passes = 0; quiet < 2 && !operator.isStopped; passes += 1) {
     if (passes > 100) throw new Error(`still writes: ${operator.writes.slice(-5).join()}`);
@@ -107,4 +119,5 @@ export async function untilQuiet(env: TestEnv, operator: TestOperator): Promise<
   }
 }
 
+/** The warnings in the test cluster's `status.plan.also`. */
 export const warningsOf = async (env: TestEnv) => (await env.cluster()).status?.plan?.also ?? [];
