@@ -3,7 +3,7 @@ import { StoreError, type StoreCode } from '../errors.ts';
 import { truncate } from '../values/sentence.ts';
 import { isProxyError, proxyPasswords } from './proxy.ts';
 
-/** A client's classification of one of its errors. */
+/** A backup store client's classification of one of its errors: HTTP status, error name, message and advice. */
 export interface StoreFailure {
   /** The HTTP status. Absent if no response came. */
   readonly status?: number | undefined;
@@ -97,7 +97,7 @@ export type ConnectionProblem =
   | 'name' // the certificate is for another name
   | 'protocol'; // one side speaks TLS or HTTP, and the other does not
 
-/** The lasting DNS or TLS problem that each error code of Node stands for. */
+/** The lasting DNS or TLS problem that each error code of Node.js stands for. */
 const connectionProblemByCode: ReadonlyMap<unknown, ConnectionProblem> = new Map([
   ['ENOTFOUND', 'host'],
   ['DEPTH_ZERO_SELF_SIGNED_CERT', 'certificate'],
@@ -121,7 +121,7 @@ export const connectionProblemOf = (error: unknown): ConnectionProblem | undefin
     .map(({ code }) => connectionProblemByCode.get(code))
     .find((problem) => problem !== undefined);
 
-/** The fields of the errors of Node. */
+/** The fields that Node.js sets on a network error, such as its code, address and port. */
 interface NodeErrorFields {
   readonly code?: unknown;
   readonly statusCode?: number;
@@ -130,7 +130,7 @@ interface NodeErrorFields {
   readonly port?: number;
 }
 
-/** The error, and those that it wraps. */
+/** An error and all errors that it wraps as `cause` or in `errors`, as a flat list. */
 function causesOf(error: unknown, depth = 4): readonly NodeErrorFields[] {
   if (typeof error !== 'object' || error === null || depth === 0) return [];
   const { cause, errors }: { cause?: unknown; errors?: unknown } = Object(error);
@@ -155,6 +155,7 @@ function classifyProxyError(error: unknown, { status }: StoreFailure): StoreFail
   return causes.some((cause) => isProxyError(cause)) ? { advice } : undefined;
 }
 
+/** The length at which the message of a backup store error is truncated. */
 const maxMessageLength = 150;
 
 /** Matches URLs, to redact them: their queries have signatures and tokens. */
@@ -162,7 +163,7 @@ const urlPattern = /\b[a-z][a-z\d+.-]*:\/\/[^\s'")]+/gi;
 /** Matches the query string of a URL, to redact it from error messages. */
 const queryPattern = /\?[^\s'")]*=[^\s'")]*/g;
 
-/** Matches Node's advice about its own options, to remove it: users cannot pass options to Node. */
+/** Matches the advice on Node.js options in a TLS error, to remove it: users cannot pass options to Node.js. */
 const nodeAdvicePattern = /; if the root CA is installed locally, .*$/;
 
 /** Matches an OpenSSL error string, and captures its only human-readable field. */
@@ -191,7 +192,7 @@ function formatFailure(
   return `${truncate(`${whole.replace(/[\s.:]+$/, '')}.`, maxMessageLength - advice.length - 1)} ${advice}`;
 }
 
-/** The message of an error. Unwraps the AggregateError without a message that Node throws after trying all addresses of a host. */
+/** The message of an error. Unwraps the AggregateError without a message that Node.js throws after trying all addresses of a host. */
 export function clientErrorMessage(error: unknown): string {
   const { message, errors }: { message?: unknown; errors?: unknown } = Object(error);
   if (typeof message !== 'string') return String(error);

@@ -7,7 +7,7 @@ import type { RetryPolicy } from './retry.ts';
 import { readSecretKey } from './secret.ts';
 import { isTransientStatus, tokenProvider, type TokenError } from './tokens.ts';
 
-/** The accepted key names in the Secret: ours first, then those in the instructions of Google, Velero, Flux and Gardener. */
+/** The Secret keys that can hold a Google service account key: ours first, then those in the instructions of Google, Velero, Flux and Gardener. */
 const serviceAccountKeyNames = [
   'serviceAccount.json',
   'key.json',
@@ -18,6 +18,7 @@ const serviceAccountKeyNames = [
   'serviceaccount.json',
 ] as const;
 
+/** Reads and parses the JSON key of a Google service account from a mounted Secret. */
 export async function readServiceAccountKey(folder: string, secret: string): Promise<JWTInput> {
   const text = await readSecretKey(folder, secret, ...serviceAccountKeyNames);
   try {
@@ -28,10 +29,12 @@ export async function readServiceAccountKey(folder: string, secret: string): Pro
   }
 }
 
-/** Keeps the libraries from looking up a project, which can fail. No request for objects needs one. */
+/** A dummy Google Cloud project ID. It keeps the libraries from looking up a project, which can fail. No request for objects needs one. */
 export const placeholderProjectId = 'none';
 
-/** Returns a function that gets the authorization headers, from the cloud identity if there is no account. That function throws a `TokenError`. */
+/**
+ * Returns a function that gets Google authorization headers for a service account key, or else the Pod's cloud identity. That function throws a `TokenError`.
+ */
 export function authHeadersProvider(
   account: JWTInput | undefined,
   agent: (url: URL) => Agent,

@@ -7,7 +7,7 @@ import type { StoreWriteOptions } from './client.ts';
 import { partSizeFor, partTimeoutFactor, splitIntoParts, bodyWithProgress } from './parts.ts';
 import type { RetryRequest } from './retry.ts';
 
-/** Sends a request once. Throws an error with its `status` if that is 400 or more. */
+/** A function that sends one request to Google Cloud Storage, without retries. Throws an error with its `status` if that is 400 or more. */
 export type SendGcsRequest = <T>(request: gaxios.GaxiosOptions) => Promise<gaxios.GaxiosResponse<T>>;
 
 /** A resumable upload to Google Cloud Storage: its URL, and how to send and retry its requests. */
@@ -94,7 +94,9 @@ async function* withCrc32c(body: AsyncIterable<Uint8Array>, crc: CRC32C): AsyncG
   }
 }
 
-/** Uploads one part. With the CRC of the object, it is the last. A part can be resent as it is: the store ignores the bytes that it has already. */
+/**
+ * Uploads one part to Google Cloud Storage. With the object's CRC, it is the last. A part can be resent as it is: the store ignores bytes that it has already.
+ */
 async function sendPart(
   { url, send, ask }: UploadSession,
   part: Uint8Array,

@@ -112,6 +112,7 @@ function errorFromResponse(status: number, body: unknown): Error {
   return Object.assign(new Error(message), { status, reason: error?.errors?.[0]?.reason });
 }
 
+/** Extracts the HTTP status, reason and a shortened message from an error of Google Cloud Storage. */
 function classifyGcsError(error: unknown): StoreFailure {
   const { status, reason, message }: { status?: number; reason?: string; message?: string } = Object(error);
   if (status === undefined) return {};

@@ -7,8 +7,9 @@ const mebibyte = 1 << 20;
 export const minPartBytes = 8 * mebibyte;
 /** The most parts of a multipart upload. This and `maxObjectBytes` are the limits of S3. Those of the other stores are no lower. */
 export const maxParts = 10_000;
+/** The size of the largest object that S3 can store: 5 TiB. */
 const maxObjectBytes = 5 * 2 ** 40;
-/** Margin on the expected size: incompressible data grows a little, and the database grows until its snapshot begins. */
+/** Multiplies a snapshot's expected size when the part size is chosen: incompressible data grows a little, and the database grows until its snapshot begins. */
 const sizeHeadroomFactor = 1.1;
 /** The memory that the agent needs besides its part buffers. */
 const baseMemoryBytes = 128 * mebibyte;
@@ -27,7 +28,7 @@ export function partSizeFor(expectedSize = 0, memory = process.constrainedMemory
   throw new StoreError('Refused', `This database needs parts of ${size / mebibyte} MiB. ${advice}`);
 }
 
-/** Sends each part while the next ones are filled. The first has number 1. After an error it waits for the parts in flight, and then throws. */
+/** Sends each part of a multipart upload, numbered from 1, while the next ones are filled. After an error it waits for the parts in flight, and then throws. */
 export async function sendParts(
   parts: AsyncIterable<Uint8Array>,
   send: (part: Uint8Array, number: number) => Promise<void>,
@@ -52,7 +53,7 @@ export async function sendParts(
 /** How many part buffers a multipart upload reuses. Two parts are in flight while the third is filled. */
 const partBufferCount = 3;
 
-/** A body up to this size gets a small buffer. Allocating a whole part for a manifest causes a full garbage collection. */
+/** The size up to which an upload gets a small buffer. Allocating a whole part for a manifest causes a full garbage collection. */
 export const smallBodyBytes = 1 << 17;
 
 /** Splits a body into parts of this size, except the last. An empty body is one empty part. A part is overwritten `partBufferCount` parts later. */
@@ -82,13 +83,13 @@ export async function* splitIntoParts(body: AsyncIterable<Uint8Array>, size: num
   if (filled > 0 || count === 0) yield buffer().subarray(0, filled);
 }
 
-/** Multiplies the idle timeout for a part: its end is still in the buffers of the system and of proxies when the last byte has left the agent. */
+/** Multiplies the idle timeout for an upload's part: its end is still in the buffers of the system and of proxies when the last byte has left the agent. */
 export const partTimeoutFactor = 2;
 
 /** The size of the chunks in which an upload's part is sent, each of which counts as progress. */
 const chunkBytes = 1 << 18;
 
-/** Buffers as the body of a request, without a copy. Calls `alive` whenever the connection takes more of it. */
+/** Streams buffers as the body of a request, without a copy. Calls `alive` whenever the connection takes more of it. */
 export function bodyWithProgress(parts: readonly Uint8Array[], alive: () => void): Readable {
   function* pieces(): Generator<Uint8Array> {
     for (const part of parts) {

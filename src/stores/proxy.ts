@@ -88,7 +88,7 @@ const configuredProxies = (): readonly URL[] =>
 export const proxyPasswords = (): readonly string[] =>
   configuredProxies().flatMap(({ password }) => [password, unescape(password)]);
 
-/** Whether an error of Node is about a proxy. It has the name that DNS was asked for, or the address that did not answer. */
+/** Whether a Node.js network error is about a configured proxy, judged by the name that DNS was asked for, or the address that did not answer. */
 export const isProxyError = ({
   hostname,
   address,

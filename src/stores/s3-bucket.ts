@@ -99,6 +99,7 @@ export async function connectToBucket(
   };
 }
 
+/** The AWS SDK client settings for an S3 destination: its endpoint and path style, no retries, and only required checksums. */
 const s3ClientConfig = ({ endpoint, pathStyle }: S3Destination): S3ClientConfig => ({
   ...(endpoint === undefined ? {} : { endpoint }),
   forcePathStyle: pathStyle,
@@ -134,7 +135,8 @@ const tlsOptionsForCA = (ca: string | undefined, others: readonly string[] = [])
   ca === undefined ? {} : { ca: [...others, ca], allowPartialTrustChain: true };
 
 /**
- * Gets credentials from the cloud identity. Uses its own client: the token service has a public CA, unless it is part of the store or behind the same proxy.
+ * Returns a function that gets AWS credentials from the Pod's cloud identity. Uses its own client: the token service has a public CA, unless it is part of the
+ * store or behind the same proxy.
  */
 function awsCredentialsProvider(region: string, ca: string | undefined, silenceMs: number) {
   const requestHandler = new ProxyAwareHandler(
@@ -197,7 +199,7 @@ class ProxyAwareHandler extends NodeHttpHandler {
   }
 }
 
-/** The body of a list response. Throws for a web page or an empty body, which the library would read as a last page without objects. */
+/** The body of an S3 list response. Throws for a web page or an empty body, which the AWS SDK would read as a last page without objects. */
 async function validatedListBody(response: Response, { query }: Request): Promise<Readable> {
   const body = await buffer(response.body);
   if (response.headers['content-type']?.startsWith('text/html') === true)

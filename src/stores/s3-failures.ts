@@ -10,16 +10,17 @@ import {
 import type { Destination } from '../crd/schema/destination.ts';
 import { clientErrorMessage, connectionProblemOf, type StoreFailure, type ConnectionProblem } from './failures.ts';
 
+/** The `s3` settings of a backup destination: bucket, endpoint, region, credentials and so on. */
 export type S3Destination = NonNullable<Destination['s3']>;
 
-/** The agent got no keys from its cloud identity, so the store was not asked. */
+/** The error when the agent gets no AWS credentials from its cloud identity, so that no request was sent to S3. */
 export class IdentityError extends Error {
   constructor(cause: unknown) {
     super(`No keys from the cloud identity: ${clientErrorMessage(cause)}`, { cause });
   }
 }
 
-/** No answer came from this host, whose name the library has made of several fields. */
+/** The error when an S3 request gets no response. Records the host name, which the AWS SDK derives from several settings. */
 export class ConnectionError extends Error {
   readonly host: string;
 
@@ -29,7 +30,7 @@ export class ConnectionError extends Error {
   }
 }
 
-/** What the library puts on an error. It adds the fields of the XML. */
+/** The fields that the AWS SDK sets on an error, including those from the XML of the S3 response. */
 interface SdkErrorFields {
   readonly name?: string;
   readonly Region?: string;
@@ -49,6 +50,7 @@ interface S3ErrorResponse {
   readonly hasSetClock: boolean;
 }
 
+/** Extracts the HTTP status, the S3 error name, the bucket's region and any clock skew correction from an AWS SDK error. */
 export function parseS3Error(error: unknown): S3ErrorResponse {
   const thrown: SdkErrorFields = Object(error);
   const { httpStatusCode: status, clockSkewCorrected: hasSetClock = false } = thrown.$metadata ?? {};
@@ -56,7 +58,7 @@ export function parseS3Error(error: unknown): S3ErrorResponse {
   return { status, name, region: wrongRegionErrorNames.has(name) ? bucketRegionOf(thrown) : undefined, hasSetClock };
 }
 
-/** The names that the library gives to an answer without a code. */
+/** The error names that the AWS SDK makes up for a response without an S3 error code. */
 const placeholderErrorNames: ReadonlySet<unknown> = new Set(['Unknown', 'UnknownError', 'NotFound']);
 
 /** The S3 error names that mean that the request went to the wrong region. */
@@ -85,6 +87,7 @@ export function isNotImplemented(error: unknown): boolean {
   return status === 501 || name === 'NotImplemented';
 }
 
+/** Classifies an error of the S3 client, and adds advice on which setting to check. */
 export function classifyS3Error(error: unknown, details: S3Destination): StoreFailure {
   if (error instanceof IdentityError) return classifyIdentityError(error.cause);
   if (error instanceof ConnectionError) return { advice: connectionAdvice(error, details) };
@@ -108,7 +111,7 @@ export function classifyS3Error(error: unknown, details: S3Destination): StoreFa
   };
 }
 
-/** Records the command's class on its error, because most stores do not say which permission is missing. */
+/** Records the class of the failed S3 command on its error, because most stores do not say which permission is missing. */
 export const tagWithCommand = (error: unknown, request: object): unknown =>
   Object.defineProperty(error, 'request', { value: request.constructor, configurable: true });
 

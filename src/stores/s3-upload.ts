@@ -25,6 +25,7 @@ import {
   type S3Destination,
 } from './s3-failures.ts';
 
+/** Streams a new object to S3: with one request if it is smaller than a part, otherwise as a multipart upload, which is aborted on failure. */
 export async function uploadToS3(
   bucket: S3Bucket,
   name: string,
@@ -47,16 +48,17 @@ export async function uploadToS3(
   }
 }
 
+/** Writes an object from memory to S3 with a single PutObject, preferably in the default storage class. */
 export const putToS3 = (bucket: S3Bucket, name: string, bytes: Uint8Array, ask: RetryRequest): Promise<void> =>
   new S3Upload(bucket, name, ask, 'Default').putObject(bytes);
 
-/** Which storage class to try first. Manifests and segments get the default: infrequent-access classes bill a minimum size and duration. */
+/** Which S3 storage class to try first. Manifests and segments get the default: infrequent-access classes bill a minimum size and duration. */
 type PreferredClass = 'Default' | 'Configured';
 
 /** The kind of checksum that an S3 upload sends. */
 type Checksum = 'None' | 'MD5' | 'CRC32';
 
-/** The ACL, encryption and storage class of a write. */
+/** The ACL, encryption and storage class of a write to S3. */
 type ObjectOptions = Pick<
   CreateMultipartUploadRequest,
   'ACL' | 'ServerSideEncryption' | 'SSEKMSKeyId' | 'StorageClass'

@@ -21,8 +21,8 @@ export async function readSecretKey(
 const refusedError = (message: string): StoreError => new StoreError('Refused', message);
 
 /**
- * The value of the first name that has one. Each tool spells the names in its own way, so case, `_` and `-` do not count. People make Secrets
- * from files, so a line break at the end does not count either.
+ * Reads a mounted Secret's value under the first of these key names that has one, or returns undefined. Ignores case, `_` and `-`, because each tool spells the
+ * names in its own way. Trims the value, because Secrets made from files end with a line break.
  */
 export async function readOptionalSecretKey(folder: string, ...names: string[]): Promise<string | undefined> {
   const keys = await listSecretKeys(folder);

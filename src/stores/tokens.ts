@@ -1,7 +1,7 @@
 // The tokens of a cloud identity. Another service than the store issues them, and a message says which of the two has failed.
 import type { RetryPolicy } from './retry.ts';
 
-/** No token could be obtained. The cause is the error of the library. There is none after a timeout. */
+/** The error when no cloud access token could be obtained. Its cause is the error of the cloud's library, and is absent after a timeout. */
 export class TokenError extends Error {
   override readonly name = 'TokenError';
 }

@@ -9,21 +9,21 @@ const notImplementedCodes = ['ENOTSUP', 'ENOSYS', 'EINVAL'];
 /** The error codes with which file systems reject an operation that they do not support. */
 export const unsupportedCodes: readonly string[] = [...notImplementedCodes, 'EPERM', 'EACCES'];
 
-/** Errors of network shares, for which Node has neither a code nor a message. */
+/** The messages for errors of network shares (EDQUOT, ESTALE), for which Node.js has neither a code nor a message. */
 const networkShareErrors = { EDQUOT: 'disk quota exceeded', ESTALE: 'stale file handle' } as const;
 
-/** The code and message for an errno of a network share that Node does not know. Undefined for other errors. */
+/** The code and message for an errno of a network share that Node.js does not know. Undefined for other errors. */
 const networkShareErrorOf = (error: unknown) =>
   Object.entries(networkShareErrors).find(([name]) => -Object(constants.errno)[name] === Object(error).errno);
 
 /** The code of a file system error, such as ENOSPC, also for those of network shares. */
 export const fileErrorCode = (error: unknown): string => networkShareErrorOf(error)?.[0] ?? String(Object(error).code);
 
-/** The start of the message, such as `ENOSPC: no space left on device`. The rest has paths that only the Pod knows. */
+/** The start of a file system error's message, such as `ENOSPC: no space left on device`. The rest has paths that only the Pod knows. */
 export const fileErrorMessage = (error: unknown): string | undefined =>
   networkShareErrorOf(error)?.join(': ') ?? String(Object(error).message).split(', ')[0];
 
-/** For `catch`: errors with these codes become the value. */
+/** Returns a `catch` handler that turns file system errors with these codes into a fallback value, and rethrows all others. */
 export const onErrorCode =
   <T>(codes: readonly string[], value: T) =>
   (error: unknown): T => {
@@ -70,7 +70,7 @@ async function setGroupAndMode(path: string, group: number, mode: number): Promi
 export const syncFolder = (path: string): Promise<void> =>
   fsyncPath(path).catch(onErrorCode(unsupportedCodes, undefined));
 
-/** After this, the content of a file, or the names in a folder, survive a power cut. */
+/** Calls fsync on a file or folder, so that its content, or the names in it, survive a power cut. */
 export async function fsyncPath(path: string): Promise<void> {
   await using opened = await open(path);
   await opened.sync();

@@ -19,7 +19,7 @@ import {
   unsupportedCodes,
 } from './volume-files.ts';
 
-/** The end of the names of unfinished objects. */
+/** The file name suffix of backup objects that are still being written to a volume. */
 const unfinishedSuffix = '.part';
 
 /** The storage backend that keeps objects as files on a mounted volume. */
@@ -73,7 +73,7 @@ const highWaterMark = 1 << 18;
 /** Multiplies the idle timeout for a list: a mounted bucket reads a large folder in many requests, and shows no progress meanwhile. */
 const listTimeoutFactor = 3;
 
-/** For `catch`: ENOENT becomes this value. */
+/** Returns a `catch` handler that turns ENOENT into a fallback value. */
 const ifMissing = <T>(value: T) => onErrorCode(['ENOENT'], value);
 
 /** Gives a finished file its final name, in the safest way that the volume supports: hard link, rename, or copy. */
@@ -135,6 +135,7 @@ async function withSizes(root: string, names: readonly string[], ask: RetryReque
   return objects;
 }
 
+/** Classifies a file system error of a backup volume as a store failure, which decides whether it is retried. */
 function classifyFileError(error: unknown): StoreFailure {
   const name = fileErrorCode(error);
   const { path, syscall }: { path?: string; syscall?: string } = Object(error);

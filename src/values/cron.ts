@@ -39,6 +39,7 @@ interface CronField {
   readonly names?: readonly string[];
 }
 
+/** The value range and names of each of the five cron fields, from minute to weekday. */
 const cronFields: readonly CronField[] = [
   { first: 0, last: 59 },
   { first: 0, last: 23 },
@@ -47,7 +48,7 @@ const cronFields: readonly CronField[] = [
   { first: 0, last: 6, names: weekdayNames },
 ];
 
-/** Rewrites what Croner rejects: full names, a step without an end (5/15), and ranges that wrap around (22-2, Fri-Mon). */
+/** Rewrites a cron schedule for the Croner library, which rejects full names, a step without an end (5/15), and ranges that wrap around (22-2, Fri-Mon). */
 const normalizeSchedule = (schedule: string): string =>
   schedule
     .trim()

@@ -6,6 +6,7 @@ const amountPattern = '[0-9]{1,6}([.][0-9]{1,3})?';
 /** The syntax of a duration, valid in both CEL and JavaScript. Days or weeks come first, and once: then a CRD rule can compute the length. */
 export const durationPattern = `^${amountPattern}[wdhms](${amountPattern}[hms])*$`;
 
+/** Matches a duration such as `90s`, `1h30m`, `30d` or `100ms`. */
 const durationRegex = new RegExp(`${durationPattern}|^[0-9]+ms$`);
 /** One second, in milliseconds. */
 const s = 1000;

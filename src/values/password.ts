@@ -3,12 +3,13 @@
 /** What can be wrong with a password. With Empty or NoText (invalid UTF-8), there is no usable password. */
 export type PasswordFlaw = 'Empty' | 'NoText' | 'TooLong' | 'LineBreak';
 
-/** The limit of bcrypt. */
+/** The longest password that bcrypt, and so etcd, accepts. */
 export const maxPasswordBytes = 72;
 
 /** Matches a line break at the end of a password. */
 const finalLineBreak = /\r?\n$/;
 
+/** Lists what is wrong with a base64-encoded password: empty, invalid UTF-8, too long, or a trailing line break. */
 export function passwordFlawsOf(encoded: string): readonly PasswordFlaw[] {
   const text = decodeUTF8(encoded);
   if (text === undefined) return ['NoText'];

@@ -1,8 +1,8 @@
 // Escapes untrusted text for a terminal, so that it cannot move the cursor, reorder characters, or start a line of its own. Pure.
 
 /**
- * Control, format, private-use and unassigned characters, and the line separators of Unicode. This includes ESC, the C1 controls and the
- * bidirectional overrides. Tabs stay, and so do the two joiners, which Persian, Indic scripts and emoji need.
+ * Matches characters that are unsafe in a terminal: control, format, private-use and unassigned ones, and Unicode's line separators. This includes ESC, the C1
+ * controls and the bidirectional overrides. Does not match tabs or the two joiners, which Persian, Indic scripts and emoji need.
  */
 const unprintable = /(?!\t|\p{Join_Control})[\p{C}\p{Zl}\p{Zp}]/gu;
 

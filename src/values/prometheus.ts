@@ -1,12 +1,13 @@
 // Reads the Prometheus text format. Only the lines of one metric are parsed, because a page of etcd has thousands.
 
+/** The labels and value of one sample in the Prometheus text format. */
 export interface MetricSample {
   /** Escapes in the values are not decoded. */
   readonly labels: Readonly<Record<string, string>>;
   readonly value: number;
 }
 
-/** All samples of the metric with exactly this name, in the order of the page. */
+/** Parses all samples of the metric with exactly this name from a Prometheus metrics page, in their order. */
 export const metricSamples = (page: string, name: string): readonly MetricSample[] =>
   [...page.matchAll(new RegExp(`^${name}(?:\\{(.*)\\})? (\\S+)`, 'gm'))].map(([, labels = '', value]) => ({
     labels: parseLabels(labels),
@@ -17,7 +18,7 @@ export const metricSamples = (page: string, name: string): readonly MetricSample
 export const metricValue = (page: string, name: string): number | undefined =>
   metricSamples(page, name).find(({ labels }) => Object.keys(labels).length === 0)?.value;
 
-/** A label of an info metric: one whose sample has the value 1, and its information in the labels. */
+/** Reads a label's value from a Prometheus info metric: one whose sample has the value 1, and its information in the labels. */
 export const metricLabel = (page: string, name: string, label: string): string | undefined =>
   metricSamples(page, name).find(({ value }) => value === 1)?.labels[label];
 

@@ -25,10 +25,13 @@ export function isQuantityBelow(amount = '', other = ''): boolean {
   return a !== undefined && b !== undefined && a < b;
 }
 
+/** Matches a Kubernetes quantity such as `100m` or `8Gi`, and captures its sign, whole part, fraction and suffix. */
 const quantityRegex = /^([+-]?)(\d*)(?:\.(\d*))?([KMGTPE]i|[numkMGTPE]|[eE][+-]?\d{1,2})?$/;
 const billion = 1_000_000_000n;
 
+/** The Kubernetes quantity suffixes for powers of 1024. */
 const binarySuffixes = ['Ki', 'Mi', 'Gi', 'Ti', 'Pi', 'Ei'];
+/** The Kubernetes quantity suffixes for powers of 1000. */
 const decimalSuffixes = ['k', 'M', 'G', 'T', 'P', 'E'];
 /** The quantity suffixes for milli, micro and nano. */
 const fractionalSuffixes = ['m', 'u', 'n'];
@@ -51,10 +54,11 @@ function suffixDivisor(suffix: string): bigint {
 /** The exponent in `e3` or `E-3`. Zero for any other suffix. */
 const exponentOf = (suffix: string): number => (/^[eE][+-]?\d/.test(suffix) ? Number(suffix.slice(1)) : 0);
 
+/** Divides two bigints, rounding up. */
 const divideUp = (a: bigint, b: bigint): bigint => (a + b - 1n) / b;
 const byteUnits = ['', 'Ki', 'Mi', 'Gi', 'Ti'] as const;
 
-/** Exactly this number of bytes, in the largest unit without a fraction: 1.5 GiB are `1536Mi`. */
+/** Formats a byte count as an exact Kubernetes quantity, in the largest unit without a fraction: 1.5 GiB are `1536Mi`. */
 export function formatExactBytes(count: number): string {
   let value = count;
   let unit = 0;
@@ -65,7 +69,7 @@ export function formatExactBytes(count: number): string {
   return `${String(value)}${byteUnits[unit] ?? ''}`;
 }
 
-/** A quantity with three figures: 20480 is `20Ki`, and 3.5 GiB are `3.5Gi`. */
+/** Formats a byte count as a rounded Kubernetes quantity, with at most one decimal: 20480 is `20Ki`, and 3.5 GiB are `3.5Gi`. */
 export function formatBytes(count: number): string {
   let value = count;
   let unit = 0;

@@ -43,13 +43,13 @@ export function expiredSnapshotNames(
     .toReversed();
 }
 
-/** The newest snapshot of each origin, and the newest one that was verified. */
+/** The newest snapshot, and the newest verified one, of each cluster that the snapshots came from. Retention always keeps these. */
 function newestOfEachOrigin(newestFirst: readonly RetentionCandidate[]): readonly RetentionCandidate[] {
   const verified = newestFirst.filter((snapshot) => snapshot.verified);
   return [newestFirst, verified].flatMap((some) => firstOfEachGroup(some, ({ origin }) => origin));
 }
 
-/** The newest snapshots, and the newest one of each of the latest hours, days, weeks and months that have one. */
+/** The snapshots that a retention policy's counts keep: the last N, and the newest of each of the latest hours, days, weeks and months that have one. */
 function keptByCounts(
   policy: SnapshotRetentionPolicy,
   timeZone: string,
@@ -66,12 +66,13 @@ function keptByCounts(
   return [...newestFirst.slice(0, policy.last ?? 0), ...ofPeriods];
 }
 
-/** The policy's `maxAge`. Infinite if it is absent or invalid, so that nothing is deleted by age. */
+/** A snapshot retention policy's `maxAge` in milliseconds. Infinite if it is absent or invalid, so that nothing is deleted by age. */
 function maxAgeMs({ maxAge }: SnapshotRetentionPolicy): number {
   const ms = maxAge === undefined ? Number.NaN : durationMs(maxAge);
   return Number.isNaN(ms) ? Number.POSITIVE_INFINITY : ms;
 }
 
+/** Groups items by a key, and returns the first item of each group. */
 function firstOfEachGroup<T>(all: readonly T[], groupOf: (one: T) => unknown): readonly T[] {
   const groups = new Map<unknown, T>();
   for (const one of all) if (!groups.has(groupOf(one))) groups.set(groupOf(one), one);

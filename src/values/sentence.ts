@@ -17,6 +17,7 @@ export const formatShortList = (names: readonly string[], most = 3): string =>
 export const retryingMessage = (text: string): string =>
   `The last attempt failed, and the operator tries again: ${withFullStop(text)}`;
 
+/** Makes a text end with exactly one full stop. */
 export const withFullStop = (text: string): string => `${text.replace(/[\s.]+$/, '')}.`;
 
 /** Formats a user-chosen name. An unusual one is quoted, with escapes for what a terminal or a reader could take for more than text. */
@@ -25,7 +26,7 @@ export function quoteIfUnusual(name: string): string {
   return `"${name.replaceAll(/[\p{C}\p{Zl}\p{Zp}"\\`]/gu, escapeSequence)}"`;
 }
 
-/** At most `length` characters. */
+/** Shortens a text to at most `length` characters, with an ellipsis if it was cut. */
 export const truncate = (text: string, length: number): string =>
   text.length <= length ? text : truncateAt(text, length - 1);
 

@@ -13,9 +13,10 @@ export function formatTable(cells: readonly (readonly string[])[]): string[] {
   );
 }
 
+/** Indents each line, by two spaces by default. */
 export const indented = (lines: readonly string[], by = 2): string[] => lines.map((line) => ' '.repeat(by) + line);
 
-/** Such as `4 min 30 s`. */
+/** Formats a duration in milliseconds as minutes and seconds, such as `4 min 30 s`. */
 export function formatMinutesSeconds(ms: number): string {
   const seconds = Math.round(ms / 1000);
   const minutes = Math.floor(seconds / 60);

@@ -19,7 +19,7 @@ export const timeSyntaxError = (time: string): string | undefined =>
 /** Whether an object was certainly created after `askedAt`. The API server gives whole seconds, so an object of the same second counts as older. */
 export const isCreatedAfter = (createdAt: number, askedAt: number): boolean => createdAt > askedAt;
 
-/** How long a missing referenced object is probably still to come: GitOps tools and backup tools create objects in any order. */
+/** How long after an object's creation a missing object that it refers to is still expected: GitOps tools and backup tools create objects in any order. */
 export const creationGraceMs = 300_000;
 
 /** The allowance when times are compared: the clocks of people, nodes and the API server differ, and Kubernetes stores whole seconds. */
@@ -37,7 +37,7 @@ export const zoneFolderPattern = '^(posix|right)/';
 /** Whether the time zone name stands for no place, such as `Local`. */
 export const isMachineZone = (timeZone = ''): boolean => new RegExp(machineZonePattern).test(timeZone);
 
-/** The zone's name as Node knows it. A machine zone such as `Local` is UTC, as is the operator's clock. */
+/** Converts a time zone name to one that Node.js knows. A machine zone such as `Local` is UTC, as is the operator's clock. */
 export const normalizeTimeZone = (timeZone: string): string =>
   isMachineZone(timeZone) ? 'UTC' : timeZone.replace(new RegExp(zoneFolderPattern), '');
 

@@ -3,11 +3,13 @@ import { isDeepStrictEqual } from 'node:util';
 import { parse } from 'yaml';
 import { unlessStored, type CELRule } from '../../src/crd/schema/schema.ts';
 
+/** The settings of one CRD element by name, such as the OpenAPI keywords `type`, `enum` and `maximum` of a field. */
 export type Keywords = Readonly<Record<string, unknown>>;
 
-/** A field, a column, a version or the names of a kind. */
+/** One part of a CRD, with its location and keywords: a field, a printer column, a version or the names of the kind. */
 export type CrdElement = readonly [place: string, keywords: Keywords];
 
+/** One node of a CRD's OpenAPI schema, with its child schemas and CEL rules. */
 interface Schema extends Keywords {
   readonly properties?: Readonly<Record<string, Schema>>;
   readonly items?: Schema;
@@ -15,13 +17,14 @@ interface Schema extends Keywords {
   readonly 'x-kubernetes-validations'?: readonly CELRule[];
 }
 
+/** One entry of a CRD's `spec.versions`, with its schema and printer columns. */
 interface Version {
   readonly name: string;
   readonly schema: { readonly openAPIV3Schema: Schema };
   readonly additionalPrinterColumns: readonly { readonly name: string }[];
 }
 
-/** `text`: a file of manifests/crd. */
+/** Flattens the YAML text of a CRD into its names, versions, columns and fields, without descriptions, for compatibility checks. */
 export function crdOutlineOf(text: string): CrdElement[] {
   const { versions, names, ...others }: { versions: Version[]; names: Keywords } = parse(text).spec;
   const parts = versions.flatMap(({ name, schema, additionalPrinterColumns: columns, ...rest }): CrdElement[] => [
@@ -35,6 +38,7 @@ export function crdOutlineOf(text: string): CrdElement[] {
   return [['names', { ...others, ...names }], ...parts];
 }
 
+/** Flattens an OpenAPI schema into one entry for each field path, with its keywords and CEL rules. */
 function fieldsOf(path: string, schema: Schema): CrdElement[] {
   const { properties = {}, items, additionalProperties: values, description: _, ...own } = schema;
   const { 'x-kubernetes-validations': rules, ...keywords } = own;
@@ -46,7 +50,7 @@ function fieldsOf(path: string, schema: Schema): CrdElement[] {
   ];
 }
 
-/** One line for each part that is gone, and for each keyword that is stricter or has another meaning. */
+/** Compares a released CRD with the current one: one line for each part that is gone, and for each keyword that is stricter or has another meaning. */
 export function breakingChanges(released: readonly CrdElement[], today: readonly CrdElement[]): string[] {
   const parts = new Map(today);
   return released.flatMap(([place, before]) => {
@@ -60,34 +64,41 @@ export function breakingChanges(released: readonly CrdElement[], today: readonly
   });
 }
 
-/** Such a rule accepts each object without that field. */
+/** Whether a CEL rule applies only if a field is set that the released CRD lacks. Such a rule accepts all existing objects. */
 function isAboutNewField(released: readonly CrdElement[], place: string, rule: string): boolean {
   const guards = [...rule.matchAll(/!has\((?:self|oldSelf)([.\w]+)\) \|\| /gy)];
   return guards.some(([, field]) => !released.some(([known]) => known === `${place}${field}`));
 }
 
+/** A function that tells whether the change of a CRD keyword's value is backward compatible. */
 type CompatibilityCheck = (before: unknown, now: unknown) => boolean;
 
+/** The items of an array as strings. Empty for any other value. */
 const listOf = (value: unknown): string[] => (Array.isArray(value) ? value.map(String) : []);
 const isObject = (value: unknown): value is Keywords =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
+/** Whether the new list in a CRD still has every item of the old one. */
 const keepsAllItems: CompatibilityCheck = (before, now) => listOf(before).every((item) => listOf(now).includes(item));
+/** Whether the new value in a CRD still has every field of the old one with the same value, recursively. */
 const keepsAllFields: CompatibilityCheck = (before, now) =>
   isObject(before) && isObject(now)
     ? Object.keys(before).every((name) => keepsAllFields(before[name], now[name]))
     : isDeepStrictEqual(before, now);
+/** Whether an upper limit in a CRD, such as `maxLength`, was not lowered. An absent one is unlimited. */
 const isNotLower: CompatibilityCheck = (before = Infinity, now = Infinity) => Number(now) >= Number(before);
+/** Whether a lower limit in a CRD, such as `minimum`, was not raised. An absent one is unlimited. */
 const isNotHigher: CompatibilityCheck = (before = -Infinity, now = -Infinity) => Number(now) <= Number(before);
+/** Whether a constraint in a CRD is unchanged or was removed. */
 const isSameOrRemoved: CompatibilityCheck = (before, now) => now === undefined || now === before;
 
-/** A group that is repeated zero times has words for people, and matches nothing. */
+/** Strips the leading `(…){0}` group from a CRD pattern. It holds a hint for people, and matches nothing. */
 const withoutHint = (pattern: unknown): unknown =>
   typeof pattern === 'string' ? pattern.replace(/^\([^()]*\)\{0\}/, '') : pattern;
 
 const [storedPasses = ''] = unlessStored({ rule: 'RULE', message: '' }).rule.split('RULE');
 
-/** The compatible changes, by keyword. Any other keyword must stay as it is. */
+/** For each CRD keyword that can change, the check that a change is backward compatible. Any other keyword must stay as it is. */
 const compatibleChanges: Readonly<Record<string, CompatibilityCheck>> = {
   shortNames: keepsAllItems,
   categories: keepsAllItems,

@@ -13,9 +13,10 @@ import { agentSource } from './agents.ts';
 import { foundSnapshot, fromSnapshot } from './from-snapshot.ts';
 import { at, SnapshotTestEnv, SnapshotControllerHarness, storedAnswer } from '../loop/snapshots.ts';
 
+/** The namespace and name of the test EtcdCluster `shop`. */
 export const clusterRef = { ...at, name: 'shop' };
 
-/** An operator with a cluster that has these settings. `pullSecrets`: of the Pod of the operator. */
+/** Sets up a fake Kubernetes with an EtcdCluster of this spec, and a snapshot controller. `pullSecrets` are those of the operator's Pod. */
 export async function operatorWith(spec: SpecChanges = {}, pullSecrets: readonly string[] = []) {
   const env = new SnapshotTestEnv();
   await env.createSurroundings();
@@ -29,8 +30,10 @@ export async function operatorWith(spec: SpecChanges = {}, pullSecrets: readonly
   return { env, operator: new SnapshotControllerHarness(env) };
 }
 
+/** A fake Kubernetes with an EtcdCluster, and a harness that runs the snapshot controller against it. */
 export type OperatorFixture = Awaited<ReturnType<typeof operatorWith>>;
 
+/** Creates an EtcdSnapshot in the test environment, and reconciles until its status has a location in the store. */
 async function storeSnapshot(
   { env, operator }: OperatorFixture,
   spec: Partial<EtcdSnapshotSpec>,
@@ -43,11 +46,12 @@ async function storeSnapshot(
   }
 }
 
+/** Deletes an EtcdSnapshot object in the test environment, as a user would. */
 export async function deleteSnapshot({ env }: OperatorFixture, name = at.name): Promise<void> {
   await env.others.delete(etcdSnapshots, { ...at, name }, (await env.snapshot(name))?.metadata?.uid ?? '');
 }
 
-/** After each of these, the next reconcile creates the Pod of this kind. */
+/** Test setup functions by kind of snapshot agent Pod. After each, the next reconcile creates the Pod of that kind. */
 export const prepareFor = {
   snapshot: ({ env }: OperatorFixture) => env.create(),
   verification: (working: OperatorFixture) => storeSnapshot(working, { verify: 'Restore' }),
@@ -62,11 +66,16 @@ export const prepareFor = {
   },
 };
 
+/** The kinds of agent Pod that the snapshot controller creates: to take, verify or delete a snapshot. */
 export const snapshotPodKinds = ['snapshot', 'verification', 'deletion', 'deletion without the cluster'] as const;
+/** The kinds of auxiliary Pod that the operator creates for a member: restore, recovery, log reader and image check. */
 export const memberPodKinds = ['restore', 'recovery', 'reading of a log', 'image check'] as const;
+/** All kinds of auxiliary Pod that these test builders can create, for snapshots and for members. */
 export const podKinds = [...snapshotPodKinds, ...memberPodKinds];
+/** A kind of auxiliary Pod of the operator, such as snapshot, restore or image check. */
 export type PodKind = (typeof podKinds)[number];
 
+/** Builds the auxiliary Pod of this kind, such as snapshot or restore, as the operator creates it for a cluster spec. */
 export async function podFor(kind: PodKind, spec?: SpecChanges, pullSecrets?: readonly string[]): Promise<Pod> {
   const working = await operatorWith(spec, pullSecrets);
   const ofSnapshot = snapshotPodKinds.find((each) => each === kind);
@@ -76,12 +85,14 @@ export async function podFor(kind: PodKind, spec?: SpecChanges, pullSecrets?: re
   return onlyAgentPod(working);
 }
 
+/** Returns the agent Pod in the test environment. Throws unless there is exactly one. */
 export async function onlyAgentPod({ env, operator }: OperatorFixture): Promise<Pod> {
   const [pod, other] = await env.agents();
   if (pod === undefined || other !== undefined) throw new Error('not one agent', { cause: operator.errors });
   return pod;
 }
 
+/** Builds a member's restore, recovery, log reader or image check Pod for the test cluster. */
 async function podOfMember(kind: PodKind, { env }: OperatorFixture): Promise<Pod> {
   const object = await env.others.get(etcdClusters, clusterRef);
   const program = (await resolveAgentProgram(env.kube, agentSource)) ?? foundSnapshot.program;
@@ -96,24 +107,31 @@ async function podOfMember(kind: PodKind, { env }: OperatorFixture): Promise<Pod
   return desiredImagePod({ ...input, uid: 'u', node: 'node-a', versions: [version], since: 0 });
 }
 
+/** The state of a container in a Pod's status: waiting, running or terminated. */
 export type ContainerState = Raw<V1ContainerState>;
 
+/** The fixed time at which test Pods are created, and at which their containers finish by default. */
 export const startTime = '2026-01-01T00:00:00Z';
+/** The Kubernetes state of a running container. */
 export const runningState: ContainerState = { running: {} };
+/** Builds the Kubernetes state of a container that waits for this reason. */
 export const waitingState = (reason = 'PodInitializing'): ContainerState => ({ waiting: { reason } });
+/** Builds the Kubernetes state of a container that terminated with this exit code. */
 export const exitedState = (exitCode: number, finishedAt = startTime): ContainerState => ({
   terminated: { exitCode, finishedAt },
 });
+/** Builds the state of a terminated agent container, with the agent's result as its termination message. */
 export const answeredState = (answer: AgentAnswer): ContainerState => ({
   terminated: { exitCode: answer.ok ? 0 : 1, message: JSON.stringify(answer), finishedAt: startTime },
 });
 
-/** What another tool adds to a Pod. Its name is `proxy`. */
+/** The kind and position of a sidecar or init container, named `proxy`, that another tool injects into a Pod. */
 export interface InjectedContainer {
   readonly as: 'native sidecar' | 'classic sidecar' | 'init container';
   readonly at: 'first' | 'last';
 }
 
+/** Adds a sidecar or init container named `proxy` to a Pod, as a service mesh would. */
 export function withInjectedContainer(pod: Pod, { as, at: place }: InjectedContainer): Pod {
   const { initContainers = [], containers = [] } = pod.spec ?? {};
   const proxy = { name: 'proxy', ...(as === 'native sidecar' ? { restartPolicy: 'Always' } : {}) };

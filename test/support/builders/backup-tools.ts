@@ -2,32 +2,37 @@
 import { annotations } from '../../../src/crd/labels.ts';
 import type { KubeObject, ObjectMeta } from '../../../src/kube/objects.ts';
 
+/** A Kubernetes object with a spec, as a backup tool such as Velero saves it. */
 type BackedUpObject = KubeObject & { readonly spec: object };
+/** A Kubernetes object as a backup tool recreates it: metadata and spec, but no status. */
 type RestoredObject<T extends BackedUpObject> = { readonly metadata: ObjectMeta; readonly spec: T['spec'] };
+/** A function that simulates how a backup tool such as Velero restores a saved Kubernetes object. */
 export type BackupTool = <T extends BackedUpObject>(saved: T, changes?: ObjectMeta) => RestoredObject<T>;
 
-/** Keeps only labels and annotations, and leaves no sign of its own. */
+/** Simulates a backup tool that restores an object with only its name, spec, labels and annotations, and adds no metadata of its own. */
 export const plainTool: BackupTool = ({ metadata, spec }, changes) => {
   const { namespace = '', name = '', labels = {}, annotations = {} } = metadata ?? {};
   return { metadata: { namespace, name, labels, annotations, ...changes }, spec };
 };
 
+/** Simulates a backup tool that also restores an object's finalizers. */
 export const withFinalizers: BackupTool = (saved, changes) =>
   plainTool(saved, { finalizers: saved.metadata?.finalizers ?? [], ...changes });
 
+/** Simulates a Velero restore of an object, which adds Velero's labels. */
 export const velero: BackupTool = (saved, changes) => {
   const own = { 'velero.io/backup-name': 'all', 'velero.io/restore-name': 'all-again' };
   return plainTool(saved, { labels: { ...saved.metadata?.labels, ...own }, ...changes });
 };
 
-/** `kubectl get -o yaml | kubectl apply -f -` keeps the whole input in an annotation. */
+/** Simulates restoring an object with `kubectl get -o yaml | kubectl apply -f -`, which keeps the whole input in an annotation. */
 export const kubectlApply: BackupTool = (saved, changes) => {
   const input = JSON.stringify({ ...saved, metadata: { ...saved.metadata, ...changes } });
   const notes = { ...saved.metadata?.annotations, 'kubectl.kubernetes.io/last-applied-configuration': input };
   return plainTool(saved, { annotations: notes, ...changes });
 };
 
-/** As version 0.1.0 has left the object. */
+/** Removes the operator's origin annotation from an object, to simulate one that version 0.1.0 has left. */
 export function withoutOriginAnnotation<T extends KubeObject>(object: T): T {
   const { [annotations.origin]: _, ...others } = object.metadata?.annotations ?? {};
   return { ...object, metadata: { ...object.metadata, annotations: others } };

@@ -1,6 +1,7 @@
 // What agents of a CheckPerformance measure, for tests.
 import type { CheckResult } from '../../../src/agent/protocol/check-task.ts';
 
+/** A sample CheckPerformance result of a healthy cluster: low latencies and no lost writes. */
 export const goodMeasurements: CheckResult = {
   acknowledged: 9_000,
   unanswered: 0,

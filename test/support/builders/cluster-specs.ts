@@ -8,9 +8,10 @@ import { acceptedTLS, refusedTLS } from './refused-tls.ts';
 import { acceptedUsers, refusedUsers } from './refused-users.ts';
 import type { RawSpec, RefusedSpec } from './spec-types.ts';
 
-/** With the defaults of the schema, as the API server fills them in. */
+/** Fills in the schema defaults of an EtcdCluster spec, as the API server does. */
 export const defaulted = (spec: RawSpec): EtcdClusterSpec => withDefaults(spec);
 
+/** Test cases: EtcdCluster specs that validation must accept. */
 export const acceptedSpecs: readonly { readonly title: string; readonly spec: RawSpec }[] = [
   { title: 'nothing but defaults', spec: {} },
   ...acceptedTLS,
@@ -115,19 +116,21 @@ export const acceptedSpecs: readonly { readonly title: string; readonly spec: Ra
   },
 ];
 
-/** Quantities that are written without quotes. The API server keeps them as numbers. */
+/** Test cases: EtcdCluster specs with quantities that are written without quotes. The API server keeps them as numbers. */
 export const numericQuantitySpecs: readonly RawSpec[] = [
   { resources: { requests: { cpu: 0.5, memory: 268435456 }, limits: { cpu: 2, memory: 1.5e9 } } },
   { storage: { size: 8589934592 }, etcd: { backendQuota: 4294967296, maxRequestSize: 1048576 } },
   { maintenance: { defragment: { minReclaim: 104857600 } } },
 ];
 
+/** Builds a test case in which validation must reject this `spec.version`. */
 const refusedVersion = (text: string, ...expected: readonly string[]): RefusedSpec => ({
   title: `version ${text}`,
   spec: { version: text },
   messages: expected.length > 0 ? expected : [messages.version],
 });
 
+/** Test cases: malformed, unsupported or too old etcd versions that validation must reject. */
 const refusedVersions: readonly RefusedSpec[] = [
   ...['3.99', '3.99.0', 'latest', 'v3.6', '3.6', '3.3.1', '3.8.0', '4.0.0', '3.6.16-rc.0', '3.06.1', ''].map((text) =>
     refusedVersion(text),
@@ -135,7 +138,7 @@ const refusedVersions: readonly RefusedSpec[] = [
   ...['3.5.22', '3.6.4', '3.7.2'].map((text) => refusedVersion(text, tooOld(text))),
 ];
 
-/** Where labels and annotations are given, and what is said of them. */
+/** Each place in an EtcdCluster spec that takes labels and annotations, as spec builders with the expected validation messages. */
 const metadataFields = [
   {
     labels: (labels: RawSpec) => ({ inheritedMetadata: { labels } }),
@@ -169,8 +172,10 @@ const metadataFields = [
   },
 ] as const;
 
+/** Label keys that the operator sets itself, and that a spec must not set. */
 const reservedLabels = ['etcdoperator.dev/cluster', 'app.kubernetes.io/name', 'app.kubernetes.io/managed-by'];
 
+/** Test cases: EtcdCluster specs with reserved or malformed labels and annotations, which validation must reject. */
 const refusedMetadata: readonly RefusedSpec[] = [
   ...metadataFields.flatMap(
     ({ labels, annotations, messages: [ownLabel, labelForm, ownAnnotation, annotationForm] }): RefusedSpec[] => [
@@ -205,6 +210,7 @@ const refusedMetadata: readonly RefusedSpec[] = [
   })),
 ].map((each) => ({ ...each, title: JSON.stringify(each.spec) }));
 
+/** Test cases: invalid `spec.service` settings that validation must reject. */
 const refusedServices: readonly RefusedSpec[] = [
   ...['ClusterIP', 'NodePort'].flatMap((type): RefusedSpec[] => [
     {
@@ -246,10 +252,12 @@ const refusedServices: readonly RefusedSpec[] = [
   })),
 ];
 
+/** Builds an EtcdCluster spec with one valid maintenance window, and these changes to it. */
 const specWithWindow = (changes: RawSpec): RawSpec => ({
   maintenance: { windows: [{ schedule: '0 2 * * 6', duration: '4h', ...changes }] },
 });
 
+/** Test cases: invalid maintenance windows that validation must reject. */
 const refusedWindows: readonly RefusedSpec[] = [
   ...['', '0 2 * *', '0 2 * * * *', '60 2 * * *', '0 24 * * *', '0 2 0 * *', '0 2 * 13 *', '0 2 * * 8']
     .concat(['*/0 * * * *', '0 2 L * *', '0 2 * * 5#2', '0,  2 * * 6'])
@@ -272,6 +280,7 @@ const refusedWindows: readonly RefusedSpec[] = [
   { title: 'a window without an end', spec: specWithWindow({ duration: undefined }), messages: [] },
 ];
 
+/** Test cases: EtcdCluster specs that validation must reject, with the expected messages. */
 export const refusedSpecs: readonly RefusedSpec[] = [
   ...[2, 4, -1, 11, 100].map((size) => ({ title: `size ${size}`, spec: { size }, messages: [messages.size] })),
   ...refusedVersions,
@@ -324,7 +333,7 @@ export const refusedSpecs: readonly RefusedSpec[] = [
   ...refusedUsers,
 ];
 
-/** No rule of the CRD finds these mistakes. */
+/** Test cases: invalid EtcdCluster specs that pass the rules of the CRD, and that only the operator's own validation rejects. */
 export const onlyRefusedByOperator: readonly RefusedSpec[] = [
   {
     title: 'a range with only April 31',

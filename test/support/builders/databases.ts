@@ -3,15 +3,17 @@
 import { readFileSync } from 'node:fs';
 import { zstdDecompressSync } from 'node:zlib';
 
+/** The name of an etcd snapshot fixture, which begins with the etcd version that wrote it. */
 export type DatabaseName = '3.4' | '3.5' | '3.6' | '3.7' | '3.7-new' | '3.6-auth-was-on';
 
+/** Reads and decompresses an etcd snapshot fixture, including its trailing SHA-256 digest. */
 export const databaseFile = (name: DatabaseName): Buffer =>
   zstdDecompressSync(readFileSync(`test/fixtures/databases/${name}.db.zst`));
 
-/** Without the digest. */
+/** The bbolt database of an etcd snapshot fixture, without the trailing digest. */
 export const databaseOf = (name: DatabaseName): Buffer => databaseFile(name).subarray(0, -32);
 
-/** Authentication is on. */
+/** An etcd database fixture in which authentication is enabled. */
 export const databaseWithAuth = (): Buffer =>
   Buffer.from(
     databaseOf('3.6-auth-was-on').toString('latin1').replaceAll('authEnabled\0', 'authEnabled\u0001'),

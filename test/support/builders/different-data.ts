@@ -3,10 +3,10 @@ import type { EtcdOperationSpec } from '../../../src/crd/schema/etcdoperation.ts
 import { cluster } from '../../unit/controllers/cluster/desired/example.ts';
 import { clusterID, nameOf, now, type Modifier } from './observed.ts';
 
-/** Voters have kept different hashes of a compaction. */
+/** Fixture modifier: voters report different data hashes for the same compaction. */
 export const withHashMismatch: Modifier = (o) => ({ ...o, compaction: { at: now, revision: 100, differs: true } });
 
-/** An open EtcdOperation, which can no longer be refused. */
+/** Fixture modifier: adds an unfinished EtcdOperation that has been accepted, and so can no longer be refused. */
 export const withOperation =
   (spec: Partial<EtcdOperationSpec> & Pick<EtcdOperationSpec, 'type'>): Modifier =>
   (o) => {
@@ -15,5 +15,6 @@ export const withOperation =
     return { ...o, tasks: [...(o.tasks ?? []), task] };
   };
 
+/** Fixture modifier: adds an accepted ReplaceMember EtcdOperation for this member. */
 export const withReplaceOperation = (short: string): Modifier =>
   withOperation({ type: 'ReplaceMember', member: nameOf(short), clusterID });

@@ -5,9 +5,10 @@ import { restartSpec } from '../loop/operations.ts';
 import { now, running, unreachable, type MemberModifier, type Modifier, nameOf, pod } from './observed.ts';
 
 export const GiB = 1024 ** 3;
+/** The etcd backend quota of the test members, in bytes. */
 const quota = 4 * GiB;
 
-/** A running member whose database size (`file`) and size in use (`used`) are these fractions of a 4 GiB quota. */
+/** Fixture modifier: a running member whose database size (`file`) and size in use (`used`) are these fractions of a 4 GiB quota. */
 export const filled = (file: number, used: number, more: Parameters<typeof running>[0] = {}): MemberModifier =>
   running({
     quota,
@@ -19,22 +20,22 @@ export const filled = (file: number, used: number, more: Parameters<typeof runni
     ...more,
   });
 
-/** etcd names the member that raised it. */
+/** Builds one etcd NOSPACE alarm for each of these member IDs. */
 export const noSpaceAlarms = (...memberIDs: readonly string[]): readonly AlarmFacts[] =>
   memberIDs.map((memberID) => ({ type: 'NOSPACE', memberID }));
 
-/** In the middle of a defragmentation. */
+/** Fixture modifier: the member does not answer, because it is being defragmented. */
 export const whileDefragmenting = (): MemberModifier => (m) => ({
   ...unreachable()(m),
   answer: { reachable: false, why: 'no answer within 3 s', defragmenting: true },
 });
 
-/** An EtcdOperation `now` that was created a minute ago, and was not refused. */
+/** Fixture modifier: the only EtcdOperation is one named `now`, created a minute ago and by default accepted. */
 export const withOperation =
   (spec: Parameters<typeof restartSpec>[0], is: Partial<OpenOperationTask> = { accepted: true }): Modifier =>
   (o) => ({ ...o, tasks: [{ operation: 'now', createdAt: now - 60_000, spec: restartSpec(spec), ...is }] });
 
-/** Each member that answers has a database file of so many GiB. */
+/** Fixture modifier: each reachable member reports a database file of this many GiB. */
 export const withDatabaseSize =
   (gib: number): Modifier =>
   (o) => ({
@@ -42,10 +43,10 @@ export const withDatabaseSize =
     members: o.members.map((m) => (m.answer.reachable ? { ...m, answer: { ...m.answer, dbSize: gib * GiB } } : m)),
   });
 
-/** Taken out of the client Service for a defragmentation, so long ago. */
+/** Fixture modifier: the member was taken out of the client Service for a defragmentation `ms` ago. */
 export const withdrawn = (ms = 5_000): MemberModifier => pod({ inQuorum: false, ready: false, withdrawnAt: now - ms });
 
-/** This member is out of the client Service, so its defragmentation can begin. */
+/** Fixture modifier: the named member is out of the client Service, so its defragmentation can begin. */
 export const withWithdrawn =
   (short: string): Modifier =>
   (o) => ({

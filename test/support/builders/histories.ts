@@ -13,15 +13,17 @@ import { MemoryStore } from '../fakes/memory-store.ts';
 import { task } from './snapshot-task.ts';
 import { manifest } from '../loop/snapshots.ts';
 
-/** The time some seconds after the beginning of all these histories. */
+/** The epoch milliseconds this many seconds after the fixed start time of the test backup histories. */
 export const atSecond = (seconds: number): number => Date.parse('2026-12-18T03:00:00Z') + seconds * 1000;
 
+/** Collects an async stream of arrays into one flat array. */
 export async function flattenBatches<T>(batches: AsyncIterable<readonly T[]>): Promise<readonly T[]> {
   const all: (readonly T[])[] = [];
   for await (const batch of batches) all.push(batch);
   return all.flat();
 }
 
+/** Builds a backup history of snapshots and transaction segments in an in-memory store, for tests of point-in-time recovery. */
 export class HistoryBuilder {
   readonly store = new MemoryStore();
   readonly catalog = new HistoryCatalog(this.store, task.destination, task.cluster);
@@ -75,6 +77,7 @@ export class HistoryBuilder {
   }
 }
 
+/** Appends segments of synthetic transactions to one timeline of a test backup history. */
 export class TimelineBuilder {
   readonly chain: SegmentChain;
   #last: number;

@@ -5,14 +5,19 @@ import { defaulted } from './cluster-specs.ts';
 import { installation } from '../move-in/installations.ts';
 import { keyChangesStatus, restoreKeysOutcome } from './outcomes.ts';
 
-/** Also between backticks, where a line is not wrapped. */
+/** A test string with a leading `--`, quotes, terminal escapes and line breaks that forge output, also between backticks, where a line is not wrapped. */
 export const hostileText = '--a=;\'"\u001B[31m\u009B\u202E\nFORGED\u0085FORGED\u2028FORGED\rFORGED `a\nFORGED`';
 
+/** The fixed timestamp in the fake objects for the kubectl plugin's escaping tests. */
 const time = '2026-01-01T00:00:00Z';
+/** A status reason and message that both contain the hostile test string. */
 const texts = { reason: hostileText, message: hostileText };
+/** Builds a False status condition whose reason and message are the hostile test string. */
 const condition = (type: string) => ({ type, status: 'False', ...texts, lastTransitionTime: time });
+/** A list with one etcd read permission whose key prefix is the hostile test string. */
 const permissions = [{ access: 'Read', prefix: hostileText }];
 
+/** An EtcdCluster spec with the hostile test string in its labels, users, roles and backup settings. */
 const spec = {
   ...defaulted({}),
   pod: { labels: { [hostileText]: hostileText } },
@@ -26,6 +31,7 @@ const spec = {
   standby: {},
 };
 
+/** An EtcdCluster status with the hostile test string in its free-text fields. */
 const status = {
   observedGeneration: 1,
   size: 3,
@@ -54,6 +60,7 @@ const status = {
   },
 };
 
+/** Builds an EtcdCluster with the hostile test string throughout its spec and status. */
 const cluster = (name: string) => ({
   apiVersion,
   kind: 'EtcdCluster',
@@ -62,13 +69,16 @@ const cluster = (name: string) => ({
   status,
 });
 
+/** An EtcdUser with the hostile test string in its permissions and status. */
 const user = {
   metadata: { namespace: 'prod', name: 'api' },
   spec: { cluster: { name: 'shop' }, permissions },
   status: { username: hostileText, binding: { name: 'api' }, conditions: [condition('Ready')] },
 };
 
+/** The result of a RestoreKeys operation, with the hostile test string as a key name and as the warning. */
 const keys = { ...restoreKeysOutcome, missing: { count: 1, names: [hostileText] }, warning: hostileText };
+/** The status of a succeeded EtcdOperation, with the hostile test string in each kind of result. */
 const finishedOperation = {
   result: 'Succeeded',
   preview: keys,
@@ -77,8 +87,10 @@ const finishedOperation = {
   check: { verdict: 'Good', summary: hostileText, advice: hostileText, members: [{ name: hostileText }] },
 };
 
+/** etcd's TLS file flags, with the hostile test string in their paths. */
 const files = ['cert-file', 'key-file', 'trusted-ca-file'].map((flag) => `--${flag}=/tls/${hostileText}`);
 
+/** A third-party etcd StatefulSet with the hostile test string in its flags, environment and Secret names. */
 const statefulSet = installation({
   owner: hostileText,
   container: {
@@ -93,6 +105,7 @@ const statefulSet = installation({
   pod: { volumes: [{ name: 'tls', secret: { secretName: hostileText } }], nodeSelector: { a: hostileText } },
 }).set;
 
+/** The settings of the fake kubectl: the port of the operator's debug pages, and the holders of its Leases. */
 interface Settings {
   /** Of the debug pages, on loopback. */
   readonly port: number;
@@ -102,14 +115,19 @@ interface Settings {
   readonly replica?: string;
 }
 
+/** A snapshot entry in a backup store's inventory, with the hostile test string in its text fields. */
 const storedSnapshot = { manifest: hostileText, time: hostileText, revision: '1', bytes: 1, version: hostileText };
+/** A backup store inventory of one cluster and one snapshot, with the hostile test string in its text fields. */
 const inventory = [{ clusterID: hostileText, revision: '1', windows: [], snapshots: [storedSnapshot] }];
+/** The terminated state of an agent container that reports success. */
 const terminated = { exitCode: 0, message: '{"ok":true}' };
+/** A minimal agent Pod whose container has finished successfully. */
 const finishedAgent = {
   spec: { containers: [{ name: 'agent' }] },
   status: { containerStatuses: [{ name: 'agent', state: { terminated } }] },
 };
 
+/** A fake kubectl that records its calls and returns objects full of hostile text, to test that the plugin escapes its output. */
 export class HostileKubectl extends Kubectl {
   readonly calls: (readonly string[])[] = [];
   readonly settings: Settings;

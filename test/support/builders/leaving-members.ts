@@ -20,7 +20,7 @@ import {
   type Modifier,
 } from './observed.ts';
 
-/** A voter whose PVC and Pod are gone. A read by name has confirmed that for the PVC. */
+/** Builds an observed voter whose PVC and Pod are gone. A read by name has confirmed that for the PVC. */
 export const lostVoter = (short: string): ObservedMember => ({
   ...member(short, voter(), noPod(), noClaim(), listedAs('voter')),
   claimGone: true,
@@ -30,24 +30,25 @@ export const lostVoter = (short: string): ObservedMember => ({
 export const voterOnDeletedClaim = (short: string, ...modifiers: readonly MemberModifier[]): ObservedMember =>
   member(short, voter(), claim({ deleting: true }), ...modifiers);
 
-/** Its container has ended. */
+/** Builds an observed voter whose etcd container has exited. */
 export const downVoter = (short: string, ...modifiers: readonly MemberModifier[]): ObservedMember =>
   member(short, voter(), down(), ...modifiers);
 
-/** The members that it has connections to. */
+/** Fixture modifier: the member runs, and has active peer connections to these members. */
 export const connectedTo = (...shorts: readonly string[]): MemberModifier =>
   running({ activePeers: shorts.map((short) => `${short}1`) });
 
-/** Sets a member's probe result counts, by hex ID of each peer that it considers inactive. `shorts` are its active peers. */
+/** Fixture modifier: sets a member's peer probe counts, by hex ID of each peer that it considers inactive. `shorts` are its active peers. */
 export const probing = (probes: Readonly<Record<string, number>>, ...shorts: readonly string[]): MemberModifier =>
   running({ activePeers: shorts.map((short) => `${short}1`), probes });
 
-/** The member was down in every observation of the last `ms`. */
+/** Fixture modifier: the member was down in every observation of the last `ms`. */
 export const downFor =
   (short: string, ms: number): Modifier =>
   (o) =>
     timerRunningFor(`down ${short}1`, ms)(o);
 
+/** Fixture modifier: the operator's timer for a condition, such as a member being down, started `ms` ago. */
 export const timerRunningFor =
   (timer: Timer, ms: number): Modifier =>
   (o) => {
@@ -55,7 +56,7 @@ export const timerRunningFor =
     return { ...o, earlier: { ...before, since: { ...before.since, [timer]: now - ms } } };
   };
 
-/** The node of this member (`node-a` of a). */
+/** Fixture modifier: sets the state of a member's Kubernetes node (`node-a` for a), by default Ready and not cordoned. */
 export const nodeIs =
   (short: string, changes: Partial<NodeFacts> = {}): Modifier =>
   (o) => ({
@@ -63,12 +64,12 @@ export const nodeIs =
     nodes: { ...o.nodes, [`node-${short}`]: { gone: false, ready: true, cordoned: false, ...changes } },
   });
 
-/** These voters answer another membership list. */
+/** Fixture modifier: these voters report a different membership list. */
 export const disagreeing =
   (first: string, ...more: readonly string[]): Modifier =>
   (o) => ({ ...o, membership: o.membership.known ? { ...o.membership, disagreeing: [first, ...more] } : o.membership });
 
-/** The last observations moved leadership away from this member. */
+/** Fixture modifier: earlier reconciles have moved leadership away from this member so many times. */
 export const leadershipMovedFrom =
   (short: string, times: number): Modifier =>
   (o) => ({
@@ -83,6 +84,7 @@ export const leadershipMovedFrom =
     },
   });
 
+/** Builds an observed PVC that an earlier cluster of the same name left behind. */
 export const claimOfEarlierCluster = (name: string): RetainedObject => ({
   kind: 'Claim',
   name,
@@ -93,9 +95,10 @@ export const claimOfEarlierCluster = (name: string): RetainedObject => ({
   latch: {},
 });
 
+/** Expands short names of test members, such as `a`, to their full names. */
 export const namesOf = (...shorts: readonly string[]): readonly string[] => shorts.map(nameOf);
 
-/** Each member that must leave, with the kind of its fate. */
+/** Lists each member that must leave the cluster, as its name and the kind of reason. */
 export const leavingMemberKinds = (o: Observed): readonly string[] =>
   [...leavingMembers(o)].map(([{ name }, { kind }]) => `${name} ${kind}`);
 

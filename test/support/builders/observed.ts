@@ -25,23 +25,27 @@ import {
 } from '../../unit/controllers/cluster/desired/example.ts';
 import { desiredServices } from './services.ts';
 
+/** A function that returns a changed copy of an observed cluster state, to build test fixtures. */
 export type Modifier = (o: Observed) => Observed;
+/** A function that returns a changed copy of an observed member, to build test fixtures. */
 export type MemberModifier = (m: ObservedMember) => ObservedMember;
 
+/** The fixed current time of the test observations, in epoch milliseconds. */
 export const now = Date.parse('2026-01-01T00:00:00Z');
+/** The etcd cluster ID of the test cluster. */
 export const clusterID = 'c1';
 
-/** `a` is short for the member `shop-aaaaa`, whose ID is `a1`. */
+/** Expands a test member's short name to its full name: `a` becomes `shop-aaaaa`, whose ID is `a1`. */
 export const nameOf = (short: string): string => `shop-${short.repeat(5)}`;
 
-/** As status.bootstrap says it, for the example spec. */
+/** The token, version and storage in `status.bootstrap` of the test cluster. */
 export const bootstrapStatus = {
   token: 't',
   version: '3.6.16',
   storage: { medium: 'Disk', size: exampleSpec().storage.size },
 };
 
-/** Settled, with three healthy voters a, b and c, of which a leads; then whatever the modifiers say. */
+/** Builds the observed state of a settled test cluster with three healthy voters a, b and c, of which a leads, and applies the modifiers. */
 export function observed(...modifiers: readonly Modifier[]): Observed {
   const settled: Observed = {
     now,
@@ -70,12 +74,13 @@ export function observed(...modifiers: readonly Modifier[]): Observed {
   return modifiers.reduce((o, modify) => modify(o), start);
 }
 
+/** The observed PodDisruptionBudget, if any, that the operator creates for this many voters. */
 function budgetFor(voters: number): Pick<Observed, 'budget'> {
   const budget = desiredBudget({ cluster, voters });
   return budget === undefined ? {} : { budget: { ...budget, metadata: { ...budget.metadata, uid: 'budget' } } };
 }
 
-/** Replaces all members. Their `listed` entries become the membership. */
+/** Fixture modifier: replaces all members of the cluster. Their `listed` entries become the etcd membership. */
 export const members =
   (...all: readonly ObservedMember[]): Modifier =>
   (o) => ({
@@ -84,7 +89,7 @@ export const members =
     membership: { known: true, members: all.flatMap(({ listed }) => (listed === undefined ? [] : [listed])) },
   });
 
-/** On each member's node, the images that it is still to run have reported their versions. */
+/** Fixture modifier: on each member's node, an image check Pod has confirmed the etcd versions that the member is still to run. */
 export const imagesVerified: Modifier = (o) => ({
   ...o,
   members: o.members.map((m) => (upcomingVersions(o, m).length === 0 ? m : { ...m, imagePod: imagePodOf(o, m) })),
@@ -106,22 +111,25 @@ export function imagePodOf(o: Observed, m: ObservedMember): ImagePodFacts {
   return { uid: `image-${m.name}`, createdAt: o.now, triedSince: o.now, deleting: false, podHash, images };
 }
 
-/** No member answers a linearizable read, so there is no list. */
+/** Fixture modifier: no member answers a linearizable read, so the membership list is unknown. */
 export const withoutQuorum: Modifier = (o) => ({
   ...o,
   members: o.members.map(withoutMembershipEntry),
   membership: { known: false, why: 'no member answers a linearizable read' },
 });
 
+/** Removes an observed member's entry in the etcd membership list. */
 function withoutMembershipEntry(m: ObservedMember): ObservedMember {
   const { listed: _, ...rest } = m;
   return rest;
 }
 
+/** Fixture modifier: merges these changes into the EtcdCluster's spec. */
 export const withSpec =
   (changes: SpecChanges): Modifier =>
   (o) => ({ ...o, cluster: { ...o.cluster, spec: withChanges(o.cluster.spec, changes) } });
 
+/** Fixture modifier: overrides fields of the EtcdCluster's status. */
 export const withStatus =
   (changes: Partial<EtcdClusterStatus>): Modifier =>
   (o) => {
@@ -129,14 +137,14 @@ export const withStatus =
     return { ...o, cluster: { ...o.cluster, status: { ...before, ...changes } } };
   };
 
-/** Only the EtcdCluster exists: no status, members or Services. */
+/** Fixture modifier: only the EtcdCluster exists, without status, members or Services. */
 export const beforeBootstrap: Modifier = (o) => {
   const { budget: _, ...rest } = o;
   const { status: __, ...object } = o.cluster;
   return { ...rest, cluster: object, members: [], membership: { known: false, why: 'no member runs' }, services: [] };
 };
 
-/** The names of the first members are recorded, and the cluster has no ID yet. */
+/** Fixture modifier: the cluster is bootstrapping with these members. The names of the first members are recorded, but there is no cluster ID yet. */
 export const bootstrapping =
   (...all: readonly ObservedMember[]): Modifier =>
   (o) => {
@@ -150,6 +158,7 @@ export const bootstrapping =
     };
   };
 
+/** Fixture modifier: the PodDisruptionBudget is the one for this many voters. */
 export const budgetOf =
   (voters: number): Modifier =>
   (o) => {
@@ -157,14 +166,15 @@ export const budgetOf =
     return { ...rest, ...budgetFor(voters) };
   };
 
-/** In the previous observation, the learner lagged by this many entries. */
+/** Fixture modifier: in the previous observation, the learner lagged by this many Raft entries. */
 export const previousLearnerLag =
   (short: string, entries: number): Modifier =>
   (o) => ({ ...o, earlier: { now: now - 250, numbersAt: now, learners: { [`${short}1`]: entries }, since: {} } });
 
+/** The hashes of the Pod spec and image that an up-to-date member of the test cluster has. */
 const examplePodHashes = podHashesOf(exampleSpec(), settings, '3.6.16');
 
-/** With a claim and a Pod that is being created, and unknown to etcd; then whatever the modifiers say. */
+/** Builds an observed test member with a PVC and a Pod that is being created, still unknown to etcd, and applies the modifiers. */
 export function member(short: string, ...modifiers: readonly MemberModifier[]): ObservedMember {
   const name = nameOf(short);
   const made: ObservedMember = {
@@ -193,7 +203,7 @@ export function member(short: string, ...modifiers: readonly MemberModifier[]): 
   return modifiers.reduce((m, modify) => modify(m), made);
 }
 
-/** Latched, running, healthy and marked: all that a voter should be. */
+/** Fixture modifier: makes the member a healthy, running and Ready voter, with its identity recorded in its latch. */
 export const voter = (): MemberModifier => (m) =>
   [
     listedAs('voter'),
@@ -203,26 +213,28 @@ export const voter = (): MemberModifier => (m) =>
     ticket('voided'),
   ].reduce((all, modify) => modify(all), m);
 
-/** Latched, running and caught up. */
+/** Fixture modifier: makes the member a running learner that has caught up, with its identity recorded in its latch. */
 export const learner = (): MemberModifier => (m) =>
   [listedAs('learner'), latched(), running(), ticket('voided')].reduce((all, modify) => modify(all), m);
 
-/** Added to etcd as a learner, but its process never joined. */
+/** Fixture modifier: the member was added to etcd as a learner, but its process never joined. */
 export const added =
   (): MemberModifier =>
   (m): ObservedMember => ({ ...m, listed: { id: idOf(m), name: '', peerURLs: [m.peerURL], isLearner: true } });
 
+/** Fixture modifier: the etcd membership list has the member as a voter or as a learner. */
 export const listedAs =
   (role: 'voter' | 'learner'): MemberModifier =>
   (m) => ({ ...m, listed: { id: idOf(m), name: m.name, peerURLs: [m.peerURL], isLearner: role === 'learner' } });
 
-/** It has told the others where clients reach it. */
+/** Fixture modifier: the member has published its client URLs in the etcd membership list. */
 export const published = (): MemberModifier => (m) =>
   m.listed === undefined ? m : { ...m, listed: { ...m.listed, published: true } };
 
+/** The etcd member ID of a test member: `a1` for `shop-aaaaa`. */
 const idOf = (m: ObservedMember): string => `${m.name.at(-1) ?? ''}1`;
 
-/** Gives the member the complete latch of a started member. */
+/** Fixture modifier: gives the member the latch (PVC annotations) of a started member: cluster ID, member ID, start time and PVC UID. */
 export const latched =
   (changes: Latch = {}): MemberModifier =>
   (m) => {
@@ -235,30 +247,36 @@ export const latched =
     return { ...m, latch: { ...m.latch, ...whole, ...changes } };
   };
 
-/** Replaces the member's latch. */
+/** Fixture modifier: replaces the member's latch, the durable facts that are stored as annotations on its PVC. */
 export const latch =
   (is: Latch): MemberModifier =>
   (m) => ({ ...m, latch: is });
 
-/** Overrides facts of the member's Pod, if it has one. */
+/** Fixture modifier: overrides observed facts of the member's Pod, if it has one. */
 export const pod =
   (changes: Partial<PodFacts>): MemberModifier =>
   (m) =>
     m.pod === undefined ? m : { ...m, pod: { ...m.pod, ...changes } };
 
+/** Fixture modifier: the member's container waits for its ticket, the ConfigMap with its etcd start settings. */
 export const awaitingTicket = (): MemberModifier => pod({ container: { state: 'awaitsTicket', message: '' } });
+/** Fixture modifier: the member's etcd container has exited with code 1 and this message. */
 export const exited = (message: string, cause?: EndCause): MemberModifier =>
   pod({ container: { state: 'exited', message, end: containerEndFor(cause) } });
+/** Builds the observed termination of a container, with exit code 1 and an optional cause. */
 export const containerEndFor = (cause?: EndCause): ContainerEnd => ({
   code: 1,
   ...(cause === undefined ? {} : { cause }),
 });
+/** Fixture modifier: the member's etcd container has not started, for the reason in this message. */
 export const pending = (message: string): MemberModifier => pod({ container: { state: 'pending', message } });
 
+/** The status that a reachable etcd member reports to the operator. */
 type Reachable = Extract<MemberAnswer, { reachable: true }>;
+/** What the operator records about an etcd member that does not answer. */
 type Unreachable = Extract<MemberAnswer, { reachable: false }>;
 
-/** Its container runs and it answers, by default as a follower of a. */
+/** Fixture modifier: the member's container runs and etcd answers, by default with member a as the leader. */
 export const running =
   (changes: Partial<Reachable> = {}): MemberModifier =>
   (m) => ({
@@ -281,44 +299,48 @@ export const running =
     },
   });
 
+/** Fixture modifier: the member does not answer the operator, by default because of a timeout. */
 export const unreachable =
   (why = 'no answer within 3 s', is: Omit<Unreachable, 'reachable' | 'why'> = {}): MemberModifier =>
   (m) => ({ ...m, answer: { reachable: false, why, ...is } });
 
-/** The container has exited with this message, and the member is unreachable. */
+/** Fixture modifier: the member's container has exited with this message, and the member is unreachable. */
 export const down =
   (message = 'etcd ended with code 1 (Error)', cause?: EndCause): MemberModifier =>
   (m) =>
     unreachable('its container does not run')(exited(message, cause)(m));
 
+/** Fixture modifier: removes the member's Pod, which makes it unreachable. */
 export const noPod = (): MemberModifier => (m) => {
   const { pod: _, ...rest } = m;
   return unreachable('its container does not run')(rest);
 };
 
+/** Fixture modifier: removes the member's own Service. */
 export const noService = (): MemberModifier => (m) => {
   const { service: _, ...rest } = m;
   return rest;
 };
 
-/** Removes the PVC, and with it the latch. */
+/** Fixture modifier: removes the member's PVC, and with it the latch in its annotations. */
 export const noClaim = (): MemberModifier => (m) => {
   const { claim: _, ...rest } = m;
   return { ...rest, latch: {} };
 };
 
-/** Its data is in memory: it has no claim, as its Pod says; without a Pod, as an observation by name says. */
+/** Fixture modifier: the member keeps its data in memory and has no PVC. If it has no Pod either, both are confirmed to be gone. */
 export const inMemory = (): MemberModifier => (m) => {
   const { claim: _, ...rest } = m;
   return m.pod === undefined ? { ...rest, latch: {}, claimGone: true, podGone: true } : pod({ medium: 'Memory' })(rest);
 };
 
+/** Fixture modifier: overrides observed facts of the member's PVC, if it has one. */
 export const claim =
   (changes: Partial<NonNullable<ObservedMember['claim']>>): MemberModifier =>
   (m) =>
     m.claim === undefined ? m : { ...m, claim: { ...m.claim, ...changes } };
 
-/** Sets the member's ticket: `new` bootstraps the cluster of a, b and c; `joins` lists these members. */
+/** Fixture modifier: sets the member's ticket, the ConfigMap with its etcd start settings. `new` bootstraps a, b and c; `joins` lists these members. */
 export const ticket =
   (is: 'new' | 'voided' | 'none' | { readonly joins: readonly string[] }): MemberModifier =>
   (m) => {
@@ -329,11 +351,11 @@ export const ticket =
     return { ...m, ticket: { ...facts, uid: `ticket-${m.name.at(-1) ?? ''}` } };
   };
 
-/** Its voided ticket has no check at boot. */
+/** Fixture modifier: turns off etcd's initial corruption check in the member's ticket ConfigMap. */
 export const withoutInitialCheck = (): MemberModifier => (m) =>
   m.ticket === undefined ? m : { ...m, ticket: { ...m.ticket, data: withoutInitialCorruptCheck(m.ticket.data) } };
 
-/** Sets each member's data hash, by its short name. The comparison began `ms` ago. */
+/** Fixture modifier: sets each member's data hash, by its short name. The comparison began `ms` ago. */
 export const withComparedHashes =
   (hashes: Readonly<Record<string, string>>, ms = 10_000): Modifier =>
   (o) => {
@@ -344,8 +366,10 @@ export const withComparedHashes =
     };
   };
 
+/** The name and peer URL of a test member, as in etcd's initial cluster list. */
 const peerEntryOf = (short: string) => ({ name: nameOf(short), peerURL: peerURL(cluster, nameOf(short)) });
 
+/** Builds a member's ticket ConfigMap as the operator writes it: to bootstrap, to join, or voided. */
 function ticketObject(
   name: string,
   is: 'new' | 'voided' | { readonly joins: readonly string[] },

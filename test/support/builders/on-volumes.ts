@@ -8,38 +8,44 @@ import { exampleSpec, settings } from '../../unit/controllers/cluster/desired/ex
 import { connectedTo } from './leaving-members.ts';
 import { claim, member, pod, voter, withSpec, type MemberModifier, type Modifier } from './observed.ts';
 
+/** Parses a Kubernetes quantity to bytes. Zero if it is invalid. */
 const parseBytes = (size: string): number => wholeQuantity(size) ?? 0;
 
+/** Fixture modifier: sets the StorageClass of the member's PVC. */
 const withStorageClass = (storageClassName: string): MemberModifier => claim({ storageClassName });
 
-/** Its claim asks for as much as its volume has. */
+/** Fixture modifier: the member's PVC has this size as both request and capacity, and this StorageClass. */
 export const sized =
   (size: string, className = 'standard'): MemberModifier =>
   (m) =>
     withStorageClass(className)(claim({ requested: parseBytes(size), capacity: parseBytes(size) })(m));
 
-/** The PVC requests this size, and its volume has not grown yet. */
+/** Fixture modifier: the member's PVC requests this size, and its volume has not grown yet. */
 export const expandingTo = (size: string, growth?: ClaimFacts['growth']): MemberModifier =>
   claim({ requested: parseBytes(size), ...(growth === undefined ? {} : { growth }) });
 
-/** Its Pod was made when its volume had this size. */
+/** Fixture modifier: the member's Pod was created when its volume had this size. */
 export const podMadeForSize = (size: string): MemberModifier =>
   pod({ podHash: podHashesOf(exampleSpec({ storage: { size } }), settings, '3.6.16').pod });
 
-/** Settings with an explicit quota, which does not follow the volume size. */
+/** The `spec.etcd` settings with an explicit backend quota, which does not follow the volume size. */
 const etcd = { ...exampleSpec().etcd, backendQuota: '1Gi' };
+/** Fixture modifier: the spec sets an explicit etcd backend quota of 1Gi. */
 export const withFixedQuota = withSpec({ etcd });
+/** Fixture modifier: the member's Pod was created from the spec with an explicit backend quota. */
 export const podMadeForFixedQuota = pod({ podHash: podHashesOf(exampleSpec({ etcd }), settings, '3.6.16').pod });
 
+/** Builds a healthy observed voter on an 8Gi PVC of the StorageClass `standard`. */
 export const onVolume = (short: string, ...modifiers: readonly MemberModifier[]): ObservedMember => {
   const others = ['a', 'b', 'c'].filter((other) => other !== short);
   return member(short, voter(), connectedTo(...others), sized('8Gi'), ...modifiers);
 };
 
+/** Fixture modifier: the spec asks for volumes of this size. */
 export const wantsSize = (size: string, storage: Partial<Observed['cluster']['spec']['storage']> = {}): Modifier =>
   withSpec({ storage: { ...storage, size } });
 
-/** Sets for each StorageClass whether it allows volume expansion. */
+/** Fixture modifier: sets for each StorageClass whether it allows volume expansion. */
 export const classesAre =
   (expandable: Readonly<Record<string, boolean>>): Modifier =>
   (o) => ({

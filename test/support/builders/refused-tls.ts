@@ -2,8 +2,10 @@
 import { messages } from '../../../src/crd/schema/messages.ts';
 import type { RefusedSpec, RawSpec } from './spec-types.ts';
 
+/** Builds an EtcdCluster spec that requires client TLS, with these further client TLS settings. */
 const specWithClientTLS = (changes: RawSpec): RawSpec => ({ tls: { client: { mode: 'Require', ...changes } } });
 
+/** Test cases: EtcdCluster specs with TLS settings that validation must accept. */
 export const acceptedTLS: readonly { readonly title: string; readonly spec: RawSpec }[] = [
   ...['etcd', 'etcd.example.com', '*.example.com', '1a.b-2.example', '10.0.0.5', '::1', '2001:DB8::5'].map((name) => ({
     title: `certificates for ${name}`,
@@ -13,6 +15,7 @@ export const acceptedTLS: readonly { readonly title: string; readonly spec: RawS
   { title: 'certificates of two years', spec: { tls: { duration: '17520h', renewBefore: '8760h' } } },
 ];
 
+/** Test cases: EtcdCluster specs with TLS settings that validation must reject, with the expected messages. */
 export const refusedTLS: readonly RefusedSpec[] = [
   ...['Etcd.example.com', 'a..b', '10.0.0.5:2379', '999.1.1.1', '01.2.3.4', '12345::1', 'etcd:2379'].map((name) => ({
     title: `certificates for ${name}`,

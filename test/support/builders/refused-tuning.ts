@@ -3,8 +3,11 @@ import { messages } from '../../../src/crd/schema/messages.ts';
 import { deniedArguments, deniedPrefixes } from '../../../src/etcd/denied-arguments.ts';
 import type { RefusedSpec, RawSpec } from './spec-types.ts';
 
+/** Builds an EtcdCluster spec that sets this etcd flag in `extraArgs`. */
 const specWithExtraArg = (name: string): RawSpec => ({ etcd: { extraArgs: { [name]: 'x' } } });
+/** The etcd flags that `extraArgs` must not set, with one example for each forbidden prefix. */
 const deniedNames = [...deniedArguments, ...deniedPrefixes.map((prefix) => `${prefix}x`)];
+/** Other spellings of the forbidden etcd flags: with leading dashes, with underscores, or in upper case. */
 const misspelledDeniedNames = deniedNames.flatMap((name) => [
   `-${name}`,
   `--${name}`,
@@ -12,6 +15,7 @@ const misspelledDeniedNames = deniedNames.flatMap((name) => [
   name.toUpperCase(),
 ]);
 
+/** Test cases: forbidden or malformed `etcd.extraArgs` that validation must reject. */
 const refusedArguments: readonly RefusedSpec[] = [
   ...deniedNames
     .flatMap((name) => [name, `experimental-${name}`])
@@ -42,6 +46,7 @@ const refusedArguments: readonly RefusedSpec[] = [
   })),
 ];
 
+/** Test cases: EtcdCluster specs with invalid etcd tuning or integrity settings, which validation must reject. */
 export const refusedTuning: readonly RefusedSpec[] = [
   ...refusedArguments,
   ...['', '0', '0m', '1s', '59s', '500ms', 'never'].map((checkInterval) => ({

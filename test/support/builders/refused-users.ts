@@ -2,11 +2,15 @@
 import { messages } from '../../../src/crd/schema/messages.ts';
 import type { RefusedSpec, RawSpec } from './spec-types.ts';
 
+/** Builds an EtcdCluster spec with only these `auth` settings. */
 const auth = (changes: RawSpec): RawSpec => ({ auth: changes });
+/** Builds an EtcdCluster spec with one etcd role that has this permission. */
 const role = (permission: RawSpec): RawSpec =>
   auth({ roles: [{ name: 'a', permissions: [{ access: 'Read', ...permission }] }] });
+/** Builds an EtcdCluster spec that requires client TLS, with these further client TLS settings. */
 const specWithClientTLS = (changes: RawSpec): RawSpec => ({ tls: { client: { mode: 'Require', ...changes } } });
 
+/** Unusual names for etcd users and roles that validation must accept. */
 const validUserNames = [
   'shop_rw',
   'Admin',
@@ -16,6 +20,7 @@ const validUserNames = [
   `system:serviceaccount:${'n'.repeat(63)}:app`,
 ];
 
+/** Test cases: EtcdCluster specs with users and roles that validation must accept. */
 export const acceptedUsers: readonly { readonly title: string; readonly spec: RawSpec }[] = [
   {
     title: 'users without authentication',
@@ -55,6 +60,7 @@ export const acceptedUsers: readonly { readonly title: string; readonly spec: Ra
   },
 ];
 
+/** Test cases: EtcdCluster specs with invalid authentication, users or roles, which validation must reject. */
 export const refusedUsers: readonly RefusedSpec[] = [
   { title: 'authentication without TLS', spec: auth({ enabled: true }), messages: [messages.authTLS] },
   {

@@ -3,20 +3,21 @@ import type { KeyPair } from '../../../src/pki/certificate.ts';
 import { parseDER, derChildrenOf } from '../../../src/pki/der.ts';
 import { issueRevocationList } from '../../../src/pki/issue.ts';
 
-/** In the binary form. */
+/** Issues an empty certificate revocation list (CRL) of this CA, in DER. Throws if there is no CA. */
 export function revocationListOf(authority: KeyPair | undefined, now: number): Promise<Buffer> {
   if (authority === undefined) throw new Error('no CA');
   return issueRevocationList(authority, now);
 }
 
+/** Encodes a DER certificate revocation list as PEM. */
 export const pemOfList = (list: Buffer): string =>
   `-----BEGIN X509 CRL-----\n${list.toString('base64')}\n-----END X509 CRL-----\n`;
 
-/** Version 1 of the format has no number. So the two lengths at the beginning are shorter. */
+/** Converts a DER certificate revocation list to version 1: removes the version field, and shortens the two lengths before it. */
 export const withoutVersion = (list: Buffer): Buffer =>
   Buffer.concat([list.subarray(0, 5).map((byte, at) => ([2, 4].includes(at) ? byte - 3 : byte)), list.subarray(8)]);
 
-/** Of a list without a date for the next one, in which the library finds no entries. */
+/** The revoked serial numbers, in hex, of a DER revocation list without a nextUpdate date, in which the X.509 library finds no entries. */
 export const revokedSerialsIn = (list: Buffer | undefined): readonly (string | undefined)[] =>
   derChildrenOf(derChildrenOf(derChildrenOf(parseDER(list)[0])[0])[4]).map((entry) =>
     derChildrenOf(entry)[0]?.content.toString('hex'),

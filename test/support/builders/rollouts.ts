@@ -14,35 +14,44 @@ import {
   type Modifier,
 } from './observed.ts';
 
+/** Fixture modifier: the member's Pod was created from an earlier spec. */
 export const outdatedPod = pod({ podHash: 'earlier' });
+/** The short names of the three test voters a, b and c, except this one. */
 export const otherVoters = (short: string): readonly string[] => ['a', 'b', 'c'].filter((other) => other !== short);
+/** Builds a healthy observed voter whose Pod has the current spec. */
 export const upToDate = (short: string, ...modifiers: readonly MemberModifier[]) =>
   member(short, voter(), connectedTo(...otherVoters(short)), ...modifiers);
+/** Builds a healthy observed voter whose Pod has an earlier spec, and so needs a restart. */
 export const outdatedVoter = (short: string, ...modifiers: readonly MemberModifier[]) =>
   upToDate(short, outdatedPod, ...modifiers);
+/** Fixture modifier: the cluster has three healthy voters whose Pods all have an earlier spec. */
 export const allOutdated = members(outdatedVoter('a'), outdatedVoter('b'), outdatedVoter('c'));
 
+/** The expected planner decision to restart this member: a dry run of its new Pod, then an eviction. */
 export const restartVerdict = (name: string) =>
   ({ kind: 'act', reason: 'RestartingMember', steps: [`DryRunPod ${name}`, `EvictPod ${name}`] }) as const;
+/** The expected planner decision to wait for this reason. */
 export const waitVerdict = (reason: string) => ({ kind: 'wait', reason, holds: [] }) as const;
 
-/** A maintenance window of one hour. The observation is at midnight. */
+/** Fixture modifier: sets a one-hour maintenance window with this cron schedule. The observation is at midnight. */
 export const withWindow = (schedule: string): Modifier =>
   withSpec({ maintenance: { windows: [{ schedule, duration: '1h' }] } });
+/** Fixture modifier: sets a daily maintenance window at 02:00, which is closed at the time of the observation. */
 export const windowOpensAt2am = withWindow('0 2 * * *');
 
-/** A restart was requested five seconds ago. */
+/** Fixture modifier: an EtcdOperation requested a restart five seconds ago. */
 export const restartRequested = (changes: Partial<NonNullable<Observed['restart']>> = {}): Modifier => {
   const restart = { at: moment - 5_000, operations: ['nightly'], ignoresWindows: false, ...changes };
   return (o) => ({ ...o, restart });
 };
 
-/** The Pod was created so many seconds from now. */
+/** Fixture modifier: the member's Pod was created this many seconds after the time of the observation, or before it if negative. */
 export const podCreatedIn = (seconds: number): MemberModifier => pod({ createdAt: moment + seconds * 1000 });
 
+/** A sample EtcdCluster spec change that affects the Pods: a CPU request of 2. */
 const specChange = { resources: { requests: { cpu: '2' } } };
 
-/** The spec has changed, and only Pods with `podWithChange` have the change. */
+/** Fixture modifier: changes the CPU request in the spec. Only Pods with `podWithChange` have that change. */
 export const specChanged = withSpec(specChange);
-/** The hash of a Pod that has the change of `specChanged`. */
+/** Fixture modifier: the member's Pod already has the spec change of `specChanged`. */
 export const podWithChange = pod({ podHash: podHashesOf(exampleSpec(specChange), settings, '3.6.16').pod });

@@ -6,6 +6,7 @@ import type { EtcdStatus } from '../../../src/etcd/etcd.ts';
 import type { Store } from '../../../src/stores/store.ts';
 import { databaseFile, snapshotChunks } from './databases.ts';
 
+/** A sample task for the agent: take a snapshot of one member, and upload it to S3. */
 export const task: SnapshotTask = {
   kind: 'Snapshot',
   snapshot: { namespace: 'prod', name: 'nightly', uid: '1a2b3c4d-5e6f-4a5b-8c7d-9e0f1a2b3c4d' },
@@ -20,10 +21,14 @@ export const task: SnapshotTask = {
   earliestTime: '2026-12-18T03:00:00Z',
 };
 
+/** The name prefix of the sample snapshot's objects in the backup store. */
 export const objectPrefix = 'backups/eu/prod/etcd/nightly_1a2b3c4d_';
+/** The name of the sample snapshot's compressed database in the backup store. */
 export const dataObjectName = `${objectPrefix}20261218T030000Z.db.zst`;
+/** The name of the sample snapshot's manifest in the backup store. */
 export const manifest = `${objectPrefix}20261218T030000Z.json`;
 
+/** A sample etcd Status response of a healthy follower. */
 export const followerStatus: EtcdStatus = {
   header: { clusterID: 0xcafen, memberID: 0xbn, revision: 240n, raftTerm: 2n },
   version: '3.6.16',
@@ -36,7 +41,7 @@ export const followerStatus: EtcdStatus = {
   alarms: [],
 };
 
-/** With a healthy follower, which sends a real database. */
+/** Builds the snapshot agent's dependencies for a test: this store, a fixed clock, and a fake healthy follower that sends a real database. */
 export const toolsWith = (store: Store): SnapshotTools => ({
   store,
   etcd: {

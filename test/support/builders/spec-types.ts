@@ -1,8 +1,9 @@
 // The types of the specs that validation accepts or refuses in tests.
 
-/** A spec as a user writes it. */
+/** An EtcdCluster spec as a user writes it, before validation and defaults. */
 export type RawSpec = Readonly<Record<string, unknown>>;
 
+/** A test case: an EtcdCluster spec that validation must reject, with the expected messages. */
 export interface RefusedSpec {
   readonly title: string;
   readonly spec: RawSpec;

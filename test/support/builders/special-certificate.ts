@@ -4,8 +4,10 @@ import type { KeyPair } from '../../../src/pki/certificate.ts';
 import type { Lifetime } from '../../../src/pki/issue.ts';
 import * as x509 from '../../../src/pki/x509.ts';
 
+/** The WebCrypto key and signature algorithm of test certificates: ECDSA with P-256 and SHA-256. */
 const algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
 
+/** Issues a test certificate with arbitrary validity and extensions, of a kind that the operator never issues, but others do. */
 export async function specialCertificate(
   authority: KeyPair,
   { startsAt, endsAt }: Lifetime,
@@ -27,5 +29,5 @@ export async function specialCertificate(
   return { certificate: `${issued.toString('pem')}\n`, key };
 }
 
-/** As after a copy that was cut off. */
+/** A PEM certificate with incomplete content, as after a copy that was cut off. */
 export const truncatedCertificate = '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n';

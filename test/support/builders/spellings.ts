@@ -1,6 +1,7 @@
 // Arbitraries for durations and cron schedules as people could type them, valid and invalid.
 import * as fc from 'fast-check';
 
+/** A fast-check arbitrary for the number in a duration, valid or invalid. */
 const amount = fc.constantFrom(
   '0',
   '1',
@@ -19,24 +20,28 @@ const amount = fc.constantFrom(
   '1.25',
   '1.',
 );
+/** A fast-check arbitrary for the unit in a duration, mostly a valid one. */
 const unit = fc.oneof(
   { weight: 7, arbitrary: fc.constantFrom('s', 'm', 'h', 'h', 'd', 'd', 'w') },
   { weight: 1, arbitrary: fc.constantFrom('', 'y', 'D', ' d', 'ms') },
 );
+/** A fast-check arbitrary for one number with a unit, such as `12h`. */
 const durationPart = fc.tuple(amount, unit).map((both) => both.join(''));
 
-/** One or two amounts, each with a unit. */
+/** A fast-check arbitrary for valid and invalid durations: one or two numbers, each with a unit. */
 export const anyDuration = fc.oneof(
   { weight: 2, arbitrary: durationPart },
   { weight: 1, arbitrary: fc.tuple(durationPart, durationPart).map((parts) => parts.join('')) },
 );
 
+/** A fast-check arbitrary for the optional step in a cron field, such as `/2`. */
 const cronStep = fc.oneof(
   { weight: 5, arbitrary: fc.constant('') },
   { weight: 1, arbitrary: fc.constant('/2') },
   { weight: 1, arbitrary: fc.constantFrom('/1', '/7', '/12', '/24', '/31', '/60', '/90') },
 );
 
+/** Builds a fast-check arbitrary for one cron field from these values, with wildcards, ranges, steps and lists. */
 function cronField(...values: readonly string[]): fc.Arbitrary<string> {
   const wildcard = fc.constant('*');
   const value = fc.constantFrom(...values);
@@ -46,7 +51,7 @@ function cronField(...values: readonly string[]): fc.Arbitrary<string> {
   return fc.oneof({ withCrossShrink: true }, wildcard, item, item, list);
 }
 
-/** Five cron fields, with names, ranges, steps and lists. */
+/** A fast-check arbitrary for five-field cron schedules, with names, ranges, steps and lists. */
 export const anySchedule = fc
   .tuple(
     cronField('0', '05', '30', '59'),

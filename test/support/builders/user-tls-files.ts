@@ -18,49 +18,76 @@ import {
 } from './any-certificate.ts';
 import { buildCA, intermediateCA, rootCA, serverCertificate, serviceName } from './company-pki.ts';
 
+/** A test CA that is issued by the first intermediate CA, for longer certificate chains. */
 const secondIntermediateCA = buildCA('lower', { issuer: intermediateCA });
+/** The default valid server certificate of the TLS file test cases. */
 const leaf = serverCertificate();
 
+/** The content of a certificate or key file, as text or bytes. */
 type File = string | Buffer;
 
+/** Builds the files tls.crt, tls.key and ca.crt of a TLS Secret from their contents. */
 export const tlsFiles = (certificate: File, key: File, authorities: File): ServerFiles<Buffer> => {
   const bytes = (file: File) => (typeof file === 'string' ? Buffer.from(file) : file);
   return { 'tls.crt': bytes(certificate), 'tls.key': bytes(key), 'ca.crt': bytes(authorities) };
 };
 
+/** The PEM chain of the default test server certificate and its intermediate CA. */
 const chain = leaf.pem + intermediateCA.pem;
+/** Builds valid tls.crt, tls.key and ca.crt files, and applies one transformation to the text of each. */
 const mapFiles = (change: (text: string) => File) => tlsFiles(change(chain), change(leaf.key), change(rootCA.pem));
+/** Builds the TLS Secret files for a certificate and its CAs: the last CA goes into ca.crt, the others into tls.crt. */
 const filesOfChain = ({ pem, key }: BuiltCertificate, ...above: readonly BuiltCertificate[]) =>
   tlsFiles([pem, ...above.slice(0, -1).map((ca) => ca.pem)].join(''), key, above.at(-1)?.pem ?? '');
+/** Builds TLS Secret files whose server certificate has these options. */
 const withLeaf = (wishes: CertificateOptions) => filesOfChain(serverCertificate(wishes), intermediateCA, rootCA);
+/** Builds TLS Secret files whose server certificate has this additional X.509 extension. */
 const withExtension = (more: Buffer) => withLeaf({ extensions: [subjectAltNames(serviceName), more] });
 
+/** Builds TLS Secret files whose intermediate CA has these options. */
 function withIntermediate(wishes: CertificateOptions, ofLeaf: CertificateOptions = {}, top = rootCA) {
   const issuer = buildCA('odd', { issuer: top, ...wishes });
   return filesOfChain(serverCertificate({ issuer, ...ofLeaf }), issuer, top);
 }
 
+/** Encodes a text as base64. */
 const base64 = (text: string) => Buffer.from(text).toString('base64');
+/** The DER bytes of a test certificate. */
 const derOf = ({ pem }: BuiltCertificate) => new X509Certificate(pem).raw;
+/** Generates an RSA key pair with this many bits. */
 const rsa = (modulusLength: number) => generateKeyPairSync('rsa', { modulusLength });
+/** A test server certificate with a 2048-bit RSA key. */
 const rsaCertificate = serverCertificate({ keys: rsa(2048) });
+/** The `EC PARAMETERS` PEM block for P-256, which OpenSSL writes before a key. */
 const ecParametersPEM = '-----BEGIN EC PARAMETERS-----\nBggqhkjOPQMBBw==\n-----END EC PARAMETERS-----\n';
+/** The test server certificate's private key as SEC 1 PEM (`EC PRIVATE KEY`). */
 const sec1 = leaf.privateKey.export({ type: 'sec1', format: 'pem' }).toString();
+/** Exports the test server certificate's private key as PEM, encrypted with a passphrase. */
 const encryptedKey = (type: 'pkcs8' | 'sec1') =>
   leaf.privateKey.export({ type, format: 'pem', cipher: 'aes-256-cbc', passphrase: 'secret' });
+/** Certificate options for a validity period that ended yesterday. */
 const expired = { days: [-9, -1] } as const;
+/** An expired root CA for tests. */
 const oldRoot = buildCA('old root', expired);
+/** A self-signed server certificate for tests. */
 const selfSigned = buildCertificate('server', { extensions: [subjectAltNames(serviceName), keyUsage(0x80)] });
+/** The DER subject alternative name for the IP address 127.0.0.1. */
 const loopbackSAN = der(0x87, [127, 0, 0, 1]);
+/** Certificate options for a CA whose name constraints permit only names under `svc`, and loopback addresses. */
 const clusterNameConstraints = {
   extensions: [isCA(), nameConstraints(der(0x82, 'svc'), der(0x87, [127, 0, 0, 0, 255, 0, 0, 0]))],
 };
+/** Builds TLS Secret files whose server certificate is signed with RSA-PSS and this salt length. */
 const withPSS = (saltLength: number) => withIntermediate({ keys: rsaCertificate }, { saltLength });
+/** A minimal DER PKCS#7 bundle with the test root CA. */
 const pkcs7 = der(0x30, objectIdentifier('1.2.840.113549.1.7.2'), der(0xa0, der(0x30, der(0xa0, derOf(rootCA)))));
+/** Encodes bytes as a PEM block with this label. */
 const pemBlock = (label: string, bytes: Buffer) =>
   `-----BEGIN ${label}-----\n${bytes.toString('base64')}\n-----END ${label}-----\n`;
+/** A test server certificate with two intermediate CAs between it and the root. */
 const deepLeaf = serverCertificate({ issuer: secondIntermediateCA });
 
+/** Test cases: user-provided tls.crt, tls.key and ca.crt files, in many encodings and orders, that the operator must accept. */
 export const acceptedTLSFiles: Readonly<Record<string, ServerFiles<Buffer>>> = {
   'a chain and its root': mapFiles((text) => text),
   'a byte order mark': mapFiles((text) => `\uFEFF${text}`),
@@ -121,7 +148,7 @@ export const acceptedTLSFiles: Readonly<Record<string, ServerFiles<Buffer>>> = {
   }),
 };
 
-/** Unusable files, each with a part of the expected message. As they are, they fail in etcd, in etcdctl or in the operator. */
+/** Test cases: unusable TLS Secret files, each with a part of the expected message. As they are, they fail in etcd, in etcdctl or in the operator. */
 export const refusedTLSFiles: Readonly<Record<string, readonly [ServerFiles<Buffer>, string]>> = {
   'the CA first': [tlsFiles(intermediateCA.pem + leaf.pem, leaf.key, rootCA.pem), 'wrong order'],
   'tls.crt as base64 twice': [tlsFiles(base64(chain), leaf.key, rootCA.pem), 'tls.crt is encoded as base64 twice'],

@@ -17,14 +17,16 @@ import {
   withSpec,
 } from './observed.ts';
 
+/** The short names of the three test members a, b and c, except this one. */
 const otherMemberNames = (short: string) => ['a', 'b', 'c'].filter((other) => other !== short);
 
+/** The fields that a test can set in the status of a reachable etcd member. */
 type Reachable = NonNullable<Parameters<typeof running>[0]>;
 
-/** Undefined: it does not say. */
+/** Overrides for the status that a test member reports. An undefined value removes the field's version-specific default. */
 type StatusOverrides = { readonly [K in keyof Reachable]?: Reachable[K] | undefined };
 
-/** A voter that was made to run this version. `says` overrides what it reports. */
+/** Builds a healthy observed voter that runs this etcd version. `overrides` changes the status that it reports. */
 export const voterAt = (
   version: string,
   short: string,
@@ -52,13 +54,13 @@ export const voterAt = (
   );
 };
 
-/** Sets spec.version. Its images are already verified on each node. */
+/** Fixture modifier: sets `spec.version`, with its images already verified on each node. */
 export const wantsVersion =
   (version: string): Modifier =>
   (o) =>
     imagesVerified(withSpec({ version })(o));
 
-/** Three voters of this version. */
+/** Fixture modifier: the cluster has three voters that all run this etcd version. */
 export const allAt = (
   version: string,
   status: StatusOverrides = {},

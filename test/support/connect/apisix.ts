@@ -10,6 +10,7 @@ import { rangeOfPrefix } from '../../../src/etcd/auth.ts';
 import { applicationSampleOf } from './page.ts';
 import { fileAt, fileOf, type Application, type Files, type Site } from './site.ts';
 
+/** The etcd and TLS settings in the config.yaml of the APISIX gateway. */
 export interface ApisixConfig {
   readonly apisix: { readonly ssl: { readonly ssl_trusted_certificate: string } };
   readonly deployment: {
@@ -20,10 +21,10 @@ export interface ApisixConfig {
   };
 }
 
-/** The variables that the guide names, and the keys of the Secret that they get. */
+/** Maps each environment variable placeholder in the APISIX guide's config to the Secret key that supplies its value. */
 const variables: Files = { '${{ETCD_USERNAME}}': 'username', '${{ETCD_PASSWORD}}': 'password' };
 
-/** `config`: the text of config.yaml. */
+/** Starts a stand-in for APISIX, which makes the same calls to etcd's JSON gateway. `config` is the text of config.yaml. */
 export async function startApisix(site: Site, config = applicationSampleOf('APISIX')): Promise<Application> {
   let files = await site.secret('apisix-etcd');
   return {
@@ -34,9 +35,12 @@ export async function startApisix(site: Site, config = applicationSampleOf('APIS
   };
 }
 
+/** Encodes a Latin-1 byte string as base64, for etcd's JSON gateway. */
 const base64 = (bytes: string): string => Buffer.from(bytes, 'latin1').toString('base64');
+/** The `key` and `range_end` of a request to etcd's JSON gateway for all keys with this prefix. */
 const prefixRange = (prefix: string) => ({ key: base64(prefix), range_end: base64(rangeOfPrefix(prefix).rangeEnd) });
 
+/** Makes the calls of APISIX to etcd's JSON gateway: login, put, range, lease, transaction, delete and watch. Throws if one fails. */
 async function exerciseGateway(site: Site, config: ApisixConfig, files: Files): Promise<void> {
   const { host, prefix, user, password, tls } = config.deployment.etcd;
   const address = await site.address(host[0].replace('https://', ''));
@@ -75,6 +79,7 @@ async function exerciseGateway(site: Site, config: ApisixConfig, files: Files): 
   await untilDeleted(await send('/v3/watch', { create_request: start }));
 }
 
+/** Reads an etcd watch stream until it has a DELETE event. Throws if the watch fails or ends before that. */
 async function untilDeleted(watch: IncomingMessage): Promise<void> {
   try {
     for await (const line of createInterface({ input: watch })) {

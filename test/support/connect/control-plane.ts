@@ -4,6 +4,7 @@ import { startApiserverOver } from '../environments/apiserver.ts';
 import { rawApi, type ApiResponse, type RawApi } from '../environments/raw-api.ts';
 import { mountFiles, type Application, type Files, type Site } from './site.ts';
 
+/** The etcd flags and mounted TLS files with which a test starts a kube-apiserver. */
 export interface Container {
   /** Those about etcd. */
   readonly flags: readonly string[];
@@ -12,10 +13,12 @@ export interface Container {
   readonly files: () => Promise<Files>;
 }
 
+/** A running kube-apiserver that a test uses as an etcd client, with access to its log. */
 export interface ControlPlane extends Application {
   log(): Promise<string>;
 }
 
+/** Starts a real kube-apiserver against the test etcd, with the flags and TLS files from a guide. */
 export async function startControlPlane(site: Site, { flags, mountPath, files }: Container): Promise<ControlPlane> {
   await using made = new AsyncDisposableStack();
   const mounted = made.use(await mountFiles(files));
@@ -41,8 +44,10 @@ export async function startControlPlane(site: Site, { flags, mountPath, files }:
   };
 }
 
+/** The API path of the Kubernetes namespace `default`. */
 const namespace = '/api/v1/namespaces/default';
 
+/** Checks that a kube-apiserver can use its etcd: creates and deletes objects, watches the deletion, and reads `/readyz`. */
 async function exerciseApiserver(api: RawApi): Promise<void> {
   const name = randomUUID();
   const create = (plural: string, object: object) =>
@@ -58,6 +63,7 @@ async function exerciseApiserver(api: RawApi): Promise<void> {
   await expectSuccess(api.get('/readyz'));
 }
 
+/** Returns the object in a kube-apiserver response. Throws if the HTTP status is 300 or more. */
 async function expectSuccess(asked: Promise<ApiResponse>): Promise<ApiResponse['object']> {
   const { status, message, object } = await asked;
   if (status >= 300) throw new Error(`kube-apiserver says ${status}: ${message}`);

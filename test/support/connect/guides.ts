@@ -7,6 +7,7 @@ import { kamajiContainer } from './kamaji.ts';
 import { applicationSampleOf } from './page.ts';
 import { etcdctl, fileAt, type Application, type Site } from './site.ts';
 
+/** A section of docs/connect.md under test: its title, and how to start its software or a stand-in for it. */
 export interface Guide {
   /** Its heading. */
   readonly title: string;
@@ -15,12 +16,14 @@ export interface Guide {
   start(site: Site): Promise<Application>;
 }
 
+/** Builds the test definition of a connection guide whose software is tested as a real kube-apiserver. */
 const controlPlane = (title: string, container: (site: Site) => Container | Promise<Container>): Guide => ({
   title,
   certificateNeedsRestart: false,
   start: async (site) => startControlPlane(site, await container(site)),
 });
 
+/** The tested guides of docs/connect.md, each with a way to start its software or a stand-in for it. */
 export const guides: readonly Guide[] = [
   controlPlane('kube-apiserver', plainContainer),
   controlPlane('Kamaji', kamajiContainer),
@@ -31,13 +34,14 @@ export const guides: readonly Guide[] = [
   { title: 'Milvus', certificateNeedsRestart: true, start: startLikeMilvus },
 ];
 
+/** The etcd settings in the Milvus configuration sample of the documentation. */
 interface MilvusConfig {
   readonly etcd: Readonly<Record<'endpoints' | 'rootPath', string>> & {
     readonly ssl: Readonly<Record<'tlsCACert' | 'tlsCert' | 'tlsKey', string>>;
   };
 }
 
-/** etcdctl, with the files as they were at the start. */
+/** Starts a stand-in for Milvus, which calls etcdctl with the TLS files as they were at its start. */
 async function startLikeMilvus(site: Site): Promise<Application> {
   const { etcd }: MilvusConfig = parse(applicationSampleOf('Milvus'));
   const read = async () => {

@@ -8,9 +8,13 @@ import { secretKind, serviceKind } from '../e2e/kinds.ts';
 import type { ScenarioRun } from '../e2e/scenario.ts';
 import type { Site } from './site.ts';
 
+/** The path of the script that relays TCP connections from the host to Services of the local cluster. */
 const program = fileURLToPath(new URL('service-relay.ts', import.meta.url));
 
-/** `kubectl port-forward` would not do: it ends with all its connections when one of them is reset. */
+/**
+ * Gives programs on the host access to a scenario's Secrets and, through a TCP relay, its Services. `kubectl port-forward` would not do: it ends with all its
+ * connections when one of them is reset.
+ */
 export function siteOf({ api, local, namespace }: ScenarioRun): Site & AsyncDisposable {
   assertInvariant(local !== undefined, 'only a local cluster lets the host reach its Services');
   const relay = local.run([process.execPath, program], { stdio: ['ignore', 'ignore', 'inherit', 'ipc'] });

@@ -7,12 +7,15 @@ import type { Container } from './control-plane.ts';
 import { applicationSampleOf } from './page.ts';
 import { etcdctl, fileOf, type Files, type Site } from './site.ts';
 
+/** A reference to one key of a Secret, in the format of a Kamaji DataStore. */
 interface SecretKeyReference {
   readonly secretReference: { readonly name: string; readonly keyPath: string };
 }
 
+/** The Secret references to a certificate and its private key in a Kamaji DataStore. */
 type CertificateAndKey = Readonly<Record<'certificate' | 'privateKey', SecretKeyReference>>;
 
+/** The etcd endpoints and TLS settings of a Kamaji DataStore resource. */
 interface DataStore {
   readonly spec: {
     readonly endpoints: readonly [string];
@@ -20,9 +23,10 @@ interface DataStore {
   };
 }
 
-/** Kamaji names the user, the role and the prefix after the namespace and the name of the tenant. */
+/** The name of the test tenant's etcd user, role and key prefix. Kamaji derives it from the tenant's namespace and name. */
 const tenant = 'default_tenant';
 
+/** Sets up a tenant's etcd user, role and certificate as Kamaji does, and returns the flags and TLS files of its kube-apiserver. */
 export async function kamajiContainer(site: Site): Promise<Container> {
   const { spec }: DataStore = parse(applicationSampleOf('Kamaji'));
   const { certificateAuthority: authority, clientCertificate: client } = spec.tlsConfig;
@@ -55,9 +59,12 @@ export async function kamajiContainer(site: Site): Promise<Container> {
   return withFiles(files, servers, [`--etcd-prefix=/${tenant}`, '--etcd-compaction-interval=0']);
 }
 
+/** The WebCrypto parameters of the 2048-bit RSA key in a Kamaji tenant's certificate. */
 const rsa = { name: 'RSASSA-PKCS1-v1_5', hash: 'SHA-256', modulusLength: 2048, publicExponent: Uint8Array.of(1, 0, 1) };
+/** The WebCrypto parameters for signing with the CA's ECDSA P-256 key. */
 const ecdsa = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
 
+/** Issues a tenant's etcd client certificate as Kamaji does, signed by the first CA in the bundle. */
 async function issueLikeKamaji(authorities: string, key: string): Promise<Files> {
   const first = new X509Certificate(authorities);
   const signing = createPrivateKey(key);

@@ -11,9 +11,12 @@ import { lifetime, SecuredMembers } from '../environments/secured-members.ts';
 import { clusterOf, operatorSampleOf, secretOf, type UserSample } from './page.ts';
 import { etcdctl, type Files, type Site } from './site.ts';
 
+/** Converts a certificate and its key to the Secret files tls.crt and tls.key. */
 const pairFiles = ({ certificate, key }: KeyPair): Files => ({ 'tls.crt': certificate, 'tls.key': key });
+/** The etcd password of test applications that log in with one. */
 const password = 'of-the-application';
 
+/** A test environment for a connection guide: one real etcd member with TLS and auth, without Kubernetes. Can rotate certificates and CAs. */
 export class SingleMemberSite implements Site, AsyncDisposable {
   readonly #guide: string;
   readonly #members: SecuredMembers;

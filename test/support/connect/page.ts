@@ -3,11 +3,13 @@ import { readFileSync } from 'node:fs';
 import { parse } from 'yaml';
 import { tokensOf } from '../documents/commands.ts';
 
+/** An etcd permission in an EtcdUser sample: the access type and the key prefix. */
 export interface Permission {
   readonly access: string;
   readonly prefix: string;
 }
 
+/** The fields that tests read from an EtcdUser manifest in the documentation. */
 export interface UserSample {
   readonly kind: 'EtcdUser';
   readonly metadata: { readonly name: string };
@@ -19,6 +21,7 @@ export interface UserSample {
   };
 }
 
+/** The fields that tests read from a sample EtcdCluster manifest. */
 export interface ClusterSample {
   readonly kind: 'EtcdCluster';
   readonly metadata: { readonly name: string };
@@ -28,7 +31,7 @@ export interface ClusterSample {
   };
 }
 
-/** The samples, without commands, between this heading and the next one. */
+/** The YAML, HCL and JavaScript code blocks of docs/connect.md between this heading and the next one. */
 export function blocksUnder(heading: string): readonly string[] {
   const tokens = tokensOf('docs/connect.md');
   const start = tokens.findIndex((token) => token.type === 'heading' && token['text'] === heading);
@@ -41,18 +44,21 @@ export function blocksUnder(heading: string): readonly string[] {
     );
 }
 
-/** The first sample of a guide is for the operator. */
+/** Parses the first code block of a connection guide: its EtcdUser or EtcdCluster manifest. */
 export const operatorSampleOf = (guide: string): UserSample | ClusterSample => parse(blocksUnder(guide)[0] ?? '');
 
-/** The last sample of a guide, which configures its software. */
+/** The text of the last code block of a connection guide, which configures the guide's software. */
 export const applicationSampleOf = (guide: string): string => blocksUnder(guide).at(-1) ?? '';
 
+/** Reads the sample EtcdCluster with this name from manifests/samples. */
 export const clusterSample = (name: string): ClusterSample =>
   parse(readFileSync(`manifests/samples/${name}.yaml`, 'utf8'));
 
+/** The EtcdCluster manifest that a connection guide uses: its own, or the sample that its EtcdUser refers to. */
 export function clusterOf(guide: string): ClusterSample {
   const object = operatorSampleOf(guide);
   return object.kind === 'EtcdCluster' ? object : clusterSample(object.spec.cluster.name);
 }
 
+/** The name of the Secret with an EtcdUser's credentials. */
 export const secretOf = ({ metadata, spec }: UserSample): string => spec.secretName ?? `${metadata.name}-etcd`;

@@ -6,10 +6,10 @@ import { ensureBinaries } from '../../../tools/build/binaries.ts';
 import { exec } from '../../../tools/cluster/exec.ts';
 import { until } from '../e2e/wait.ts';
 
-/** By the keys of a Secret. */
+/** File contents by file name, such as the keys of a mounted Secret. */
 export type Files = Readonly<Record<string, string>>;
 
-/** Gives an application its Secrets and the addresses of Services. */
+/** The environment of an application under test, which gives it its Secrets and the addresses of Services. */
 export interface Site {
   /** Throws if there is no such Secret. */
   secret(name: string): Promise<Files>;
@@ -17,6 +17,7 @@ export interface Site {
   address(service: string): Promise<string>;
 }
 
+/** A running etcd client in a test, which can be exercised, restarted, and given updated Secret files. */
 export interface Application extends AsyncDisposable {
   /** Updates the mounted files after Secrets have changed, as a kubelet does. */
   refreshMounts(): Promise<void>;
@@ -25,16 +26,18 @@ export interface Application extends AsyncDisposable {
   use(): Promise<void>;
 }
 
-/** Retries `use`: a client needs a moment to reconnect to a restarted member. */
+/** Waits until a test application can use etcd: a client needs a moment to reconnect to a restarted member. */
 export const waitUntilWorking = (application: Application, when: string): Promise<void> =>
   until(`the application to work ${when}`, async () => ({ is: await application.use() }), 90);
 
+/** A temporary folder that simulates a mounted Secret volume, and can be refreshed. */
 export interface Mount extends AsyncDisposable {
   readonly folder: string;
   /** All files change at once, as a kubelet does it. */
   follow(): Promise<void>;
 }
 
+/** Writes files to a temporary folder that can be updated atomically, as a kubelet mounts a Secret. */
 export async function mountFiles(read: () => Promise<Files>): Promise<Mount> {
   const files = await read();
   const folder = join(await mkdtemp(join(tmpdir(), 'mounted-')), 'files');
@@ -52,16 +55,17 @@ export async function mountFiles(read: () => Promise<Files>): Promise<Mount> {
   };
 }
 
+/** The value of one key of a Secret. Throws if the key is missing. */
 export function fileOf(files: Files, key: string): string {
   const found = files[key];
   if (found === undefined) throw new Error(`the Secret has no key ${key}, only ${Object.keys(files).join(', ')}`);
   return found;
 }
 
-/** The guides without a Pod spec say in words that the Secret is mounted at /etc/etcd. */
+/** The content of the Secret's file at this path under /etc/etcd, where the guides without a Pod spec say to mount it. */
 export const fileAt = (files: Files, path: string): string => fileOf(files, path.replace(/^\/etc\/etcd\//, ''));
 
-/** `files`: ca.crt, tls.crt and tls.key. Throws with the words of etcdctl. */
+/** Runs etcdctl against an address with the ca.crt, tls.crt and tls.key in `files`, and returns its output. Throws with etcdctl's error message. */
 export async function etcdctl(address: string, files: Files, ...args: readonly string[]): Promise<string> {
   const program = (await ensureBinaries(['etcd-3.6'], () => undefined))('etcd-3.6', 'etcdctl');
   await using mounted = await mountFiles(() => Promise.resolve(files));

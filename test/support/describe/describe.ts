@@ -4,6 +4,7 @@ import type { EtcdCluster } from '../../../src/crd/schema/etcdcluster.ts';
 import { maxEventNoteBytes, truncateToBytes, type EventContent } from '../../../src/kube/events.ts';
 import { parseTimeMs } from '../../../src/values/time.ts';
 
+/** The EtcdCluster, its Events and the current time, from which a test renders `kubectl describe` output. */
 export interface DescribeInput {
   readonly cluster: EtcdCluster;
   /** Since the situation began. */
@@ -11,8 +12,10 @@ export interface DescribeInput {
   readonly now: number;
 }
 
+/** How many entries of `status.history` the simulated `kubectl describe` output shows. */
 const maxHistoryEntries = 2;
 
+/** Renders an EtcdCluster's status and Events like `kubectl describe`, with names, IDs and times that are the same in every test run. */
 export function describe({ cluster, events, now }: DescribeInput): string {
   const found = cluster.status ?? { observedGeneration: -1 };
   const status = {
@@ -26,11 +29,13 @@ export function describe({ cluster, events, now }: DescribeInput): string {
   return normalizeNamesAndIDs(lines.join('\n').replace(/[ \t]+$/gm, ''));
 }
 
+/** Returns a function that copies an object without these fields. */
 const omitFields =
   (...names: readonly string[]) =>
   (fields: object): object =>
     Object.fromEntries(Object.entries(fields).filter(([name]) => !names.includes(name)));
 
+/** The start and end times of `status.plan` as relative texts, such as `5 s ago`. */
 const timesOf = (plan: NonNullable<NonNullable<EtcdCluster['status']>['plan']>, now: number) => ({
   sinceTime: formatRelativeTime(parseTimeMs(plan.sinceTime) - now),
   untilTime: plan.untilTime === undefined ? undefined : formatRelativeTime(parseTimeMs(plan.untilTime) - now),
@@ -42,9 +47,11 @@ function formatRelativeTime(ms: number): string {
   return ms <= 0 ? `${text} ago` : `in ${text}`;
 }
 
+/** Formats a Kubernetes Event as one line of `kubectl describe` output. */
 const eventLine = ({ type, reason, message }: EventContent): string =>
   `  ${type}  ${reason}  ${truncateToBytes(message, maxEventNoteBytes)}`;
 
+/** Formats an object's fields as indented `kubectl describe` lines, in alphabetical order. */
 function linesOf(object: object, level: number): readonly string[] {
   const fields = Object.entries(object)
     .filter(([, value]) => value !== undefined)
@@ -52,6 +59,7 @@ function linesOf(object: object, level: number): readonly string[] {
   return fields.flatMap(([name, value]: [string, unknown]) => fieldLines(labelOf(name), value, level));
 }
 
+/** Formats one field, whether a scalar, list or object, as `kubectl describe` lines. */
 function fieldLines(label: string, value: unknown, level: number): readonly string[] {
   const head = `${indent(level)}${label}:`;
   if (Array.isArray(value)) {
@@ -61,21 +69,23 @@ function fieldLines(label: string, value: unknown, level: number): readonly stri
   return isObject(value) ? [head, ...linesOf(value, level + 1)] : [`${head}  ${String(value)}`];
 }
 
+/** Formats one list item as `kubectl describe` lines. */
 const itemLines = (item: unknown, level: number): readonly string[] =>
   isObject(item) ? linesOf(item, level) : [`${indent(level)}${String(item)}`];
 
 const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
 
+/** The leading spaces for a nesting level, two for each. */
 const indent = (level: number): string => '  '.repeat(level);
 
-/** `failuresTolerated` is printed as `Failures Tolerated`. */
+/** Converts a field name to its `kubectl describe` label: `failuresTolerated` becomes `Failures Tolerated`. */
 const labelOf = (name: string): string =>
   name
     .replace(/([a-z])([A-Z])/g, '$1 $2')
     .replace(/^./, (first) => first.toUpperCase())
     .replace(/^Id$/, 'ID');
 
-/** Members are lettered in the order in which they were made, IDs numbered in that in which they are found. */
+/** Replaces generated member names and hex IDs in a text with stable ones. Members are lettered in order of creation, IDs numbered in order of appearance. */
 function normalizeNamesAndIDs(text: string): string {
   const names = [...new Set(text.match(/\bshop-[bcdfghjklmnpqrstvwxz]{5}\b/g) ?? [])].sort();
   const ids = [...new Set(text.match(/\b[0-9a-f]{12,16}\b/g) ?? [])];

@@ -3,7 +3,9 @@ import { nodeKind, podKind } from '../../../src/kube/objects.ts';
 import type { Scene } from './scene.ts';
 import type { Situation } from './situation.ts';
 
+/** The termination state of a container that was killed for exceeding its memory limit. */
 const oomKilledExit = { message: '', exitCode: 137, reason: 'OOMKilled' };
+/** A sample fatal log line of etcd, for a peer port that is already in use. */
 const fatalLogLine = JSON.stringify({
   level: 'fatal',
   ts: '2026-01-01T00:00:00Z',
@@ -11,16 +13,20 @@ const fatalLogLine = JSON.stringify({
   error: 'listen tcp 0.0.0.0:2380: bind: address already in use',
 });
 
+/** Crashes the first `count` members of the simulated cluster as OOMKilled. */
 const crashAll = async (s: Scene, count: number): Promise<void> => {
   for (const name of (await s.members()).slice(0, count)) s.env.kubelet.crash(name, oomKilledExit);
 };
 
+/** Calls a function with the address of each member of the simulated cluster. */
 const forEachMemberHost = async (s: Scene, does: (host: string) => void): Promise<void> => {
   for (const name of await s.members()) does(s.host(name));
 };
 
+/** The name of the Kubernetes node of a follower in the simulated cluster. */
 const nodeOfFollower = async (s: Scene): Promise<string> => s.env.kubelet.nodeOf(await s.follower());
 
+/** Status test cases in which members crash, hang or are unreachable, or their nodes are down or cordoned. */
 export const outageSituations: readonly Situation[] = [
   {
     title: 'a follower is killed for its memory limit',
@@ -144,8 +150,10 @@ export const outageSituations: readonly Situation[] = [
   },
 ];
 
+/** The scheduler's message for a Pod that fits on no node for lack of memory. */
 export const noNodeMessage = '0/3 nodes are available: 3 Insufficient memory. preemption: 0/3 nodes are available.';
 
+/** Marks a node of the simulated cluster as unschedulable. */
 async function cordon(s: Scene, name: string): Promise<void> {
   const unschedulable = { metadata: {}, spec: { unschedulable: true } };
   await s.env.others.patch(nodeKind, { name }, unschedulable);

@@ -6,6 +6,7 @@ import { corruptDisk } from '../loop/corrupt.ts';
 import type { Scene } from './scene.ts';
 import type { Situation } from './situation.ts';
 
+/** The fatal log line of etcd when its initial corruption check finds that its data differs from its peers'. */
 const inconsistencyLogLine = JSON.stringify({
   level: 'fatal',
   ts: '2026-01-01T00:00:00Z',
@@ -13,32 +14,38 @@ const inconsistencyLogLine = JSON.stringify({
   error: '8e9e05c52164694d found data inconsistency with peers',
 });
 
+/** The endpoint of the leader of the simulated cluster. */
 async function leaderAt(s: Scene): Promise<Endpoint> {
   const host = s.host(await s.leader());
   return { host, serverName: host };
 }
 
+/** The etcd member ID of the named member, from the EtcdCluster's status. */
 const idOf = async (s: Scene, name: string): Promise<bigint> =>
   fromHex((await s.status()).members?.find((m) => m.name === name)?.id ?? '0');
 
+/** Raises an etcd alarm of this type for a follower of the simulated cluster. */
 async function raiseAlarmOnFollower(s: Scene, type: 'NOSPACE' | 'CORRUPT' | 'UNKNOWN'): Promise<void> {
   const name = await s.follower();
   s.env.etcd.raiseAlarm(s.host(name), { memberID: await idOf(s, name), type });
 }
 
-/** Each of them has other data than all others. */
+/** Corrupts the data of these simulated members, each in a different way, and then deletes all Pods. */
 async function damageAndRestart(s: Scene, members: readonly string[]): Promise<void> {
   for (const name of members) await corruptDisk(s.env, name, `a value of ${name}`);
   await s.env.deletePods();
 }
 
+/** The peer URL of a test member that the operator did not create. */
 const foreignPeerURL = 'http://10.9.9.9:2380';
 
+/** Adds a learner to the simulated etcd without the operator, as `etcdctl member add` would. */
 async function addByHand(s: Scene): Promise<MemberListEntry> {
   const { member } = await s.env.etcd.addLearner(await leaderAt(s), foreignPeerURL);
   return member;
 }
 
+/** Starts the simulated etcd process of a member that was added without the operator. */
 async function startForeignMember(s: Scene, { id }: MemberListEntry): Promise<void> {
   const at = await leaderAt(s);
   const list = await s.env.etcd.members(at);
@@ -55,13 +62,14 @@ async function startForeignMember(s: Scene, { id }: MemberListEntry): Promise<vo
   s.env.etcd.tick(3);
 }
 
-/** The cluster grows from one to three, and `does` stops its learner. */
+/** Scales the simulated cluster from one member to three, waits until a learner runs, and calls `does` to stall it. */
 async function holdLearner(s: Scene, does: (host: string) => void): Promise<void> {
   await s.edit({ size: 3 });
   while ((await s.learner()) === '' || !s.env.etcd.isRunning(s.host(await s.learner()))) await s.tick();
   does(s.host(await s.learner()));
 }
 
+/** Status test cases about etcd itself: alarms, inconsistent data, stalled learners, and membership changes by other tools. */
 export const etcdSituations: readonly Situation[] = [
   {
     title: 'NOSPACE',

@@ -2,6 +2,7 @@
 import { podKind } from '../../../src/kube/objects.ts';
 import type { Situation } from './situation.ts';
 
+/** Status test cases in which the operator lacks an RBAC permission. */
 export const permissionSituations: readonly Situation[] = [
   {
     title: 'no permission to list Pods',

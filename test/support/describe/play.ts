@@ -7,6 +7,7 @@ import { Scene } from './scene.ts';
 import type { Situation } from './situation.ts';
 import { volumeAndImageSituations } from './volumes.ts';
 
+/** All test cases for the status that an EtcdCluster shows after a failure or a user's request. */
 export const situations: readonly Situation[] = [
   ...requestSituations,
   ...outageSituations,
@@ -15,7 +16,7 @@ export const situations: readonly Situation[] = [
   ...permissionSituations,
 ];
 
-/** Plays the situation until the plan has its reason. */
+/** Runs a status test case on a new simulated cluster, until `status.plan` has the expected reason, or for four reconciles if it names none. */
 export async function playSituation({ spec = {}, happens, until }: Situation): Promise<Scene> {
   const scene = new Scene();
   if (spec !== 'never') await scene.begin(spec);
@@ -24,7 +25,7 @@ export async function playSituation({ spec = {}, happens, until }: Situation): P
   return scene;
 }
 
-/** Plays the situation with this title. */
+/** Runs the status test case with this title, and returns the simulated cluster in its final state. */
 export async function sceneOf(title: string): Promise<Scene> {
   const situation = situations.find((one) => one.title === title);
   if (situation === undefined) throw new Error(`there is no situation "${title}"`);

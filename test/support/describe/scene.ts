@@ -9,6 +9,7 @@ import { at, TestEnv, sequentialRandom, TestOperator } from '../loop/loop.ts';
 import type { EventContent } from '../../../src/kube/events.ts';
 import { expectAccurateStatus, actualStateOf } from './truth.ts';
 
+/** A simulated cluster with an operator, for status tests. Each tick reconciles, and checks the reported status against the real state of the fakes. */
 export class Scene {
   readonly env = new TestEnv();
   readonly operator = new TestOperator(this.env, undefined, { random: sequentialRandom() });
@@ -115,5 +116,6 @@ export class Scene {
   }
 }
 
+/** Whether `status.plan` shows a cluster at rest: settled, or in a state that the spec asks for, such as paused. */
 const isSteady = (plan: EtcdClusterStatus['plan']): boolean =>
   plan?.kind === 'Settled' || natureOf(plan?.reason ?? '') === 'purpose';

@@ -2,6 +2,7 @@
 import type { SpecChanges } from '../../unit/controllers/cluster/desired/example.ts';
 import type { Scene } from './scene.ts';
 
+/** A status test case: an initial spec, something that happens to the cluster, and the plan reason to wait for. */
 export interface Situation {
   readonly title: string;
   /** The spec of the cluster before. `never`: there is no cluster before. */

@@ -7,6 +7,7 @@ import { inQuorumGate } from '../../../src/crd/labels.ts';
 import { findPodCondition, podKind } from '../../../src/kube/objects.ts';
 import type { TestEnv } from '../loop/loop.ts';
 
+/** The real quorum, voter counts and client access of a simulated cluster, against which its reported status is checked. */
 export interface ActualState {
   /** A majority of the voters is connected, also if the operator cannot see that. */
   readonly hasQuorum: boolean;
@@ -20,6 +21,7 @@ export interface ActualState {
   readonly open: boolean;
 }
 
+/** Reads the real quorum, voter counts and client access of a simulated cluster from its fakes. */
 export async function actualStateOf(env: TestEnv): Promise<ActualState> {
   const { leads, voters, serving } = env.etcd.truth();
   const ours = voters.filter((name) => name.startsWith('shop-'));
@@ -40,6 +42,7 @@ async function shuttingDown({ others, now }: TestEnv): Promise<readonly string[]
   );
 }
 
+/** Asserts that an EtcdCluster's status is up to date, well-formed, and agrees with the real state of the simulated cluster. */
 export function expectAccurateStatus(truth: ActualState, { metadata, status, spec }: EtcdCluster): void {
   if (status === undefined) throw new Error('the cluster has no status');
   const generations = [status.observedGeneration, ...(status.conditions ?? []).map((c) => c.observedGeneration)];
@@ -54,10 +57,12 @@ export function expectAccurateStatus(truth: ActualState, { metadata, status, spe
   }
 }
 
+/** The EtcdCluster's status condition of this type, if it has one. */
 const findCondition = ({ conditions }: EtcdClusterStatus, type: string) => conditions?.find((c) => c.type === type);
+/** Whether the EtcdCluster's status condition of this type is True. */
 const isTrue = (status: EtcdClusterStatus, type: string): boolean => findCondition(status, type)?.status === 'True';
 
-/** Exactly one of Ready, Reconciling and Stalled is True. None is if the spec asks for the state and a member is unhealthy. */
+/** Asserts that exactly one of Ready, Reconciling and Stalled is True. Allows none if the spec asks for the state, as then a member can be unhealthy. */
 function expectHeadline(status: EtcdClusterStatus): void {
   const headlines = ['Ready', 'Reconciling', 'Stalled'].filter((type) => isTrue(status, type));
   const isOnPurpose = natureOf(status.plan?.reason ?? '') === 'purpose';
@@ -67,7 +72,7 @@ function expectHeadline(status: EtcdClusterStatus): void {
   });
 }
 
-/** Complete sentences, and a message for each unhealthy member. */
+/** Asserts that status messages are complete sentences, and that exactly the unhealthy members have a message. */
 function expectWellFormedMessages({ plan, members = [], conditions = [] }: EtcdClusterStatus): void {
   const sentences = [...textsOf(plan), ...conditions.map(({ message }) => message)];
   expect(
@@ -77,30 +82,36 @@ function expectWellFormedMessages({ plan, members = [], conditions = [] }: EtcdC
   expect(members.filter((m) => m.healthy && m.message !== undefined)).toEqual([]);
 }
 
+/** All messages, suggested actions and the next step in `status.plan`. */
 const textsOf = (plan: EtcdClusterStatus['plan']): readonly string[] =>
   [plan?.next, ...[plan, ...(plan?.also ?? [])].flatMap((each) => [each?.message, each?.action])].filter(
     (text) => text !== undefined,
   );
 
-/** Texts of the plan that are cut off, and not in a quote of Kubernetes or etcd: of a quote, a member or a condition has all words. */
+/** The truncated texts in `status.plan`, except those cut within a quote of Kubernetes or etcd that a member's or condition's message has in full. */
 export function truncatedTexts({ plan, members = [], conditions = [] }: EtcdClusterStatus): readonly string[] {
   const whole = [...members, ...conditions].map(({ message = '' }) => message).join('\n');
   return textsOf(plan).filter((text) => text.endsWith('…') && !whole.includes(text.slice(-21, -1)));
 }
 
+/** The health that an EtcdCluster's status reports: Available, Degraded, and the number of tolerated failures. */
 interface ReportedHealth {
   readonly available: string | undefined;
   readonly failuresTolerated: number | undefined;
   readonly degraded: boolean;
 }
 
+/** Extracts Available, Degraded and the number of tolerated failures from an EtcdCluster's status. */
 const reportedHealthOf = (status: EtcdClusterStatus): ReportedHealth => ({
   available: findCondition(status, 'Available')?.status,
   failuresTolerated: status.failuresTolerated,
   degraded: isTrue(status, 'Degraded'),
 });
 
-/** New, hibernated and deleted clusters are never Degraded because of their members. If no member answers, the operator knows nothing. */
+/**
+ * The health that the status must report for a cluster's real state. New, hibernated and deleted clusters are never Degraded because of their members. If no
+ * member answers, the operator knows nothing.
+ */
 function expectedReport(truth: ActualState, status: EtcdClusterStatus): ReportedHealth {
   const { hasQuorum, voters, ours, serving } = truth;
   const why = findCondition(status, 'Available')?.reason ?? '';
@@ -118,12 +129,14 @@ function expectedReport(truth: ActualState, status: EtcdClusterStatus): Reported
   };
 }
 
-/** For clients. The status of the step that lets them in was written before it. */
+/** Whether the status must report the cluster as available to clients. Not yet in the step that lets them in, whose status was written before it. */
 const isOpenToClients = ({ open }: ActualState, status: EtcdClusterStatus, why: string): boolean =>
   open && !stopsWrites(status) && !(why === 'NoReadyMember' && status.plan?.reason === 'UpdatingPods');
 
+/** Whether the status has an etcd alarm that blocks writes: NOSPACE or CORRUPT. */
 const stopsWrites = ({ alarms = [] }: EtcdClusterStatus): boolean =>
   alarms.some((alarm) => /^(NOSPACE|CORRUPT)\b/.test(alarm));
 
+/** Whether the operator cannot know if the cluster is available, because it reaches no serving member. */
 const isUnknowable = ({ hasQuorum, serving }: ActualState, why: string): boolean =>
   serving === 0 && (hasQuorum || why === 'Unreachable');

@@ -13,14 +13,16 @@ import { createOperation } from '../loop/operations.ts';
 import type { Scene } from './scene.ts';
 import type { Situation } from './situation.ts';
 
+/** Returns a test action that sets the simulated cluster's `spec.size`. */
 const resize = (size: number) => (s: Scene) => s.env.resize(size);
 
-/** Another tool has a finalizer on a PVC. */
+/** Puts another tool's finalizer on a follower's PVC, so that its deletion hangs. */
 async function pinClaim(s: Scene): Promise<void> {
   const pinned = { metadata: { finalizers: ['example.com/backup', 'kubernetes.io/pvc-protection'] } };
   await s.env.others.patch(claimKind, { ...at, name: await s.follower() }, pinned);
 }
 
+/** Status test cases for what users request: creation, scaling, pausing, hibernation, spec changes and deletion. */
 export const requestSituations: readonly Situation[] = [
   { title: 'nothing happens', happens: async () => undefined, until: 'Settled' },
   { title: 'three become five, new members are created', happens: resize(5), until: 'WaitingForMembers', passes: true },

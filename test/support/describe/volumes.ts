@@ -6,6 +6,7 @@ import { noNodeMessage } from './down.ts';
 import type { Scene } from './scene.ts';
 import type { Situation } from './situation.ts';
 
+/** The panic log line of etcd when its volume has no space left. */
 const diskFullLog = JSON.stringify({
   level: 'panic',
   ts: '2026-01-01T00:00:00Z',
@@ -13,30 +14,39 @@ const diskFullLog = JSON.stringify({
   error: 'write /var/run/etcd/member/wal/0.tmp: no space left on device',
 });
 
+/** The etcd image that the simulated pull errors name. */
 const image = 'gcr.io/etcd-development/etcd:v3.6.16';
+/** The part of the container runtime's error that says that the etcd image could not be pulled. */
 const pullFailureMessage = `failed to pull and unpack image "${image}": failed to resolve reference "${image}"`;
+/** The container runtime's whole error for an etcd image that the registry does not have. */
 const imageNotFoundMessage = `rpc error: code = NotFound desc = ${pullFailureMessage}: ${image}: not found`;
+/** The ErrImagePull waiting state of a simulated container. */
 const notPulled: StartBlocker = { reason: 'ErrImagePull', message: imageNotFoundMessage };
+/** The ImagePullBackOff waiting state of a simulated container. */
 const backOff: StartBlocker = {
   reason: 'ImagePullBackOff',
   message: `Back-off pulling image "${image}": ErrImagePull: ${imageNotFoundMessage}`,
 };
 
+/** The scheduler's message for a Pod whose PVC is not bound. */
 const unboundClaimMessage = '0/3 nodes are available: pod has unbound immediate PersistentVolumeClaims.';
+/** The ContainerCreating waiting state of a simulated container, as while its volume is not attached. */
 const containerCreating: StartBlocker = { reason: 'ContainerCreating', message: '' };
 
-/** The Pod of a follower is deleted, and the new one does not start. */
+/** Deletes a follower's Pod in the simulated cluster, and keeps the new one from starting for this reason. */
 async function recreatePodWith(s: Scene, why: StartBlocker): Promise<void> {
   const name = await s.follower();
   s.env.kubelet.break(name, why);
   await s.remove(podKind, name);
 }
 
+/** Scales the simulated cluster to five members, and keeps the new Pods from starting for this reason. */
 async function grow(s: Scene, why: StartBlocker): Promise<void> {
   s.env.kubelet.breakNew(why);
   await s.edit({ size: 5 });
 }
 
+/** Deletes a simulated member's PersistentVolume, and marks its PVC as Lost. */
 async function losePersistentVolume(s: Scene, member: string): Promise<void> {
   const claim = await s.env.others.get(claimKind, { namespace: 'prod', name: member });
   await s.remove(volumeKind, claim.spec?.volumeName ?? '');
@@ -44,7 +54,7 @@ async function losePersistentVolume(s: Scene, member: string): Promise<void> {
   await s.env.others.patch(claimKind, { namespace: 'prod', name: member }, lost, 'status');
 }
 
-/** The spec asks for larger volumes. Without `allowVolumeExpansion` the StorageClass does not exist. */
+/** Raises the simulated cluster's volume size to 16Gi. Creates the StorageClass only if `allowVolumeExpansion` is given. */
 async function requestLargerVolumes(
   s: Scene,
   { allowVolumeExpansion, driver }: { allowVolumeExpansion?: boolean; driver?: ExpansionBehavior },
@@ -59,8 +69,10 @@ async function requestLargerVolumes(
   await s.edit({ storage: { size: '16Gi' } });
 }
 
+/** An EtcdCluster spec that uses the StorageClass `fast`. */
 const fastStorageSpec = { storage: { storageClassName: 'fast' } };
 
+/** Status test cases for lost, full or growing volumes, image pull failures, and unschedulable Pods. */
 export const volumeAndImageSituations: readonly Situation[] = [
   {
     title: 'a volume is lost, and the replacement is created',
@@ -248,7 +260,7 @@ export const volumeAndImageSituations: readonly Situation[] = [
   },
 ];
 
-/** The kubelet reports in turns that a pull has failed, and that it waits. */
+/** Makes the fake kubelet alternate between ErrImagePull and ImagePullBackOff for the unhealthy members. */
 async function alternatePullErrors(s: Scene, i: number): Promise<void> {
   for (const name of await s.members((m) => !m.healthy)) {
     s.env.kubelet.break(name, i % 2 === 0 ? backOff : notPulled);

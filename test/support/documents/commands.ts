@@ -3,19 +3,21 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { lexer, walkTokens, type Token, type Tokens } from 'marked';
 
-/** Between two fences. */
+/** A code block of a Markdown page, with its language and text. */
 export interface CodeBlock {
   readonly page: string;
   readonly language: string;
   readonly text: string;
 }
 
+/** A shell command in the documentation, with the output shown for it. */
 export interface Command {
   readonly text: string;
   /** What the document shows below the command. */
   readonly output: string;
 }
 
+/** The paths of the Markdown documentation: README.md, CONTRIBUTING.md and all pages under docs/. */
 export const pages: readonly string[] = [
   'README.md',
   'CONTRIBUTING.md',
@@ -24,24 +26,26 @@ export const pages: readonly string[] = [
     .map((file) => join('docs', file)),
 ];
 
-/** Also the tokens inside of others, in their order in the page. */
+/** Parses a Markdown page into a flat list of its tokens, including nested ones, in their order. */
 export function tokensOf(page: string): readonly Token[] {
   const found: Token[] = [];
   void walkTokens(lexer(readFileSync(page, 'utf8')), (token) => void found.push(token));
   return found;
 }
 
+/** All code blocks of a Markdown page. */
 export const blocksOf = (page: string): readonly CodeBlock[] =>
   tokensOf(page)
     .filter((token): token is Tokens.Code => token.type === 'code')
     .map(({ lang = '', text }) => ({ page, language: lang, text }));
 
-/** A command ends with its line, except after a backslash, and before the end of a text that it reads. */
+/** Matches one shell command in a code block: a line, with its backslash continuations or its here-document. */
 const command = /(?:.*<<EOF\n[^]*?\nEOF)|(?:(?:.*\\\n)*.+)/g;
 
+/** The language tags of Markdown code blocks that count as shell commands. */
 const shellLanguages: ReadonlySet<string> = new Set(['', 'sh', 'bash', 'shell', 'console']);
 
-/** Blocks in other languages than the shell have no commands. With a prompt, the lines without one are output. */
+/** Extracts the shell commands from a Markdown code block; none for other languages. With a `$` prompt, the lines without one are output. */
 export function commandsOf({ language, text }: CodeBlock): readonly Command[] {
   if (!shellLanguages.has(language)) return [];
   if (!text.startsWith('$ ')) return [...text.matchAll(command)].map(([found]) => ({ text: found, output: '' }));
@@ -53,20 +57,22 @@ export function commandsOf({ language, text }: CodeBlock): readonly Command[] {
 }
 
 /**
+ * Which kind of test covers a command in the documentation.
  * help: a unit test compares the options with the help of the program.
  * api: a contract test runs the command on a real kube-apiserver.
  * cluster: the scenario `quickstart` runs the command on a cluster, if the quickstart has it.
  */
 export type TestedBy = 'help' | 'api' | 'cluster' | 'elsewhere';
 
-/** These commands need Argo CD, or the Prometheus operator. */
+/** Matches documented kubectl commands that need Argo CD or the Prometheus operator. */
 const thirdPartyCommand =
   /^kubectl (?:-n argocd|get prometheuses|-n \S+ label servicemonitor|apply --server-side -k manifests\/monitoring)/;
 
-/** These need an etcd of others. */
+/** Matches documented kubectl commands of a migration, which need an etcd that the operator does not manage. */
 const migrationCommand =
   /^kubectl (?:apply -f (?:shop|old)\.yaml|-n prod \w+ (?:statefulset\/|service\/etcd |etcd-0 |pod .*etcd-feeder|etcdcluster\/shop (?:--for=condition=ReadyToSwitch|.*standby)))/;
 
+/** Decides from its text which kind of test covers a documented command. */
 export function testedByOf({ text }: Command): TestedBy {
   if (/^(npm (run|test)|kubectl etcdc)\b/.test(text)) return 'help';
   const verb = /^(?:\w+=\$\()?kubectl (?:-n \S+ )?(\S+)/.exec(text)?.[1];
@@ -75,7 +81,7 @@ export function testedByOf({ text }: Command): TestedBy {
   return /^(exec|port-forward|rollout)$/.test(verb) || text.includes(' dist/') ? 'cluster' : 'api';
 }
 
-/** No test runs commands that start like this, for this reason. */
+/** The prefixes of documented commands that the documentation tests do not run, each with the reason. */
 export const untestedCommands: Readonly<Record<string, string>> = {
   'helm ': 'test/contract/packaging/chart-install.test.ts installs, upgrades and uninstalls the chart from a folder',
   'npm ci': 'the first command of each fresh clone runs it',

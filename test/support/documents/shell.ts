@@ -7,6 +7,7 @@ import { parse, stringify } from 'yaml';
 import { checkout } from '../../../tools/build/catalog.mjs';
 import type { Command } from './commands.ts';
 
+/** Runs documented commands in bash, in a temporary folder, and checks their output against the documentation. */
 export interface Shell extends AsyncDisposable {
   /** Has the folder `manifests`, as a checkout. */
   readonly folder: string;
@@ -14,6 +15,7 @@ export interface Shell extends AsyncDisposable {
   run(commands: readonly Command[]): Promise<string>;
 }
 
+/** The kubectl, kubeconfig and namespace with which documented commands are run. */
 export interface ShellOptions {
   /** The path of the program. */
   readonly kubectl: string;
@@ -22,6 +24,7 @@ export interface ShellOptions {
   readonly namespace: string;
 }
 
+/** Prepares a temporary folder and a kubeconfig for one namespace, and returns a runner for documented commands in bash. */
 export async function openShell({ kubectl, kubeconfig, namespace }: ShellOptions): Promise<Shell> {
   const folder = await mkdtemp(join(tmpdir(), 'documents-'));
   await symlink(join(checkout, 'manifests'), join(folder, 'manifests'));
@@ -48,6 +51,7 @@ export async function openShell({ kubectl, kubeconfig, namespace }: ShellOptions
   };
 }
 
+/** Returns a kubeconfig's text with this namespace set in every context. */
 function inNamespace(kubeconfig: string, namespace: string): string {
   const { contexts, ...others }: { readonly contexts: readonly { readonly context: object }[] } = parse(kubeconfig);
   return stringify({
@@ -56,10 +60,10 @@ function inNamespace(kubeconfig: string, namespace: string): string {
   });
 }
 
-/** A user ends a watch. */
+/** Removes a trailing `-w` from a kubectl command, which would otherwise run until a user ends it. */
 const withoutWatchFlag = (text: string): string => text.replace(/ -w$/, '');
 
-/** The first line has headings or an answer. Later ones have names and times, which differ. */
+/** The first line of a command's documented output, which has headings or an answer. Tests compare only this: later lines have varying names and times. */
 const firstLine = ({ output }: Command): string => collapseSpaces(output.split('\n')[0] ?? '');
 
 const collapseSpaces = (text: string): string => text.replaceAll(/ +/g, ' ');

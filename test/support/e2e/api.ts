@@ -10,9 +10,12 @@ import { text } from 'node:stream/consumers';
 import type { Kind, KubeObject, ObjectMeta } from '../../../src/kube/objects.ts';
 import { Refusal } from '../../../tools/preflight/refusal.mjs';
 
+/** The default timeout for one request of an end-to-end test to the Kubernetes API. */
 const callDeadlineMs = 120_000;
+/** How long to wait for `kubectl proxy` to start serving. */
 const proxyStartMs = 60_000;
 
+/** An error response of the Kubernetes API server in an end-to-end test, with its HTTP status. */
 export class ApiError extends Error {
   override readonly name = 'ApiError';
   readonly status: number;
@@ -22,9 +25,10 @@ export class ApiError extends Error {
   }
 }
 
-/** As answered by the server, where metadata is never missing. */
+/** A Kubernetes object as the API server returns it, which always has metadata with a name and a UID. */
 export type Stored<T extends KubeObject> = T & { metadata: ObjectMeta & { name: string; uid: string } };
 
+/** Selects Kubernetes objects by namespace, name or label selector. */
 export interface ResourceRef {
   readonly namespace?: string | undefined;
   readonly name?: string | undefined;
@@ -32,11 +36,13 @@ export interface ResourceRef {
   readonly labels?: string | undefined;
 }
 
+/** One event of a Kubernetes watch: an object was added, modified or deleted. */
 export interface WatchEvent<T> {
   readonly type: 'ADDED' | 'MODIFIED' | 'DELETED';
   readonly object: T;
 }
 
+/** The Kubernetes API client of the end-to-end tests, which shares no code with the operator's client. */
 export interface Api extends AsyncDisposable {
   get<T extends KubeObject>(kind: Kind<T>, at: ResourceRef & { name: string }): Promise<Stored<T>>;
   list<T extends KubeObject>(kind: Kind<T>, at: ResourceRef): Promise<Stored<T>[]>;
@@ -84,7 +90,7 @@ export async function openApi(kubectl: string, kubeconfig: string): Promise<Api>
 /** Begins a request to the API server. */
 type OpenRequest = (options: RequestOptions) => ClientRequest;
 
-/** `agent` has the connections of all requests but watches. */
+/** Builds the tests' Kubernetes API client on a function that opens HTTP requests. `agent` pools the connections of all requests but watches. */
 export function apiClientOver(open: OpenRequest, agent: Agent): Omit<Api, typeof Symbol.asyncDispose> {
   const send: Send = async (method, path, { body, type = 'application/json', deadlineMs = callDeadlineMs } = {}) => {
     const sent = body === undefined ? '' : JSON.stringify(body);
@@ -101,15 +107,17 @@ export function apiClientOver(open: OpenRequest, agent: Agent): Omit<Api, typeof
   return { ...verbs(send), watch: (kind, at, signal) => streamWatch(open, watchPath(kind, at), signal) };
 }
 
+/** The body, content type and timeout of a request to the Kubernetes API. */
 interface SendOptions {
   readonly body?: object;
   readonly type?: string;
   readonly deadlineMs?: number;
 }
 
+/** A function that sends one request to the Kubernetes API, and resolves to the response body. */
 type Send = (method: string, path: string, options?: SendOptions) => Promise<string>;
 
-/** On a connection of its own, for as long as it takes. */
+/** Yields the events of a Kubernetes watch, on a connection of its own and without a timeout. */
 async function* streamWatch<T>(open: OpenRequest, path: string, signal: AbortSignal): AsyncGenerator<WatchEvent<T>> {
   const call = open({ path, headers: { host: 'localhost' }, signal });
   // Whoever stops to listen breaks the connection; what is wrong while somebody listens is thrown below.
@@ -140,6 +148,7 @@ async function* linesOf(answer: AsyncIterable<Buffer>): AsyncGenerator<string> {
   }
 }
 
+/** Builds the Kubernetes client methods get, list, apply, create, patch, delete and raw on a function that sends requests. */
 function verbs(send: Send): Omit<Api, typeof Symbol.asyncDispose | 'watch'> {
   const applyType = 'application/apply-patch+yaml';
   return {
@@ -164,7 +173,7 @@ function verbs(send: Send): Omit<Api, typeof Symbol.asyncDispose | 'watch'> {
   };
 }
 
-/** The path of an object, or of a collection where no name is given. */
+/** The Kubernetes API path of an object, or of a collection if no name is given. */
 export function pathOf(kind: Kind<KubeObject>, at: ResourceRef): string {
   const root = kind.apiVersion.includes('/') ? `/apis/${kind.apiVersion}` : `/api/${kind.apiVersion}`;
   const space = kind.namespaced && at.namespace !== undefined ? `/namespaces/${at.namespace}` : '';
@@ -183,14 +192,17 @@ function watchPath(kind: Kind<KubeObject>, { namespace, name, labels }: Resource
   return `${pathOf(kind, { namespace })}?${query.toString()}`;
 }
 
+/** Adds `apiVersion` and `kind` to a Kubernetes object. */
 function withTypeMeta<T extends KubeObject>(kind: Kind<T>, object: T): T {
   return { ...object, apiVersion: kind.apiVersion, kind: kind.kind };
 }
 
+/** The namespace and name of a Kubernetes object. */
 function refOf({ metadata }: KubeObject): ResourceRef {
   return { namespace: metadata?.namespace, name: metadata?.name };
 }
 
+/** The message in a Kubernetes error response, or the whole body if it has none. */
 function messageOf(body: string): string {
   try {
     const status: { message?: string } = JSON.parse(body);

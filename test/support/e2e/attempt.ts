@@ -8,18 +8,19 @@ import { createNamespace, removeNamespace } from './namespace.ts';
 import { mostSevereError, type Attempt, type AttemptOutcome } from './runner.ts';
 import type { TestEnv, Scenario, ScenarioRun } from './scenario.ts';
 
-/** Saves what is known of a failure under this name, and answers where. */
+/** A function that saves the diagnostics of a failed scenario under this name, and resolves to their location. */
 type SaveDiagnostics = (run: ScenarioRun, name: string, error: unknown) => Promise<string>;
 
-/** Far beyond what any machine needs, as each wait's deadline is. */
+/** The default timeout of one end-to-end scenario. Like the deadline of each wait, it is far beyond what any machine needs. */
 const scenarioTimeoutSeconds = 2400;
 
+/** Overrides for an attempt at an end-to-end scenario: how diagnostics are saved, and the timeout. */
 interface Options {
   readonly save?: SaveDiagnostics;
   readonly seconds?: number;
 }
 
-/** `tell` is given what a scenario says while it runs. */
+/** Returns a function that runs an end-to-end scenario once in a new namespace, saves diagnostics on failure, and cleans up. `log` gets its progress. */
 export function scenarioAttemptOn(
   env: TestEnv,
   log: (scenario: string, text: string) => void,
@@ -43,6 +44,7 @@ export function scenarioAttemptOn(
   };
 }
 
+/** Runs a scenario and then all its final checks, even after a failure, and returns all errors. */
 async function runWithFinalChecks(run: () => Promise<void>, checks: (() => Promise<void>)[]): Promise<unknown[]> {
   const errors: unknown[] = [];
   const keep = (error: unknown) => void errors.push(error);
@@ -51,6 +53,7 @@ async function runWithFinalChecks(run: () => Promise<void>, checks: (() => Promi
   return errors;
 }
 
+/** Creates a scenario's namespace and runs the scenario. Throws if it does not finish in time. */
 async function runWithDeadline(scenario: Scenario, run: ScenarioRun, seconds: number): Promise<void> {
   await createNamespace(run.api, run.namespace);
   watchIdentities(run);
@@ -62,6 +65,7 @@ async function runWithDeadline(scenario: Scenario, run: ScenarioRun, seconds: nu
   await Promise.race([scenario.run(run), late]).finally(() => ended.abort());
 }
 
+/** Turns a scenario's errors into its outcome: picks the most severe one, logs the others, and saves diagnostics. */
 async function outcomeOfErrors(
   scenario: Scenario,
   run: ScenarioRun,
@@ -74,6 +78,7 @@ async function outcomeOfErrors(
   return { error, diagnostics: await save(run, scenario.name, error) };
 }
 
+/** Deletes a scenario's namespace. If that fails, saves diagnostics and reports what was left behind. */
 async function cleanUp(run: ScenarioRun, scenario: Scenario, save: SaveDiagnostics): Promise<AttemptOutcome> {
   try {
     await removeNamespace(run.api, run.namespace);

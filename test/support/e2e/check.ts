@@ -5,7 +5,7 @@ import { isReady, memberClaims, memberPods, memberTickets, namesOf } from './mem
 import type { ScenarioRun } from './scenario.ts';
 import { until } from './wait.ts';
 
-/** What a cluster is to consist of. */
+/** The member count, etcd version and PVCs that an end-to-end test expects of a cluster. */
 export interface ExpectedMembers {
   readonly size: number;
   readonly version?: string | undefined;
@@ -38,7 +38,7 @@ export async function checkMembers(
   return names;
 }
 
-/** The same, of a cluster that is to have kept exactly these members. */
+/** Asserts that a cluster is complete and healthy, as `checkMembers` does, and still has exactly these members. */
 export async function checkSameMembers(run: ScenarioRun, cluster: string, names: readonly string[]): Promise<void> {
   const end = await checkMembers(run, cluster, { size: names.length });
   assertInvariant(end.join() === names.join(), `the members were ${names.join()}, and are ${end.join()}`);
@@ -60,6 +60,7 @@ async function describeLeftovers(
   return parts.map((one) => `, ${one}`).join('');
 }
 
+/** Asserts that one member gives a linearizable answer, lists exactly these voters and no learner, and runs the expected version. */
 async function checkMember(run: ScenarioRun, name: string, all: readonly string[], version?: string): Promise<void> {
   const members = await until(`a linearizable answer of ${name}`, async () => ({ is: await listMembers(run, name) }));
   const voters = members.filter(({ isLearner }) => !isLearner).map((member) => member.name || 'not started');

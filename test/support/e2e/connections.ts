@@ -9,6 +9,7 @@ import { assertInvariant } from './failures.ts';
 import { networkPolicyKind, podKind } from './kinds.ts';
 import type { ScenarioRun } from './scenario.ts';
 
+/** The source and destination addresses and ports of a TCP connection in the kernel's conntrack table. */
 interface TrackedConnection {
   readonly from: string;
   readonly fromPort: number;
@@ -16,12 +17,13 @@ interface TrackedConnection {
   readonly port: number;
 }
 
-/** By the reply direction of each entry, which has the addresses after the translation of Services. */
+/** Parses the TCP connections of a conntrack table. Uses each entry's reply direction, which has the addresses after the translation of Services. */
 export const parseConntrack = (table: string): readonly TrackedConnection[] =>
   [...table.matchAll(/ tcp .* src=.* src=(\S+) dst=(\S+) sport=(\d+) dport=(\d+)/g)].map(
     ([, to = '', from = '', port, fromPort]) => ({ from, fromPort: Number(fromPort), to, port: Number(port) }),
   );
 
+/** A TCP connection to a Pod that a test has observed, with its source and the NetworkPolicies at that time. */
 export interface RecordedConnection {
   /** A Pod, or an address that no Pod had. */
   readonly from: Pod | string;
@@ -33,13 +35,15 @@ export interface RecordedConnection {
   readonly policies: readonly NetworkPolicy[];
 }
 
+/** A TCP connection from conntrack, with the Kubernetes node on which it was seen. */
 interface Entry extends TrackedConnection {
   readonly node: ClusterNode;
 }
 
+/** The pause between two reads of the nodes' conntrack tables. */
 const sampleIntervalMs = 1_000;
 
-/** Resolves to a function that ends the recording, and returns all connections since the start. */
+/** Starts recording the TCP connections to a scenario's Pods. Resolves to a function that ends the recording, and returns all connections since the start. */
 export async function recordConnections(run: ScenarioRun): Promise<() => Promise<readonly RecordedConnection[]>> {
   const keyOf = ({ from, fromPort, to, port }: Entry): string => [from, fromPort, to, port].join();
   const known = new Set((await sampleConnections(run)).map(keyOf));
@@ -74,11 +78,11 @@ export async function recordConnections(run: ScenarioRun): Promise<() => Promise
   };
 }
 
-/** The bridge of a node has the first address of its Pod range. */
+/** Whether an IP address is a Kubernetes node's own, or that of its bridge, which has the first address of its Pod range. */
 const isOfNode = ({ address, podRange }: ClusterNode, from: string): boolean =>
   from === address || from === podRange.replace(/0\/\d+$/, '1');
 
-/** Each connection as the node of its destination sees it. */
+/** Reads the current TCP connections to Pods from conntrack, each as the node of its destination sees it. */
 async function sampleConnections({ local }: ScenarioRun): Promise<readonly Entry[]> {
   assertInvariant(local !== undefined, 'the nodes are not ours');
   const ofNode = async (node: ClusterNode): Promise<readonly Entry[]> => {

@@ -10,12 +10,13 @@ import type { ScenarioRun } from './scenario.ts';
 
 const pollIntervalMs = 300;
 
+/** A handle to assert how many PVCs, Pods and member IDs a cluster has had during a test. */
 export interface CreationCounts {
   /** Fails unless exactly this many ever existed, including those at the start. */
   check(exactly: { readonly claims: number; readonly pods: number; readonly memberIDs: number }): void;
 }
 
-/** Begins with what is there. */
+/** Starts counting the distinct PVCs, Pods and member IDs of a cluster, including those that exist already. */
 export function countCreations(run: ScenarioRun, cluster: string): CreationCounts {
   const seen = { claims: new Set<string>(), pods: new Set<string>(), memberIDs: new Set<string>() };
   const ended = new AbortController();
@@ -39,6 +40,7 @@ export function countCreations(run: ScenarioRun, cluster: string): CreationCount
   };
 }
 
+/** Watches a cluster's objects of one kind, and adds each UID to a set until the signal aborts. */
 async function collectUIDs(
   { api, namespace }: ScenarioRun,
   kind: Kind<KubeObject>,
@@ -52,6 +54,7 @@ async function collectUIDs(
   if (!signal.aborted) throw new Error(`the watch of ${kind.plural} of ${cluster} ended early`);
 }
 
+/** Polls etcd's membership list, and adds each member ID to a set until the signal aborts. */
 async function pollMemberIDs(run: ScenarioRun, cluster: string, ids: Set<string>, signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
     // Whoever can't answer now is asked again; the last look at the end of a run is checkMembers'.

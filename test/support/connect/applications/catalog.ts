@@ -10,8 +10,10 @@ import type { LoggingApplication } from './program.ts';
 import { startTraefik } from './traefik.ts';
 import { startVault } from './vault.ts';
 
+/** The name of a TLS file that an application possibly reads only at its start: the CA or the client certificate. */
 export type TLSFile = 'ca.crt' | 'tls.crt';
 
+/** Describes a real etcd client, such as Vault or Patroni, that tests run during maintenance: how to start it, and which disruptions to expect. */
 export interface RealApplication {
   readonly name: string;
   /** The heading of its guide. */
@@ -26,22 +28,28 @@ export interface RealApplication {
   start(site: Site, secret: string): Promise<LoggingApplication>;
 }
 
+/** Reads an application's EtcdUser sample from its section of docs/connect.md, and returns it with the section's title. */
 function applicationFromGuide(guide: string) {
   const user: UserSample = parse(blocksUnder(guide)[0] ?? '');
   return { name: guide, guide, user };
 }
 
+/** The test settings that both Patroni versions share: the EtcdUser, and the log pattern of a demotion. */
 const patroni = { ...applicationFromGuide('Patroni'), readsOnce: [], disruption: /demot(ing|ed) self.*/i };
 
+/** The test application for the Patroni version that Debian packages. */
 export const debianPatroni: RealApplication = { ...patroni, onlyRecovers: true, start: startPatroni };
 
+/** The path of an optional Patroni source checkout to test as well, from ETCD_OPERATOR_PATRONI. */
 const patroniCheckout = process.env['ETCD_OPERATOR_PATRONI'];
+/** The test application for Patroni run from a source checkout. */
 const otherPatroni: RealApplication = {
   ...patroni,
   name: 'Patroni from source',
   start: (site, secret) => startPatroni(site, secret, patroniCheckout),
 };
 
+/** The test application for the Node.js client library etcd3. */
 const etcd3: RealApplication = {
   ...applicationFromGuide('etcd3 for Node'),
   readsOnce: ['ca.crt', 'tls.crt'],
@@ -49,6 +57,7 @@ const etcd3: RealApplication = {
   start: startEtcd3,
 };
 
+/** All real etcd clients that tests run during cluster maintenance: kube-apiserver, Patroni, Vault, Traefik and etcd3. */
 export const realApplications: readonly RealApplication[] = [
   {
     ...applicationFromGuide('kube-apiserver'),

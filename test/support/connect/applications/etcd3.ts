@@ -7,7 +7,7 @@ import type { Site } from '../site.ts';
 import { installApplications } from './install.ts';
 import { callAPI, clientService, startProgram, untilShown, type LoggingApplication } from './program.ts';
 
-/** PUT writes its path to a key, and GET answers what the watch has delivered. */
+/** The source code of a small HTTP server for the etcd3 test program: PUT writes its path to a key, and GET returns what the watch has delivered. */
 const server = (key: string, port: number) => `
 import { createServer } from 'node:http';
 let shown = '';
@@ -17,6 +17,7 @@ createServer(({ method, url }, response) => {
   client.put('${key}').value(url).then(() => response.end(), (error) => response.writeHead(500).end(String(error)));
 }).listen(${port}, '127.0.0.1');`;
 
+/** Starts a Node.js test program that writes and watches a key with the etcd3 client library, as the guide shows. */
 export async function startEtcd3(site: Site, secret: string): Promise<LoggingApplication> {
   const [port = 0] = await freePorts(1);
   const { username = '', password } = await site.secret(secret);

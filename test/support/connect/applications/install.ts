@@ -5,6 +5,7 @@ import { debianTree } from '../../../../tools/build/debian.ts';
 import { pinnedPackages } from '../../../../tools/build/pinned-packages.ts';
 import { applicationRecipe } from '../../../../tools/build/recipe.mjs';
 
+/** Downloads Vault, Traefik, Patroni and the etcd3 package into the test cache, and returns their paths. */
 export async function installApplications(report: Report = () => undefined) {
   const recipes = [applicationRecipe('vault'), applicationRecipe('traefik')];
   const [vault = '', traefik = ''] = await ensurePrograms(recipes, report);

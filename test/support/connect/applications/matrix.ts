@@ -6,6 +6,7 @@ import { realApplications } from './catalog.ts';
 import type { Outcome } from './monitor.ts';
 import { startApplications, type RunningApplications } from './worker-client.ts';
 
+/** Something that a test does to an etcd cluster, such as maintenance or an outage, while real applications use it. */
 export interface ClusterEvent {
   readonly name: string;
   /** Etcd does not serve throughout, so applications only have to recover. */
@@ -13,8 +14,10 @@ export interface ClusterEvent {
   run(trial: ScenarioRun, applications: RunningApplications): Promise<unknown>;
 }
 
+/** The no-op first event of the application test matrix, which checks that each application has started. */
 const start: ClusterEvent = { name: 'start', isOutage: true, run: () => Promise.resolve() };
 
+/** Runs each cluster event while real applications use etcd, and logs a table of outcomes. Fails at the end if any outcome is unacceptable. */
 export async function runMatrix(run: ScenarioRun, events: readonly ClusterEvent[]): Promise<void> {
   await using applications = await startApplications(run);
   const rows = [['', ...realApplications.map(({ name }) => name)]];
@@ -35,10 +38,12 @@ export async function runMatrix(run: ScenarioRun, events: readonly ClusterEvent[
   assertInvariant(failures.length === 0, failures.join('\n'));
 }
 
+/** Whether an application passed a cluster event: it was undisturbed, or it recovered where a disruption is allowed. */
 function isAcceptable({ isOutage }: ClusterEvent, { application, result }: Outcome): boolean {
   const onlyRecovers = isOutage ?? realApplications.find(({ name }) => name === application)?.onlyRecovers;
   return result === 'ok' || (result === 'disrupted' && onlyRecovers === true);
 }
 
+/** Formats an application's outcome and longest wait as a cell of the result table. */
 const formatCell = ({ result, longestWaitSeconds }: Outcome): string =>
   result === 'down' ? result : `${result}, ${longestWaitSeconds} s`;

@@ -5,6 +5,7 @@ import { until } from '../../e2e/wait.ts';
 import type { RealApplication } from './catalog.ts';
 import type { LoggingApplication } from './program.ts';
 
+/** How an application fared during a cluster event (ok, disrupted or down), with its longest wait and its log. */
 export interface Outcome {
   readonly application: string;
   /** `disrupted`: it gave up its lock or its watch, and works again. `down`: it does not work a minute after the event. */
@@ -15,9 +16,12 @@ export interface Outcome {
   readonly details: string;
 }
 
+/** The pause between two checks that a test application can still use etcd. */
 const probeIntervalMs = 4000;
+/** How long a test waits for an application's next successful probe before it counts as down. */
 const recoverySeconds = 60;
 
+/** Probes one test application continuously, and reports whether a cluster event has disrupted it. */
 export class Monitor implements AsyncDisposable {
   readonly spec: RealApplication;
   readonly #application: LoggingApplication;

@@ -8,10 +8,10 @@ import { fileOf, type Site } from '../site.ts';
 import { installApplications } from './install.ts';
 import { callAPI, putAs, startProgram, untilShown, type LoggingApplication } from './program.ts';
 
-/** PostgreSQL refuses to run as root, and would outlive Patroni. In these namespaces, it is `nobody` and ends with Patroni. */
+/** The `unshare` command prefix that runs Patroni as `nobody` in new Linux namespaces: PostgreSQL refuses to run as root, and would outlive Patroni. */
 const inNamespaces = 'unshare --map-user=nobody --ipc --pid --kill-child --mount-proc --propagation=slave'.split(' ');
 
-/** `checkout`: the source of another Patroni than Debian's. */
+/** Starts a real Patroni with one PostgreSQL against the test etcd. `checkout` is a source folder to use instead of Debian's package. */
 export async function startPatroni(site: Site, secret: string, checkout?: string): Promise<LoggingApplication> {
   const { patroniRoot: root } = await installApplications();
   const [api = '', database = ''] = (await freePorts(2)).map((port) => `127.0.0.1:${port}`);
@@ -45,7 +45,7 @@ export async function startPatroni(site: Site, secret: string, checkout?: string
   };
 }
 
-/** What the guide leaves out, because it is not about etcd. */
+/** The Patroni settings for its REST API and PostgreSQL, which the guide leaves out because they are not about etcd. */
 const nodeConfig = (api: string, database: string) => ({
   name: 'first',
   restapi: { listen: api },

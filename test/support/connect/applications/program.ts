@@ -7,14 +7,17 @@ import { join } from 'node:path';
 import { until } from '../../e2e/wait.ts';
 import { etcdctl, mountFiles, type Application, type Files, type Site } from '../site.ts';
 
-/** The cluster that these guides use, and its Service. */
+/** The name of the EtcdCluster that the application guides use. */
 export const clusterName = 'control-plane';
+/** The host and port of the etcd client Service that the application guides use. */
 export const clientService = `${clusterName}-client:2379`;
 
+/** A running etcd client application in a test, whose log output can be read. */
 export interface LoggingApplication extends Application {
   log(): Promise<string>;
 }
 
+/** How to run a test application's process: its Secret, command, configuration files and environment. */
 interface ProgramSpec {
   readonly secret: string;
   readonly command: readonly string[];
@@ -24,6 +27,7 @@ interface ProgramSpec {
   readonly env: Files;
 }
 
+/** Starts a real application as a local process, with its Secret mounted as files. Returns a handle to restart it, stop it and read its log. */
 export async function startProgram(site: Site, spec: ProgramSpec): Promise<Omit<LoggingApplication, 'use'>> {
   const address = await site.address(clientService);
   const mounted = await mountFiles(() => site.secret(spec.secret));
@@ -58,6 +62,7 @@ export async function startProgram(site: Site, spec: ProgramSpec): Promise<Omit<
   };
 }
 
+/** The timeout for an HTTP call to a test application, and for its watch to deliver a write. */
 const probeSeconds = 15;
 
 /** Calls the HTTP API of a program: GET, or PUT if there is a body. Throws unless the status is 2xx. */
@@ -69,7 +74,7 @@ export async function callAPI(url: string, body?: object, headers: Files = {}): 
   return text;
 }
 
-/** Waits until the program shows a value that it can only have from its watch. */
+/** Polls an application's URL until the response has a value that it can only have from its etcd watch. */
 export const untilShown = (url: string, value: string): Promise<unknown> =>
   until(
     'the watch to deliver a write',
@@ -77,7 +82,7 @@ export const untilShown = (url: string, value: string): Promise<unknown> =>
     probeSeconds,
   );
 
-/** Writes a key with the login of a program, but past the program. */
+/** Writes a key with etcdctl and an application's credentials, bypassing the application itself. */
 export async function putAs(site: Site, secret: string, key: string, value: string): Promise<void> {
   const files = await site.secret(secret);
   const { username, password } = files;

@@ -7,6 +7,7 @@ import type { Site } from '../site.ts';
 import { installApplications } from './install.ts';
 import { putAs, startProgram, untilShown, type LoggingApplication } from './program.ts';
 
+/** Starts a real Traefik that watches its configuration in the test etcd, as the guide shows. */
 export async function startTraefik(site: Site, secret: string): Promise<LoggingApplication> {
   const [address = '', web = ''] = (await freePorts(2)).map((port) => `127.0.0.1:${port}`);
   const config = {

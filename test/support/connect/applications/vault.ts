@@ -6,6 +6,7 @@ import type { Site } from '../site.ts';
 import { installApplications } from './install.ts';
 import { callAPI, startProgram, type LoggingApplication } from './program.ts';
 
+/** Starts a real Vault server with the test etcd as its storage backend, as the guide shows. */
 export async function startVault(site: Site, secret: string): Promise<LoggingApplication> {
   const [api = '', cluster = ''] = (await freePorts(2)).map((port) => `127.0.0.1:${port}`);
   const server = {

@@ -10,8 +10,10 @@ import { mountFiles, type Files } from '../site.ts';
 import { realApplications, type TLSFile } from './catalog.ts';
 import type { Outcome } from './monitor.ts';
 
+/** An IPC request to the process that runs the test applications: report their outcomes, or restart some of them. */
 export type WorkerRequest = { readonly kind: 'Assess' } | { readonly kind: 'Restart'; readonly file: TLSFile };
 
+/** A scenario's handle on the real etcd client applications that run in a worker process. */
 export interface RunningApplications extends AsyncDisposable {
   /** How each has fared since the last call. */
   assess(): Promise<readonly Outcome[]>;
@@ -19,18 +21,22 @@ export interface RunningApplications extends AsyncDisposable {
   restartFor(file: TLSFile): Promise<unknown>;
 }
 
+/** The names of the Secrets with the etcd credentials of the test applications. */
 export const applicationSecrets = [...new Set(realApplications.map(({ user }) => secretOf(user)))];
 
+/** The path of the worker script that runs the test applications. */
 const program = fileURLToPath(new URL('worker.ts', import.meta.url));
+/** The interval at which the test applications' Secrets are copied to their mounted files. */
 const secretSyncMs = 15_000;
 
-/** Each Secret as JSON, by its name. */
+/** Reads the Secrets of all test applications from Kubernetes, each as JSON under its name. */
 async function readSecrets(run: ScenarioRun): Promise<Files> {
   const { namespace } = run;
   const read = async (name: string) => [name, JSON.stringify(await secretAt(run, { namespace, name }))];
   return Object.fromEntries(await Promise.all(applicationSecrets.map(read)));
 }
 
+/** Starts the worker process that runs all real test applications in the local cluster, and keeps their Secret files up to date. */
 export async function startApplications(run: ScenarioRun): Promise<RunningApplications> {
   const { local, namespace } = run;
   assertInvariant(local !== undefined, 'the applications run inside of a local cluster');

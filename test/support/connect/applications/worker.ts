@@ -10,14 +10,17 @@ import { Monitor } from './monitor.ts';
 import type { WorkerRequest } from './worker-client.ts';
 
 const [namespace = '', secretsFolder = ''] = process.argv.slice(2);
+/** The stream of IPC messages from the parent test process, which ends when that disconnects. */
 const requests = on(process, 'message', { close: ['disconnect'] });
 
+/** Gives the test applications in the worker process their Secrets from files, and Service addresses as cluster DNS names. */
 const site: Site = {
   secret: async (name) => JSON.parse(await readFile(join(secretsFolder, name), 'utf8')),
   address: (service) => Promise.resolve(service.replace(':', `.${namespace}.svc.${domain}:`)),
 };
 
 await using running = new AsyncDisposableStack();
+/** One monitor for each running test application, which probes it continuously. */
 const monitors: Monitor[] = [];
 for (const spec of realApplications) {
   const application = await spec.start(site, secretOf(spec.user));
@@ -26,6 +29,7 @@ for (const spec of realApplications) {
   monitors.push(running.use(new Monitor(spec, application)));
 }
 
+/** Answers an IPC request of the scenario: reports each application's outcome, or restarts those that read a TLS file only at their start. */
 async function handleRequest(request: WorkerRequest): Promise<object> {
   if (request.kind === 'Assess') return Promise.all(monitors.map((monitor) => monitor.assess()));
   // One by one: starts take so much CPU that together they could disrupt the others.
