@@ -25,13 +25,13 @@ export class DatabaseTooLargeError extends AgentError {
   }
 }
 
-/** For `catch`: an error of the store becomes a value. */
+/** A `catch` handler that returns an error of the backup store as a value, and rethrows all others. */
 export function catchStoreError(error: unknown): StoreError {
   if (error instanceof StoreError) return error;
   throw error;
 }
 
-/** For `catch`: only a refusal of the store becomes a value. */
+/** A `catch` handler that returns a refusal of the backup store as a value, and rethrows all other errors. */
 export function catchStoreRefusal(error: unknown): StoreError {
   if (error instanceof StoreError && error.code === 'Refused') return error;
   throw error;

@@ -3,14 +3,15 @@ import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 
 /**
- * How much garbage the old generation can gather, buffers included. With V8's own limit, a transfer causes a full collection for every 5 MB. A fixed
+ * How much garbage V8's old generation can gather, buffers included. With V8's own limit, a transfer causes a full collection for every 5 MB. A fixed
  * percentage would leave the larger heap of 100,000 leases no room for a mass delete.
  */
 const headroomBytes = 32 * 2 ** 20;
 
-/** Two buffers of this size must not be in memory together if one is enough. */
+/** The size from which a buffer counts as large for the agent's memory: two such must not be held together if one is enough. */
 export const largeBufferBytes = 16 * 2 ** 20;
 
+/** Sets the V8 garbage collection and compiler flags that keep an agent's memory and CPU use low, and keeps adjusting the heap growth. */
 export function tuneAgentHeap(): void {
   // The young generation has 2 MB, for which helper threads cost more than they save.
   setFlagsFromString('--no-parallel-scavenge');
@@ -31,10 +32,10 @@ export function collectGarbage(): void {
   runInNewContext('gc(); gc()');
 }
 
-/** A value of this size leaves copies behind that fill the headroom. */
+/** The size of an etcd value from which a garbage collection is forced after it: its copies would fill the heap's headroom. */
 const largeValueBytes = 5 * 2 ** 20;
 
-/** Frees the copies of the last value, if it had so many bytes that those of the next one would not fit beside them. */
+/** Forces a garbage collection after a large value, because the copies of the next one would not fit beside its copies. */
 export function collectGarbageAfter(bytes: number): void {
   if (bytes >= largeValueBytes) collectGarbage();
 }

@@ -97,7 +97,7 @@ async function runStoreTask(
   });
 }
 
-/** Waits until the line is written: it can exceed the buffer of the pipe, and the process exits next. */
+/** Runs the task Inventory: lists the backups as one JSON line on stdout. Awaits the write: it can exceed the pipe's buffer, and the process exits next. */
 async function logInventory(catalog: HistoryCatalog): Promise<AgentAnswer> {
   const line: InventoryLine = { inventory: inventoryOf(await catalog.listAll()) };
   await new Promise((resolve) => {
@@ -139,8 +139,9 @@ function exitWithAnswer(answer: AgentAnswer, task?: AgentTask): never {
   process.exit(answer.ok && !isLast ? 0 : 1);
 }
 
-/** Aborted on SIGTERM or SIGINT. */
+/** The AbortController that stops the agent's task on SIGTERM or SIGINT. */
 const shutdown = new AbortController();
+/** The SnapshotInterrupted error for a task that ends because the agent's Pod was stopped. */
 const podStoppedError = new AgentError('SnapshotInterrupted', 'The Pod of the agent was stopped.');
 
 /** How long the store gets after a signal to remove incomplete uploads. */

@@ -7,6 +7,7 @@ export interface ProgressTools {
   readonly progress: (line: ProgressLine) => void;
 }
 
+/** The time between two progress reports of an agent. */
 const reportIntervalMs = 2_000;
 
 /** Reports the progress regularly, and a last time when it is disposed. */

@@ -54,7 +54,7 @@ export interface AgentClock {
   timeout(milliseconds: number): AbortSignal;
 }
 
-/** The real time. */
+/** The real clocks and timers of the process, as opposed to the virtual ones of a simulation. */
 export const processClock: AgentClock = {
   now: () => Date.now(),
   monotonic: () => performance.now(),
@@ -62,7 +62,7 @@ export const processClock: AgentClock = {
   timeout: (milliseconds) => AbortSignal.timeout(milliseconds),
 };
 
-/** An attempt that fails later than this has done more than wait for timeouts, such as transfer a snapshot. */
+/** The duration from which a failed attempt counts as costly for the retry backoff: it has done more than wait for timeouts, such as transfer a snapshot. */
 const costlyAttemptMs = 15_000;
 
 /** The pause after a failed attempt. It stays short after cheap ones, so that replication resumes soon. */

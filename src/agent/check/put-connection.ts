@@ -33,6 +33,7 @@ export async function withMemberConnection<T>(
   }
 }
 
+/** The pause before a connection of the load test dials its member again. */
 const reconnectDelayMs = 100;
 
 /** The timeout of one put of the load test. Longer than the seven seconds after which etcd gives up a write. */
@@ -129,6 +130,7 @@ function dial({ at: { host, serverName: servername }, identity }: MemberAccess):
     : connect(`https://${address}`, { ...roomy, servername, secureContext: secureContextOf(identity) });
 }
 
+/** Starts a call of an etcd gRPC method on an HTTP/2 session. Undefined if the session is closed. */
 function startGrpcStream(session: ClientHttp2Session, method: string, token?: string): ClientHttp2Stream | undefined {
   if (session.closed || session.destroyed) return undefined;
   const headers = { ':method': 'POST', ':path': `/etcdserverpb.${method}`, 'content-type': 'application/grpc' };

@@ -35,6 +35,7 @@ export function writeStatisticsOf({ intervalMs, sent, answered }: WriteTimings):
 /** The values that are numbers, in ascending order. */
 const sortedWithoutNaN = (values: Float64Array): Float64Array => values.filter((value) => !Number.isNaN(value)).sort();
 
+/** The nearest-rank percentile of sorted values, with `share` between 0 and 1. Zero without values. */
 const percentile = (sorted: Float64Array, share: number): number => sorted[Math.ceil(sorted.length * share) - 1] ?? 0;
 
 const roundToTenths = (value: number): number => Math.round(value * 10) / 10;

@@ -12,7 +12,7 @@ import { AgentError, DatabaseTooLargeError } from '../failure.ts';
 import { isDatabase, peek, type ByteStream } from './file-type.ts';
 import { failIfDiskFull } from './restored-volume.ts';
 
-/** The work folder of the restore, and the database quota of the member in bytes. */
+/** Where an archive with a database is unpacked, and its size limit: the restore's work folder, and the member's quota in bytes. */
 export interface ArchiveSpace {
   readonly folder: string;
   readonly quota: number;
@@ -25,20 +25,24 @@ interface ArchiveEntry {
   readonly content: ByteStream;
 }
 
+/** The most files besides the etcd database that a tar or zip archive to restore can have. */
 const maxEntries = 10_000;
 
-/** What an archive can have besides its database, unpacked. */
+/** The most unpacked bytes that a tar or zip archive to restore can have besides the etcd database. */
 const maxOtherBytes = 2 ** 30;
 
-/** The file of a member is up to 16 MiB larger than its database. */
+/** By how much a member's database file can exceed its data, because bbolt allocates ahead: 16 MiB. */
 const preallocatedBytes = 2 ** 24;
 
+/** Extracts the one etcd database from a tar archive, as a stream. */
 export const databaseInTar = (archive: ByteStream, { quota }: ArchiveSpace): ByteStream =>
   onlyDatabase(tarEntries(archive), quota);
 
+/** Extracts the one etcd database from a zip archive, as a stream. */
 export const databaseInZip = (archive: ByteStream, space: ArchiveSpace): ByteStream =>
   onlyDatabase(zipEntries(archive, space), space.quota);
 
+/** Yields the bytes of the one bbolt database among an archive's entries. Throws if there is none, or several, or if it is too large. */
 async function* onlyDatabase(entries: AsyncIterable<ArchiveEntry>, quota: number): ByteStream {
   let found: string | undefined;
   const others = { count: 0, bytes: 0 };
@@ -60,12 +64,15 @@ async function* onlyDatabase(entries: AsyncIterable<ArchiveEntry>, quota: number
   if (found === undefined) throw unusableArchiveError('no uncompressed database of etcd');
 }
 
+/** The SnapshotDamaged error for a tar or zip archive from which no single database can be restored. */
 const unusableArchiveError = (what: string): AgentError =>
   new AgentError('SnapshotDamaged', `The archive has ${what}. Set \`location.file\` to one snapshot.`);
 
+/** The error for an archive that has too many files or bytes besides the etcd database. */
 const tooLargeError = (): AgentError =>
   unusableArchiveError(`more than ${maxEntries} other files, or more than ${formatBytes(maxOtherBytes)} of them`);
 
+/** Yields the files of a streamed tar archive, each with its name, size and content. */
 async function* tarEntries(archive: ByteStream): AsyncGenerator<ArchiveEntry> {
   const reader = extract();
   const input = Readable.from(archive, { objectMode: false }).on('error', (error) => reader.destroy(error));
@@ -77,7 +84,7 @@ async function* tarEntries(archive: ByteStream): AsyncGenerator<ArchiveEntry> {
   }
 }
 
-/** The index of a zip archive is at its end, and k3s writes no sizes before the data. So the archive goes to the volume first. */
+/** Yields the files of a zip archive. Saves it to the volume first, because its index is at its end, and k3s writes no sizes before the data. */
 async function* zipEntries(archive: ByteStream, { folder, quota }: ArchiveSpace): AsyncGenerator<ArchiveEntry> {
   const path = join(folder, 'archive.zip');
   try {
@@ -93,6 +100,7 @@ async function* zipEntries(archive: ByteStream, { folder, quota }: ArchiveSpace)
   }
 }
 
+/** Passes the stream of an archive through, and throws VolumeTooSmall once it exceeds `maxBytes`. */
 async function* upToSize(content: ByteStream, maxBytes: number): ByteStream {
   let bytes = 0;
   for await (const chunk of content) {
@@ -102,7 +110,7 @@ async function* upToSize(content: ByteStream, maxBytes: number): ByteStream {
   }
 }
 
-/** The library checks no CRC, and the file of a member has no digest of its own. */
+/** Passes a zip entry through, and throws if its CRC-32 is wrong. The library checks no CRC, and a member's file has no digest of its own. */
 async function* withCRCCheck(content: ByteStream, expected: number): ByteStream {
   let sum = 0;
   for await (const chunk of content) {

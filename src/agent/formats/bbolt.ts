@@ -15,7 +15,7 @@ export interface BoltMeta {
 /** How many bytes at the start of a bbolt meta page are needed to parse it. */
 export const metaBytes = 80;
 
-/** Parses a meta page: the first or the second. A stream of etcd has the newest state in the first one, and a file that was in use possibly not. */
+/** Parses a bbolt meta page: the first or the second. A stream of etcd has the newest state in the first one, and a file that was in use possibly not. */
 export function readMeta(page: Buffer): BoltMeta {
   if (page.readUInt32LE(16) !== 0xed0cdaed || page.readUInt32LE(20) !== 2) throw new Error('not a database of etcd');
   return {
@@ -54,16 +54,16 @@ const elementSize = 16;
 /** The byte offset of an element in its bbolt page. */
 export const elementOffset = (index: number): number => headerSize + index * elementSize;
 
-/** The page to which an element of a branch page leads. */
+/** The number of the child page to which an element of a bbolt branch page points. */
 export const childPageOf = (page: Buffer, element: number): number => readPageNumber(page, element + 8);
 
-/** Where the key of an element of a leaf page begins. */
+/** The byte offset of an element's key in a bbolt leaf page. */
 export const keyOffsetOf = (page: Buffer, element: number): number => element + page.readUInt32LE(element + 4);
 
 /** Whether an element of a bbolt leaf page is a nested bucket, and not a plain key. */
 export const isBucket = (page: Buffer, element: number): boolean => page.readUInt32LE(element) === 1;
 
-/** The keys and values of a leaf page, in the order of the keys. */
+/** The keys and values of a bbolt leaf page, in the order of the keys. */
 export function leafEntries(page: Buffer): readonly (readonly [key: Buffer, value: Buffer])[] {
   return Array.from({ length: readPageHeader(page).elements }, (_, index) => {
     const element = elementOffset(index);
@@ -80,17 +80,17 @@ export interface BoltBucket {
   readonly entries: ReturnType<typeof leafEntries>;
 }
 
-/** Parses the value of an element that is a bucket. */
+/** Parses a nested bbolt bucket from the value of its leaf element. */
 export function readBucket(value: Buffer): BoltBucket {
   const root = readPageNumber(value, 0);
   return { root, entries: root === 0 ? leafEntries(inlineBucketPage(value)) : [] };
 }
 
-/** The page that is embedded in the value of an inline bucket. */
+/** The page that is embedded in the value of an inline bbolt bucket. */
 export const inlineBucketPage = (value: Buffer): Buffer => value.subarray(16);
 
-/** Sets the element count of a page to zero, in place. */
+/** Empties a bbolt page in place, by setting its element count to zero. */
 export const clearPage = (page: Buffer): unknown => page.writeUInt16LE(0, 10);
 
-/** Reads a page number. It has 64 bits, but the upper 16 are zero in every file that fits on a disk. */
+/** Reads a bbolt page number. It has 64 bits, but the upper 16 are zero in every file that fits on a disk. */
 const readPageNumber = (bytes: Buffer, at: number): number => bytes.readUIntLE(at, 6);

@@ -4,7 +4,7 @@ import { AlarmMemberSchema, AlarmType } from '../../etcd/gen/rpc_pb.ts';
 import { readBucket, type BoltBucket } from './bbolt.ts';
 import type { SnapshotManifest } from '../protocol/task.ts';
 
-/** What the small bbolt buckets of an etcd database say about it. */
+/** The metadata in the small bbolt buckets of an etcd database: revisions, storage version, alarms and authentication. */
 export interface BucketFacts {
   /** Absent where the tree with all keys has its own pages. */
   readonly lastRevision?: bigint;
@@ -14,7 +14,7 @@ export interface BucketFacts {
   readonly contains?: SnapshotManifest['contains'];
 }
 
-/** The bucket with all keys and values. The names of its entries begin with a revision. */
+/** The name of etcd's bbolt bucket with all keys and values. The names of its entries begin with a revision. */
 export const keyBucket = 'key';
 
 /** Reads what one bbolt bucket says about an etcd database: revisions, storage version, alarms or authentication. */
@@ -55,6 +55,7 @@ const factReadersByBucket: Readonly<Record<string, (bucket: BoltBucket) => Bucke
   },
 };
 
+/** The highest of these etcd revisions. An undefined one counts as zero. */
 export const maxRevision = (...revisions: readonly (bigint | undefined)[]): bigint =>
   revisions.reduce<bigint>((last, each = 0n) => (each > last ? each : last), 0n);
 

@@ -17,6 +17,7 @@ export interface VerifiedDatabase {
   readonly sha256: string;
 }
 
+/** Passes an etcd snapshot stream through, and verifies its trailing SHA-256 and that it contains a minimum revision. */
 export class VerifyingSnapshotStream {
   readonly #chunks: AsyncIterable<Buffer>;
   /** The snapshot must contain this revision. */
@@ -90,7 +91,7 @@ export class VerifyingSnapshotStream {
   }
 }
 
-/** Passes the chunks through, and reports an error of etcd as SnapshotInterrupted. */
+/** Passes the chunks of a snapshot stream through, and reports an error of etcd as SnapshotInterrupted. */
 async function* withInterruptionError(pieces: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   try {
     yield* pieces;

@@ -15,7 +15,7 @@ export async function readNewestMeta(file: FileHandle): Promise<BoltMeta> {
   return second.write > first.write ? second : first;
 }
 
-/** The leaf pages that list the top-level buckets: one, or several if one is too small. */
+/** Reads the bbolt leaf pages that list the top-level buckets: one, or several if one is too small. */
 export const readRootBucketPages = (file: FileHandle, meta: BoltMeta): Promise<readonly BoltPage[]> =>
   readLeafPages(file, meta, meta.root);
 
@@ -36,5 +36,6 @@ export async function readPage(file: FileHandle, { pageSize }: BoltMeta, number:
   return { at, bytes: more === 0 ? first : await readBytes(file, at, (1 + more) * pageSize) };
 }
 
+/** Reads `size` bytes at an offset of an open file into a new buffer. */
 const readBytes = async (file: FileHandle, at: number, size: number): Promise<Buffer> =>
   (await file.read(Buffer.alloc(size), 0, size, at)).buffer;

@@ -166,7 +166,7 @@ export class DatabaseReader {
   }
 }
 
-/** Parses a page that lists buckets. Undefined for the middle of a large value that only looks like one. */
+/** Parses a bbolt page that lists buckets. Undefined for the middle of a large value that only looks like one. */
 function parseBucketList(list: Buffer): { readonly facts: BucketFacts; readonly keyRoot: bigint } | undefined {
   try {
     const buckets = leafEntries(list).map(([name, value]) => [name.toString(), value] as const);

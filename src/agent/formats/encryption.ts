@@ -65,6 +65,7 @@ function addAgeRecipient(encrypter: Encrypter, recipient: string): void {
   }
 }
 
+/** Encrypts one payload chunk of the age format, with ChaCha20-Poly1305. */
 function encryptChunk(key: Buffer, number: number, isLast: boolean, chunk: Uint8Array): Buffer {
   const nonce = Buffer.alloc(12);
   nonce.writeUIntBE(number, 5, 6);

@@ -2,6 +2,7 @@
 
 export type ByteStream = AsyncIterable<Uint8Array>;
 
+/** Whether the first bytes of a file have the magic number of a bbolt database. */
 export const isDatabase = (head: string): boolean => head.startsWith('\xed\xda\x0c\xed', 16);
 
 /** How many bytes at the start of a file are read to detect its type. */

@@ -20,13 +20,13 @@ export class CompactPageMap {
   }
 }
 
-/** How many of the lowest and of the highest revisions `LastLeafCandidates` keeps. */
+/** How many bbolt leaf pages with the lowest revisions, and how many with the highest, are kept in the search for a snapshot's last revision. */
 const keptAtEachEnd = 8192;
 
 /**
- * The revision in the last key of those leaf pages that can be the last one. Its revision is `least`, or that of a write shortly afterwards: so
- * it is among the lowest from there on. Higher ones are of writes during the snapshot, which etcd puts into free pages. If `least` is far
- * behind, it is among the highest.
+ * A bounded set of the bbolt leaf pages that can hold a streamed snapshot's newest key, each with its last revision. That key's revision is `least`, or that of
+ * a write shortly afterwards: so it is among the lowest from there on. Higher ones are of writes during the snapshot, which etcd puts into free pages. If
+ * `least` is far behind, it is among the highest.
  */
 export class LastLeafCandidates {
   readonly #minRevision: bigint;

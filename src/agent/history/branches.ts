@@ -4,7 +4,7 @@ import { noHash, generationName, type Generation, type Invalidation } from './na
 import type { InterruptionCause } from '../protocol/record-task.ts';
 import type { SegmentRun } from './runs.ts';
 
-/** An unbroken chain of runs that nothing continues. Branches of one generation share their first runs. */
+/** An unbroken chain of backup segment runs, up to a tip that nothing continues. Branches of one generation share their first runs. */
 export interface HistoryBranch {
   readonly part: Generation;
   /** Why it does not continue an earlier one. */
@@ -42,7 +42,7 @@ export function branchesOf(
     });
 }
 
-/** The runs that lead to `tip`, the oldest first. Numbers must fall, so forged names make no loop. */
+/** The hash-linked runs of backup segments that lead to `tip`, the oldest first. Numbers must fall, so forged names make no loop. */
 function chainEndingAt(tip: SegmentRun, parentOf: (run: SegmentRun) => SegmentRun | undefined): readonly SegmentRun[] {
   const chain: SegmentRun[] = [];
   let run: SegmentRun | undefined = tip;
@@ -53,7 +53,7 @@ function chainEndingAt(tip: SegmentRun, parentOf: (run: SegmentRun) => SegmentRu
   return chain.reverse();
 }
 
-/** For each run, the one that the recorders of its cluster ID began before it, on any branch. */
+/** Maps each run of backup segments to the run that was begun just before it for the same etcd cluster ID, on any branch. */
 function predecessorsIn(all: readonly SegmentRun[]): ReadonlyMap<SegmentRun, SegmentRun | undefined> {
   const clusters = [...Map.groupBy(all, ({ part }) => part.clusterID).values()];
   return new Map(

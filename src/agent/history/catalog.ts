@@ -12,7 +12,7 @@ import type { HourPartition, HistoryIndex, Invalidation } from './names.ts';
 import { condenseIntoRuns, type ListedSegment, type SegmentRun } from './runs.ts';
 import type { HistoryListing, ListedSnapshot } from './continuous-ranges.ts';
 
-/** Lists the index, segments and snapshots of one cluster's history in its store. */
+/** Lists the index, segments and snapshots of one cluster's continuous backup in its store. */
 export class HistoryCatalog {
   readonly store: Store;
   /** The beginning of all names of the history. */
@@ -134,7 +134,7 @@ export class HistoryCatalog {
 /** How many snapshot manifests are read from the store at once. */
 const readConcurrency = 8;
 
-/** The revisions at which the time of a run must stay exact: those of snapshots and invalidations. */
+/** The revisions of snapshots and invalidations, at which the time of a run of backup segments must stay exact. */
 export const boundaryRevisions = (
   snapshots: readonly ListedSnapshot[],
   invalidations: readonly Invalidation[],

@@ -15,12 +15,12 @@ import { runOf, type SegmentRun } from './runs.ts';
 import { packSegment, type PackedSegment } from './segment.ts';
 import type { HistoryCatalog } from './catalog.ts';
 
-/** The entries and metadata that become one segment. */
+/** The recorded etcd changes and the metadata that become one backup segment. */
 export interface SegmentBatch extends Pick<Segment, 'after' | 'last' | 'time' | 'late' | 'member' | 'digest'> {
   readonly entries: readonly HistoryEntry[];
 }
 
-/** Numbers, hash-links and uploads the segments of one generation. */
+/** Numbers, hash-links and uploads the backup segments of one generation. */
 export class SegmentChain {
   readonly part: Generation;
   readonly #catalog: HistoryCatalog;
@@ -60,7 +60,7 @@ export class SegmentChain {
   }
 }
 
-/** Writes a marker object. All that it says is in its name. */
+/** Writes a marker object of the continuous backup's index to the store. All of its information is in its name. */
 export const writeMarker = (catalog: HistoryCatalog, name: string): Promise<void> =>
   writeIdempotently(catalog, name, Buffer.from('\n'));
 

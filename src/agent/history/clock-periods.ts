@@ -4,7 +4,7 @@ import { followsClockStep, type TimeSpan } from './names.ts';
 import { maxSegmentDistanceMs, splitWhere, type SegmentRun } from './runs.ts';
 import { unionOfSpans, widenSpan } from './spans.ts';
 
-/** Consecutive runs during which the recorder's clock did not go back. */
+/** Consecutive runs of backup segments during which the recorder's clock did not go back. */
 export interface ClockPeriod {
   readonly runs: readonly SegmentRun[];
   /** When a recorder ran, by its own clock. Between these spans none ran, or the clock jumped ahead. */
@@ -13,7 +13,10 @@ export interface ClockPeriod {
   readonly late: readonly TimeSpan[];
 }
 
-/** Splits a chain into its clock periods. A recorder that began to run after `now` had a wrong clock, so it has observed nothing. */
+/**
+ * Splits a chain of backup segments wherever the recorder's clock went back. A recorder that began to run after `now` had a wrong clock, so it has observed
+ * nothing.
+ */
 export const clockPeriodsOf = (chain: readonly SegmentRun[], now: number): readonly ClockPeriod[] =>
   splitWhere(chain, ({ end }, { late }) => followsClockStep(end, late)).map((runs) => ({
     runs,
@@ -28,10 +31,7 @@ export const clockPeriodsOf = (chain: readonly SegmentRun[], now: number): reado
 export const observedSpansOf = (periods: readonly ClockPeriod[]): readonly TimeSpan[] =>
   periods.flatMap(({ observed }) => observed);
 
-/**
- * When a write with this revision and this time was made at the latest, as far as a clock that was ahead shows: by a later period, or by a
- * last segment that lies in the future.
- */
+/** The recorded time of a write, lowered if the recorder's clock was ahead: as a later clock period shows, or a last segment in the future. */
 export function correctedTime(periods: readonly ClockPeriod[], revision: bigint, time: number, now: number): number {
   const own = periods.findIndex(({ runs }) => runs.some(({ end }) => end.last >= revision));
   const next = periods[own + 1]?.runs[0];

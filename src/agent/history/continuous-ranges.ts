@@ -14,7 +14,7 @@ export interface ListedSnapshot {
   readonly manifest: SnapshotManifest;
 }
 
-/** All that the store has of a history: runs of segments, invalidations and snapshots. */
+/** All that the store has of a continuous backup: runs of segments, invalidations and snapshots. */
 export interface HistoryListing {
   readonly runs: readonly SegmentRun[];
   readonly voids: readonly Invalidation[];
@@ -33,7 +33,7 @@ export interface BaseSnapshot extends ListedSnapshot {
   readonly from: number;
 }
 
-/** An unbroken sequence of recorded revisions, with its base snapshots. */
+/** A part of the continuous backup without a gap in its revisions, with the base snapshots that it can be replayed on. */
 export interface ContinuousRange extends TimelineBranch {
   /** The oldest first. Without one, nothing of this range can be restored. */
   readonly bases: readonly BaseSnapshot[];
@@ -41,7 +41,7 @@ export interface ContinuousRange extends TimelineBranch {
   readonly times: TimeSpan;
 }
 
-/** The continuous ranges in a listing, each with its bases. The last one has the newest writes. */
+/** Groups a listing of the continuous backup into ranges without gaps, each with its base snapshots. The last one has the newest writes. */
 export function continuousRangesOf(listing: HistoryListing): readonly ContinuousRange[] {
   const all = groupIntoTimelines(branchesOf(listing.runs, listing.voids), listing.now).map((branch) => ({
     ...branch,
@@ -54,13 +54,13 @@ export function continuousRangesOf(listing: HistoryListing): readonly Continuous
   });
 }
 
-/** The same ranges for a reader who can use only some of the snapshots. */
+/** The continuous ranges of a backup, each with only those base snapshots that pass `isUsable`. */
 export const filterBases = (
   ranges: readonly ContinuousRange[],
   isUsable: (base: BaseSnapshot) => boolean,
 ): readonly ContinuousRange[] => ranges.map((range) => ({ ...range, bases: range.bases.filter(isUsable) }));
 
-/** The first time that a base can restore in a clock period. The times of earlier periods say nothing about it. */
+/** The first time that a base snapshot can restore in a clock period. The times of earlier periods say nothing about it. */
 export function earliestRestorableTime({ period, from, manifest }: BaseSnapshot, inPeriod: number): number {
   if (period === inPeriod) return from;
   return period < inPeriod ? completionUpperBound(manifest) : Infinity;
@@ -84,6 +84,7 @@ const isInvalidatedSnapshot = (
   BigInt(revision) > BigInt(each.equalRevision) &&
   parseTimeMs(startTime) <= each.time;
 
+/** The time span that these runs of backup segments cover, from the earliest start to the latest end. */
 const timeSpanOfRuns = (runs: readonly SegmentRun[]): TimeSpan => ({
   from: runs.reduce((time, { since }) => Math.min(time, since), Infinity),
   until: runs.reduce((time, { end }) => Math.max(time, end.time), 0),
@@ -111,12 +112,12 @@ function timelineOfSnapshot(manifest: SnapshotManifest, all: readonly RangeWitho
   return onlyTimeline(possible) ?? onlyTimeline(possible.filter(observing));
 }
 
-/** The timeline that all these ranges share. Undefined if they have several, or none. */
+/** The timeline that all these ranges of the continuous backup share. Undefined if they have several, or none. */
 function onlyTimeline([first, ...others]: readonly RangeWithoutBases[]): Timeline | undefined {
   return others.every(({ timeline }) => timeline === first?.timeline) ? first?.timeline : undefined;
 }
 
-/** The snapshot as a base of this range, or an empty list if it is none. Revisions decide. Times only exclude. */
+/** The snapshot as a base for replaying this range of the backup, or an empty list if it is none. Revisions decide, and times only exclude. */
 function asBaseOfRange(snapshot: ListedSnapshot, range: RangeWithoutBases): readonly BaseSnapshot[] {
   const { manifest } = snapshot;
   const { after, times, periods } = range;

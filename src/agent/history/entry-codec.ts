@@ -5,13 +5,13 @@ import { readInt64 } from '../../etcd/txn-bytes.ts';
 import type { HistoryEntry, HistoryEntryContent } from './entry.ts';
 import { historyFormat } from './names.ts';
 
-/** The kinds of entries. The index in this list is stored in segments. */
+/** The kinds of recorded changes in a continuous backup. Segments store a kind as its index in this list. */
 const entryKinds = ['Transaction', 'Grant', 'Revoke', 'Leases', 'Compaction', 'Auth', 'Hash'] as const;
 
-/** A larger request is a chunk of its own, and is not copied. */
+/** The largest request that is copied into the encoding buffer of a backup segment. A larger one is a chunk of its own. */
 const maxCopiedBytes = 2 ** 18;
 
-/** Encodes entries as chunks, to be stored one after the other. */
+/** Encodes recorded etcd changes for a backup segment, as chunks to be stored one after the other. */
 export function encodeEntries(entries: readonly HistoryEntry[]): readonly Uint8Array[] {
   const chunks: Uint8Array[] = [];
   const writer = new ByteWriter().uint(historyFormat);
@@ -45,6 +45,7 @@ function writeContent(writer: ByteWriter, content: HistoryEntryContent): unknown
   }
 }
 
+/** Writes a byte string with its length in front. */
 const writeBytes = (writer: ByteWriter, bytes: Uint8Array) => writer.uint(bytes.length).raw(bytes);
 
 /** For each kind of history entry, the decoder of its payload in a segment. */
@@ -61,7 +62,7 @@ const contentReaders: Readonly<Record<HistoryEntryContent['kind'], (reader: Bina
   }),
 };
 
-/** Decodes entries. Their requests are views of `bytes`. */
+/** Decodes the recorded etcd changes of a backup segment. Their requests are views of `bytes`. */
 export function decodeEntries(bytes: Uint8Array): HistoryEntry[] {
   const reader = new BinaryReader(bytes);
   if (reader.uint32() !== historyFormat) throw new Error('it has another format');

@@ -27,11 +27,14 @@ export type HistoryEntryContent =
   /** HashKV of the source at a revision up to that of the entry. Comparable if the replayed data has the same `compactRevision`; zero: none. */
   | { readonly kind: 'Hash'; readonly hash: DataHash };
 
-/** Whether an etcd at revision `copy` still needs this entry. Other kinds than transactions do no harm twice, and a later transaction can need them. */
+/**
+ * Whether an etcd at revision `copy` still needs this recorded change in a replay. Other kinds than transactions do no harm twice, and a later transaction can
+ * need them.
+ */
 export const isNeededAtRevision = ({ kind, revision }: HistoryEntry, copy: bigint): boolean =>
   revision > copy || (revision === copy && kind !== 'Transaction');
 
-/** About the memory that an entry takes. */
+/** The estimated bytes of memory that a recorded etcd change takes. */
 export function entryMemoryBytes(entry: HistoryEntry): number {
   const objectBytes = 250;
   if (entry.kind === 'Leases') return objectBytes + 32 * entry.leases.length;

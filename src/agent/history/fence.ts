@@ -10,7 +10,10 @@ import { isAttemptAlarm, isFenceAlarm } from '../../etcd/fence-alarms.ts';
 import { AlarmRequest_AlarmAction as Action, AlarmType, Auth, KV, Maintenance } from '../../etcd/gen/rpc_pb.ts';
 import { toEtcdError } from '../../etcd/grpc-errors.ts';
 
-/** The cluster to fence. Each call must be bound to the cluster ID of the source: after a switch, the URLs of the source can lead to the standby. */
+/**
+ * The connection to the source cluster whose writes a cutover stops. Each call must be bound to the cluster ID of the source: after a switch, the URLs of the
+ * source can lead to the standby.
+ */
 export interface FenceTarget {
   call(): Pick<MemberCall, 'sendUnary' | 'linearizableRead'>;
 }
@@ -30,14 +33,14 @@ export class FenceRefusedError extends Error {
   override readonly name = 'FenceRefusedError';
 }
 
-/** Reads which fences and alarms the source has. `copy`, here and below: the cluster ID of the standby, in hexadecimal. */
+/** Reads which write fences and alarms the source has. `copy`, here and below: the cluster ID of the standby, in hexadecimal. */
 export async function readFence(source: FenceTarget, copy: string): Promise<FenceState> {
   const { hasRole, raised, ...rest } = await readFenceDetails(source, copy);
   const hasAlarm = raised.length > 0;
   return { own: hasRole && hasAlarm ? 'Whole' : hasRole || hasAlarm ? 'Partly' : 'None', ...rest };
 }
 
-/** The IDs in all alarms CORRUPT, of fences or not. */
+/** Lists the member IDs in all of the source's CORRUPT alarms, whether they belong to write fences or not. */
 export async function listCorruptAlarms(source: FenceTarget): Promise<readonly string[]> {
   const { alarms } = await source.call().sendUnary(Maintenance.method.alarm, { action: Action.GET });
   return alarms.filter((each) => each.alarm === AlarmType.CORRUPT).map(({ memberID }) => toHex(memberID));
@@ -58,7 +61,10 @@ export async function raiseFence(source: FenceTarget, copy: string, ...attempts:
   return source.call().linearizableRead();
 }
 
-/** Raises the fence of a takeover again, whatever others have done: no attempt follows a takeover. Resolves to whether the source was open for writes. */
+/**
+ * Keeps the source closed for writes after a takeover: raises its fence again whatever others have done, because no attempt follows. Resolves to whether the
+ * source was open for writes.
+ */
 export async function keepFence(source: FenceTarget, copy: string, ...attempts: string[]): Promise<boolean> {
   const { hasRole, raised } = await readFenceDetails(source, copy);
   if (!hasRole) await source.call().sendUnary(Auth.method.roleAdd, { name: fenceRolePrefix + copy });
@@ -69,8 +75,8 @@ export async function keepFence(source: FenceTarget, copy: string, ...attempts: 
 }
 
 /**
- * Ends the alarms of these attempts, and the shared parts unless another attempt has its alarm. The role goes last, so no alarm stands without
- * its explanation.
+ * Lifts the write fence at the source: ends the alarms of these cutover attempts, and the shared parts unless another attempt has its alarm. The role goes
+ * last, so no alarm stands without its explanation.
  */
 export async function endFence(source: FenceTarget, copy: string, ...attempts: string[]): Promise<void> {
   const own = attempts.filter((id) => isAttemptAlarm(copy, id));
@@ -81,7 +87,9 @@ export async function endFence(source: FenceTarget, copy: string, ...attempts: s
   if (hasRole) await source.call().sendUnary(Auth.method.roleDelete, { role: fenceRolePrefix + copy });
 }
 
-/** Removes the roles of fences from the users and roles that a standby gets. With such a role, corruption of the standby could look like a fence. */
+/**
+ * Removes the marker roles of write fences from the users and roles that a standby gets. With such a role, corruption of the standby could look like a fence.
+ */
 export const withoutFenceRoles = (entries: readonly AuthEntry[]): readonly AuthEntry[] =>
   entries.filter((entry) => !('role' in entry && entry.role.startsWith(fenceRolePrefix)));
 

@@ -17,7 +17,7 @@ export interface ClusterBackups extends TimeSpan {
   readonly ranges: readonly ContinuousRange[];
 }
 
-/** The cluster with the newest backup comes last. */
+/** Groups the snapshots and continuous ranges in a store by etcd cluster ID. The cluster with the newest backup comes last. */
 export function backupsByCluster(listing: HistoryListing): readonly ClusterBackups[] {
   const allRanges = Map.groupBy(continuousRangesOf(listing), ({ part }) => part.clusterID);
   const allSnapshots = Map.groupBy(trustedSnapshots(listing), ({ manifest }) => manifest.cluster.id);

@@ -8,7 +8,7 @@ import type { KeyChange } from '../protocol/key-sets.ts';
 import { encryptedSuffix, clusterPrefix } from '../protocol/names.ts';
 import type { InterruptionCause, DivergentMember } from '../protocol/record-task.ts';
 
-/** The version number of the format in which a history is stored. */
+/** The version number of the format in which a continuous backup is stored. */
 export const historyFormat = 1;
 
 /** The prefix in the store under which a cluster's continuous backup is kept. */
@@ -16,8 +16,8 @@ export const historyFolderOf = (destination: Destination, cluster: Parameters<ty
   clusterPrefix(destination, cluster).replace(/\/$/, '_history/');
 
 /**
- * A sequence of segments that one recorder has begun, and later ones have continued: PART in the names, and `part` in fields. One cluster ID can have several
- * generations with the same revisions.
+ * A sequence of backup segments that one recorder has begun, and later ones have continued: PART in the names, and `part` in fields. One cluster ID can have
+ * several generations with the same revisions.
  */
 export interface Generation {
   readonly clusterID: string;
@@ -27,7 +27,7 @@ export interface Generation {
   readonly cause: InterruptionCause;
 }
 
-/** A folder with the segments whose time is in one hour. */
+/** A folder in the store with one generation's backup segments of one hour. */
 export interface HourPartition {
   readonly part: Generation;
   /** Such as 20260131T09. */
@@ -37,6 +37,7 @@ export interface HourPartition {
 /** The name of the UTC hour that has this time, such as 20260131T09. */
 export const hourAt = (time: number): string => rfc3339(time).replace(/[-:]/g, '').slice(0, 11);
 
+/** The folder of backup segments for the following hour, in the same generation. */
 export const nextHour = ({ part, hour }: HourPartition): HourPartition => ({
   part,
   hour: hourAt(Date.parse(hour.replace(/(....)(..)(.*)/, '$1-$2-$3:00Z')) + 3_600_000 || 0),
@@ -45,7 +46,7 @@ export const nextHour = ({ part, hour }: HourPartition): HourPartition => ({
 /** The folder name of a generation of backup segments: cluster ID, start time and cause. */
 export const generationName = ({ clusterID, begin, cause }: Generation): string => `${clusterID}/${begin}-${cause}`;
 
-/** The folder of an hour's segments. This and all other names are relative to the folder of the history. */
+/** The folder of an hour's backup segments. This and all other names are relative to the folder of the history. */
 export const hourFolder = ({ part, hour }: HourPartition): string => `${generationName(part)}/${hour}/`;
 
 export interface TimeSpan {
@@ -53,7 +54,7 @@ export interface TimeSpan {
   readonly until: number;
 }
 
-/** The metadata of one stored batch of entries. All of it is in the name of the object. */
+/** The metadata of a backup segment, one stored batch of recorded etcd changes. All of it is in the name of the object. */
 export interface Segment {
   /** Counts from zero in each generation. */
   readonly number: number;
@@ -82,7 +83,7 @@ export const followsClockStep = (previous: Pick<Segment, 'time'>, late: TimeSpan
 /** The placeholder for the predecessor's hash in the first segment of a generation. */
 export const noHash = '0'.repeat(16);
 
-/** The part of a segment's name that its hash covers. */
+/** The part of a backup segment's object name that its hash covers. */
 export function nameBeforeHash(segment: Omit<Segment, 'hash'>): string {
   const { number, after, last, time, late, member, digest, before } = segment;
   const span = late === undefined ? [] : [`late${late.from}to${late.until}`];
@@ -97,7 +98,7 @@ export const segmentName = (segment: Segment): string =>
 const segmentPattern =
   /^(\d{10})-(\d+)-(\d+)-(\d+)-([\da-f]+)-([\da-f]{16})(?:-late(\d+)to(\d+))?-([\da-f]{16})-([\da-f]{16})\.zst(\.age)?$/;
 
-/** Undefined if the name is not one of ours. */
+/** Parses the metadata of a backup segment from its object name. Undefined if the name is not one of ours. */
 export function parseSegmentName(name: string): Segment | undefined {
   const found = segmentPattern.exec(name);
   if (found === null) return undefined;
@@ -125,7 +126,7 @@ export interface Invalidation extends DivergentMember {
 /** The subfolder of a history with its marker objects: hours, invalidations and key changes. */
 export const indexFolder = 'index/';
 
-/** The name of an hour's index object. It is written before the first segment of the hour, and deleted after the last one. */
+/** The name of the index object that marks an hour with backup segments. It is written before the first segment of the hour, and deleted after the last one. */
 export const hourMarker = ({ part: { clusterID, begin, cause }, hour }: HourPartition): string =>
   `${indexFolder}${[historyFormat, clusterID, 'hour', begin, cause, hour].join('_')}`;
 
@@ -148,6 +149,7 @@ export interface HistoryIndex {
   readonly hasNewerFormat: boolean;
 }
 
+/** Parses the names of a continuous backup's marker objects into its hours, invalidations and changes of encryption keys. */
 export function parseHistoryIndex(names: readonly string[]): HistoryIndex {
   const all = <T>(pattern: RegExp, read: (fields: readonly string[]) => T): T[] =>
     names.flatMap((name) => {

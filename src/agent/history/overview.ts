@@ -5,7 +5,7 @@ import { recoveryWindows, type RecoveryWindow } from './recovery-windows.ts';
 import { gapsBetween, spansOverlap, unionOfSpans, widenSpan } from './spans.ts';
 import { earliestRestorableTime, type ContinuousRange } from './continuous-ranges.ts';
 
-/** The restorable time range and its gaps. The ends of interruptions and late spans are the nearest times that can be restored. */
+/** The restorable time range of a continuous backup, and its gaps. The ends of interruptions and late spans are the nearest times that can be restored. */
 export interface RecoveryOverview {
   /** Absent if nothing can be restored. */
   readonly span?: TimeSpan;

@@ -42,7 +42,7 @@ export async function* readHistoryEntries(
   }
 }
 
-/** The index of the clock period in which the reading ends. */
+/** The index of the clock period (segments without a backward clock step) in which reading the history up to its recovery target ends. */
 function lastPeriodIndex(range: ContinuousRange, target: RecoveryTarget): number {
   if (target.target !== 'Time') return range.periods.length - 1;
   const window = recoveryWindows([range]).findLast((each) => spanContains(each, target.time));
@@ -50,6 +50,7 @@ function lastPeriodIndex(range: ContinuousRange, target: RecoveryTarget): number
   return window.period;
 }
 
+/** Whether a recorded change lies after the time or revision of the recovery target. */
 const isPastTarget = ({ time, revision }: Pick<HistoryEntry, 'time' | 'revision'>, target: RecoveryTarget): boolean =>
   target.target === 'Time' ? time > target.time : target.target === 'Revision' && revision > target.revision;
 
@@ -59,13 +60,14 @@ async function* downloadSegments(catalog: HistoryCatalog, runs: readonly Segment
   for (const ofHour of Map.groupBy(needed, hourFolder).values()) yield* downloadHour(catalog, ofHour, after);
 }
 
+/** The error for a continuous backup whose segments after this revision are no longer all in the store. */
 const missingHistoryError = (revision: bigint): AgentError =>
   new AgentError('SnapshotNotFound', `The store no longer has all of the history after revision ${revision}.`);
 
-/** How far downloads run ahead. Most segments are small, so the time goes into waiting for the store. */
+/** How far downloads of backup segments run ahead. Most segments are small, so the time goes into waiting for the store. */
 const prefetchLimits = { segments: 16, bytes: 16 * 2 ** 20 };
 
-/** Yields the segments of these runs, all of one hour, in order and with prefetching. */
+/** Downloads and yields the backup segments of these runs, all of one hour, in order and with prefetching. */
 async function* downloadHour(catalog: HistoryCatalog, runs: readonly SegmentRun[], after: bigint) {
   const first = runs[0];
   const last = runs.at(-1);
@@ -90,7 +92,7 @@ async function* downloadHour(catalog: HistoryCatalog, runs: readonly SegmentRun[
   }
 }
 
-/** The segments from the beginning of one run to the end of another, by their hash links. The store can have changed since the runs were listed. */
+/** The backup segments from the beginning of one run to the end of another, by their hash links. The store can have changed since the runs were listed. */
 function linkSegments(listed: readonly ListedSegment[], first: SegmentRun, last: SegmentRun): readonly ListedSegment[] {
   const byHash = new Map(listed.map((segment) => [segment.hash, segment]));
   const chain: ListedSegment[] = [];

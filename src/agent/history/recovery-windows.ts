@@ -46,8 +46,8 @@ export function recoveryWindows(all: readonly ContinuousRange[]): readonly Recov
 }
 
 /**
- * The observed times, and the gaps between them in which no recorder ran. If a later recorder ran in a gap, the clock has jumped ahead there,
- * and all times behind the gap are wrong.
+ * The time spans that a continuous backup covers: those that a recorder observed, and the gaps between them in which no recorder ran. If a later recorder ran
+ * in a gap, the clock has jumped ahead there, and all times behind the gap are wrong.
  */
 function coveredSpans(
   { observed }: ClockPeriod,
@@ -60,7 +60,10 @@ function coveredSpans(
   return unionOfSpans([...observed, ...idle].filter(({ from }) => from < (jump?.from ?? Infinity)));
 }
 
-/** Times that the clocks have shown twice. A short jump ahead looks like a quiet minute, so the margin is that long. */
+/**
+ * The time spans that are ambiguous for a restore, because the recorders' clocks have shown them twice. A short jump ahead looks like a quiet minute, so the
+ * margin is that long.
+ */
 const repeatedClockSpans = (own: ClockPeriod, all: readonly ClockPeriod[]): readonly TimeSpan[] =>
   intersectSpans(own.observed, observedSpansOf(all.filter((other) => other !== own))).map((span) =>
     widenSpan(span, maxSegmentDistanceMs),
@@ -77,7 +80,7 @@ function spansAfterClockJump({ observed, runs }: ClockPeriod, others: readonly C
   });
 }
 
-/** Whether this range has a revision before the other recorder saw it. Then its clock stood still, as that of a paused machine does. */
+/** Whether a recorder's clock was behind: its range has a revision before another recorder saw it, as after the pause of a machine. */
 function isClockBehind({ runs, last, until }: ContinuousRange, other: ContinuousRange): boolean {
   const reachedAt = Math.max(until, runs.at(-1)?.late?.until ?? 0);
   return (

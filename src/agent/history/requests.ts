@@ -7,12 +7,13 @@ import { InternalRaftRequestSchema } from '../../etcd/gen/stream_pb.ts';
 import { withoutFenceRoles } from './fence.ts';
 import type { HistoryEntry } from './entry.ts';
 
+/** The fields from which an InternalRaftRequest of etcd is built. */
 type RaftRequestInit = MessageInitShape<typeof InternalRaftRequestSchema>;
 
 export const encodeRaftRequest = (request: RaftRequestInit): Uint8Array =>
   toBinary(InternalRaftRequestSchema, create(InternalRaftRequestSchema, request));
 
-/** What a snapshot has beside its keys. */
+/** The lease IDs, users and roles of an etcd snapshot: what it has beside its keys. */
 export interface LeasesAndAuth {
   readonly leases: readonly bigint[];
   readonly auth: readonly AuthEntry[];
@@ -91,7 +92,7 @@ export function authChangeRequests(have: readonly AuthEntry[], wanted: readonly 
   return [...removed.map(removeRequest), ...added.map(addRequest)].map(encodeRaftRequest);
 }
 
-/** Each kind needs only those before it. */
+/** The order in which etcd's roles, permissions, users and role grants are created. Each kind needs only those before it. */
 const authDependencyOrder: readonly AuthEntry['kind'][] = ['Role', 'Permission', 'User', 'UserRole', 'Enabled'];
 
 /** A canonical string for a user, role or permission entry, for comparing sets of them. */

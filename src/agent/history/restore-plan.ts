@@ -7,6 +7,7 @@ import { spanContains, spansOverlap, widenSpan } from './spans.ts';
 import { earliestRestorableTime, type BaseSnapshot, type ContinuousRange } from './continuous-ranges.ts';
 import { recencyOf, type Timeline } from './timelines.ts';
 
+/** The point that a point-in-time recovery restores to: the latest one, a time, or an etcd revision. */
 export type RecoveryTarget =
   | { readonly target: 'Newest' }
   /** Milliseconds since the epoch. */
@@ -21,6 +22,7 @@ export interface RestorePlan {
   readonly target: RecoveryTarget;
 }
 
+/** A time and etcd revision to which a continuous backup can be restored. */
 export interface RestorablePoint {
   readonly time: number;
   readonly revision: bigint;
@@ -44,6 +46,7 @@ export function planRestore(all: readonly ContinuousRange[], target: RecoveryTar
   return target.target === 'Time' ? planToTime(all, target.time) : planToRevision(all, target.revision);
 }
 
+/** The distinct timelines that these ranges of a continuous backup belong to. */
 const timelinesOf = (ranges: readonly ContinuousRange[]): readonly Timeline[] => [
   ...new Set(ranges.map(({ timeline }) => timeline)),
 ];
@@ -58,7 +61,7 @@ function planToNewest(all: readonly ContinuousRange[]): RestorePlan | Unrestorab
   return { kind: 'Restorable', base, range, target: { target: 'Newest' } };
 }
 
-/** Whether the other range is possibly the one with the newest data. */
+/** Whether another range of the continuous backup possibly has newer data than the one chosen for a restore. */
 function isPossiblyNewer(other: ContinuousRange, newest: ContinuousRange): boolean {
   const theirs = other.timeline;
   const ours = newest.timeline;
@@ -74,8 +77,8 @@ function isPossiblyNewer(other: ContinuousRange, newest: ContinuousRange): boole
 export const maxHandoverMs = 30_000;
 
 /**
- * Whether `later` follows `earlier` despite a short overlap. After a restore in place, the new recorder can have a clock that is a little behind. The jump of
- * revisions tells which cluster came later.
+ * Whether the backup timeline `later` follows `earlier` despite a short overlap. After a restore in place, the new recorder can have a clock that is a little
+ * behind. The jump of revisions tells which cluster came later.
  */
 const isSuccessor = (later: Timeline, earlier: Timeline): boolean =>
   earlier.from < later.from &&
@@ -119,7 +122,7 @@ function planToRevision(all: readonly ContinuousRange[], revision: bigint): Rest
   return { kind: 'Restorable', base, range, target: { target: 'Revision', revision } };
 }
 
-/** The first and the last time and revision that each range can restore, the oldest first. */
+/** The first and the last time and revision that each range of a continuous backup can restore, the oldest first. */
 export function restorableBounds(
   all: readonly ContinuousRange[],
 ): Readonly<Record<'starts' | 'ends', readonly RestorablePoint[]>> {

@@ -7,7 +7,9 @@ export interface ListedSegment extends Segment {
   readonly size: number;
 }
 
-/** Segments of one hour that follow each other. `number`, `after` and `before` are those of the first one, and the rest is that of `end`. */
+/**
+ * Consecutive backup segments of one hour, summarized as one item. `number`, `after` and `before` are those of the first one, and the rest is that of `end`.
+ */
 export interface SegmentRun extends HourPartition {
   readonly number: number;
   readonly after: bigint;
@@ -19,10 +21,12 @@ export interface SegmentRun extends HourPartition {
   readonly bytes: number;
 }
 
-/** A running recorder stores a segment at least once a minute. Between segments that are further apart, possibly none ran. */
+/**
+ * The longest time between two backup segments of a running recorder, which stores one each minute. Between segments that are further apart, possibly none ran.
+ */
 export const maxSegmentDistanceMs = 70_000;
 
-/** A run of a single segment. */
+/** Wraps a single backup segment as a run (a sequence of consecutive segments). */
 export const runOf = ({ part, hour }: HourPartition, { size, ...end }: ListedSegment): SegmentRun => ({
   part,
   hour,
@@ -35,7 +39,7 @@ export const runOf = ({ part, hour }: HourPartition, { size, ...end }: ListedSeg
   bytes: size,
 });
 
-/** Where consecutive segments must not be merged into one run. */
+/** Where consecutive backup segments must not be merged into one run. */
 export interface RunBoundaries {
   /** A run that reaches or passes one of these stays a single segment, so its time stays exact. */
   readonly revisions: readonly bigint[];
@@ -77,7 +81,7 @@ export function condenseIntoRuns(
 const continuesRun = ({ end }: SegmentRun, next: SegmentRun): boolean =>
   end.member === next.end.member && end.time <= next.since && next.since - end.time <= maxSegmentDistanceMs;
 
-/** Splits a list into groups of neighbors. */
+/** Splits a list into groups of consecutive items, between those neighbors for which the predicate holds. */
 export function splitWhere<T>(all: readonly T[], isBoundary: (previous: T, next: T) => boolean): readonly T[][] {
   const groups: T[][] = [];
   for (const [at, item] of all.entries()) {

@@ -52,6 +52,7 @@ export async function unpackSegment(
 /** Large segments pass through compression and decryption in chunks of this size. */
 const chunkBytes = 2 ** 20;
 
+/** Compresses the content of a backup segment with zstd, at level 1. */
 async function* compress(chunks: readonly Uint8Array[]): AsyncGenerator<Uint8Array> {
   const size = totalBytes(chunks);
   const options = {
@@ -64,7 +65,7 @@ async function* compress(chunks: readonly Uint8Array[]): AsyncGenerator<Uint8Arr
   yield* stream.end();
 }
 
-/** Decompresses into one buffer. With a smaller `chunkSize`, zlib would join its chunks in a second one. */
+/** Decompresses a backup segment into one buffer. With a smaller `chunkSize`, zlib would join its chunks in a second one. */
 const decompress = (frame: Uint8Array): Buffer =>
   zstdDecompressSync(frame, { chunkSize: largeContentSize(frame) + constants.Z_DEFAULT_CHUNK });
 
@@ -76,7 +77,7 @@ function largeContentSize(frame: Uint8Array): number {
   return (descriptor & 0b1100_0011) === 0b1000_0000 ? header.readUInt32LE(isSingleSegment ? 5 : 6) : 0;
 }
 
-/** Reads a stream into a buffer of exactly its size. Node's own consumer copies the bytes twice. */
+/** Reads a stream into a buffer of exactly its size. The stream consumer of Node.js copies the bytes twice. */
 export async function collectBytes(source: AsyncIterable<Uint8Array>): Promise<Buffer> {
   const chunks: Uint8Array[] = [];
   for await (const chunk of source) chunks.push(chunk);
@@ -89,6 +90,7 @@ export async function collectBytes(source: AsyncIterable<Uint8Array>): Promise<B
   return bytes;
 }
 
+/** Yields a buffer as a stream of slices of `chunkBytes`, without copying. */
 async function* inChunks(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
   for (let at = 0; at < bytes.length; at += chunkBytes) yield bytes.subarray(at, at + chunkBytes);
 }
@@ -98,6 +100,7 @@ export async function* singleChunk(bytes: Uint8Array): AsyncGenerator<Uint8Array
   yield bytes;
 }
 
+/** The truncated SHA-256 of a backup segment's metadata and stored bytes, by which the next segment links to it. */
 const segmentHash = (segment: Omit<Segment, 'hash'>, bytes: Uint8Array): string =>
   createHash('sha256')
     .update(`${nameBeforeHash(segment)}\n`)
@@ -105,6 +108,7 @@ const segmentHash = (segment: Omit<Segment, 'hash'>, bytes: Uint8Array): string 
     .digest('hex')
     .slice(0, 16);
 
+/** The SnapshotDamaged error for a backup segment that fails verification or decoding. */
 const damagedSegmentError = (segment: Segment, text: string): AgentError =>
   new AgentError(
     'SnapshotDamaged',

@@ -1,15 +1,17 @@
 // Set operations on spans of time. A span includes both of its ends, which are whole milliseconds. Pure.
 import type { TimeSpan } from './names.ts';
 
+/** Whether a time lies in a time span, both ends included. */
 export const spanContains = ({ from, until }: TimeSpan, time: number): boolean => from <= time && time <= until;
 
+/** Whether two time spans overlap. */
 export const spansOverlap = (a: TimeSpan, b: TimeSpan): boolean =>
   Math.max(a.from, b.from) <= Math.min(a.until, b.until);
 
-/** Moves both ends outwards. With -1, the result is the span without its ends. */
+/** Moves both ends of a time span outwards. With -1, the result is the span without its ends. */
 export const widenSpan = ({ from, until }: TimeSpan, ms: number): TimeSpan => ({ from: from - ms, until: until + ms });
 
-/** Sorted, and without empty spans. Merges spans that are at most `maxDistanceMs` apart. */
+/** Merges time spans that overlap or are at most `maxDistanceMs` apart. The result is sorted, and has no empty spans. */
 export function unionOfSpans(spans: readonly TimeSpan[], maxDistanceMs = 1): readonly TimeSpan[] {
   const merged: TimeSpan[] = [];
   for (const span of spans.filter(({ from, until }) => from <= until).sort((a, b) => a.from - b.from)) {
@@ -20,7 +22,7 @@ export function unionOfSpans(spans: readonly TimeSpan[], maxDistanceMs = 1): rea
   return merged;
 }
 
-/** Those of `sorted` that overlap the span. `sorted`: as `unionOfSpans` returns it. A history can have 10,000 spans, so this is a binary search. */
+/** The time spans in `sorted` that overlap the span. `sorted`: as `unionOfSpans` returns it. A history can have 10,000 spans, so this is a binary search. */
 export function overlappingSpans(sorted: readonly TimeSpan[], span: TimeSpan): readonly TimeSpan[] {
   const firstWhere = (isSo: (each: TimeSpan) => boolean): number => {
     let low = 0;
@@ -39,7 +41,7 @@ export function overlappingSpans(sorted: readonly TimeSpan[], span: TimeSpan): r
   return found.filter((each) => spansOverlap(each, span));
 }
 
-/** The parts of `spans` that lie in `within`. Each keeps its other fields. */
+/** The parts of the time spans `spans` that lie in `within`. Each keeps its other fields. */
 export function intersectSpans<T extends TimeSpan>(spans: readonly T[], within: readonly TimeSpan[]): readonly T[] {
   const sorted = unionOfSpans(within);
   return spans.flatMap((span) =>
@@ -51,10 +53,11 @@ export function intersectSpans<T extends TimeSpan>(spans: readonly T[], within: 
   );
 }
 
-/** What lies between sorted spans. */
+/** The gaps between sorted time spans, as time spans. */
 export const gapsBetween = (spans: readonly TimeSpan[]): readonly TimeSpan[] =>
   spans.slice(1).map(({ from }, at) => ({ from: (spans[at]?.until ?? from) + 1, until: from - 1 }));
 
+/** The parts of these time spans that lie outside all of `removed`. */
 export function subtractSpans(spans: readonly TimeSpan[], removed: readonly TimeSpan[]): readonly TimeSpan[] {
   const ends = [-Infinity, Infinity].map((time) => ({ from: time, until: time }));
   return intersectSpans(spans, gapsBetween(unionOfSpans([...ends, ...removed])));

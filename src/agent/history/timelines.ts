@@ -22,7 +22,7 @@ export interface TimelineBranch extends HistoryBranch {
   readonly periods: readonly ClockPeriod[];
 }
 
-/** Orders branches by last revision, then by time. Revisions come first, because they need no clock. */
+/** Orders branches of the backup history by last revision, then by time. Revisions come first, because they need no clock. */
 export const byProgress = (
   a: Pick<HistoryBranch, 'last' | 'until'>,
   b: Pick<HistoryBranch, 'last' | 'until'>,
@@ -31,7 +31,10 @@ export const byProgress = (
 /** The latest time of a timeline. Of those of one cluster ID, that with the highest value is the current one. */
 export const recencyOf = ({ begin, until }: Timeline): number => Math.max(begin, until);
 
-/** Gives each branch its timeline. The timeline that ends last comes last, and in each timeline the branch that reaches furthest. */
+/**
+ * Groups the branches of a continuous backup into timelines, in which a revision always has the same data. The timeline that ends last comes last, and in each
+ * timeline the branch that reaches furthest.
+ */
 export function groupIntoTimelines(branches: readonly HistoryBranch[], now: number): readonly TimelineBranch[] {
   const clusters = [...Map.groupBy(branches, ({ part }) => part.clusterID).values()].map((ofCluster) => {
     const all = ofCluster.toSorted((a, b) => a.part.begin - b.part.begin || Number(a.after - b.after));
@@ -64,9 +67,10 @@ const isDuplicate = (branch: HistoryBranch, other: HistoryBranch): boolean =>
       spanContains(widenSpan({ from: since, until: end.time }, maxSegmentDistanceMs), branch.since),
   );
 
+/** The sequence number of the first backup segment in a branch of the history. */
 const firstSegmentNumber = ({ runs }: HistoryBranch): number => runs[0]?.number ?? 0;
 
-/** Makes one timeline of a group of branches, and attaches it to each of them. */
+/** Makes one timeline of a group of backup history branches, and attaches it to each of them. */
 function assignTimeline(group: readonly HistoryBranch[], now: number): readonly TimelineBranch[] {
   const ordered = group
     .toSorted(byProgress)

@@ -16,7 +16,7 @@ import { readRootBucketPages, readNewestMeta, readPage } from '../formats/databa
 import type { ProgressTools } from '../progress.ts';
 import type { KeySelection } from './key-range.ts';
 
-/** A revision has 17 bytes. That of a deletion has one more. */
+/** The length of a revision as a key in etcd's bbolt database: 17 bytes. That of a deletion has one more. */
 const revisionBytes = 17;
 
 /** Yields the puts and deletes of the selected keys that a base snapshot has, the oldest first. */

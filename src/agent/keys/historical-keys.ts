@@ -14,6 +14,7 @@ export interface BatchLimits {
   readonly bytes: number;
 }
 
+/** The key length, value length and lease of one etcd key in a packed batch of a key restore. */
 type KeyLayout = readonly [keyLength: number, valueLength: number, lease: string];
 
 /** About what etcd stores for a key besides its name and value. */
@@ -96,7 +97,7 @@ export class HistoricalKeyStore implements Disposable {
   }
 }
 
-/** The SQL of the store. SQLite compares bytes as etcd does, and each text is less than all bytes. */
+/** The SQL statements for the temporary database of a key restore. SQLite compares bytes as etcd does, and each text is less than all bytes. */
 const sqlStatements = {
   put: 'INSERT OR REPLACE INTO keys VALUES (?, ?, ?)',
   remove: 'DELETE FROM keys WHERE key = ?',
@@ -124,6 +125,6 @@ function columnReader(stored: SQLOutputValue | undefined): (length: number) => U
   };
 }
 
-/** About the bytes in the database of etcd. */
+/** The estimated bytes that a key and its value take in etcd's database. */
 export const estimatedKeyBytes = ({ key, value }: HistoricalKey): number =>
   key.length + value.length + keyOverheadBytes;

@@ -17,7 +17,7 @@ import { listOnceCaughtUp, historyCatalogOf, type KeysTools } from './own-histor
 /** One put or delete of a key, as the status of ListChanges shows it. */
 type ListedChange = KeyChangesStatus['items'][number];
 
-/** How many changes are listed. The answer of an agent has 4,096 bytes. */
+/** The most changes of one etcd key that the task ListChanges reports. The answer of an agent has 4,096 bytes. */
 const maxChanges = 25;
 
 /** Runs the task ListChanges: finds the newest puts and deletes of one key in the history. */
@@ -51,7 +51,9 @@ export async function listKeyChanges(task: ListChangesTask, tools: KeysTools): P
 /** The latest time of a change that ListChanges includes. Infinity without a limit. */
 const timeLimitOf = ({ time }: ListChangesTask): number => (time === undefined ? Infinity : parseTimeMs(time));
 
-/** Splits a range into one for each hour. It ends where one of its timeline begins that reaches further, so no change is listed twice. */
+/**
+ * Splits a range of the continuous backup into one for each hour. It ends where one of its timeline begins that reaches further, so no change is listed twice.
+ */
 function splitIntoHours(range: ContinuousRange, later: readonly ContinuousRange[]): readonly ContinuousRange[] {
   const last = later
     .filter(({ timeline }) => timeline === range.timeline)
@@ -67,7 +69,7 @@ function splitIntoHours(range: ContinuousRange, later: readonly ContinuousRange[
   });
 }
 
-/** The last changes of the key in this range, the oldest first, and one more than the answer takes. */
+/** Reads the last puts and deletes of one key from a range of the history, the oldest first, and one more than the answer takes. */
 async function readChanges(
   catalog: HistoryCatalog,
   continuousRange: ContinuousRange,

@@ -25,7 +25,7 @@ export interface LiveValues {
   readonly bytes: number;
 }
 
-/** The connection for the calls of one batch, and their common deadline as a time in milliseconds. */
+/** The connection for the etcd calls of one batch of a key restore, and their common deadline as a time in milliseconds. */
 export interface BatchCalls {
   readonly connection: MemberConnection;
   readonly deadline: number;
@@ -34,6 +34,7 @@ export interface BatchCalls {
 /** The most bytes that a read of several keys can return. Their values can be far larger now than at the recovery target. */
 export const maxReadBytes = 8 * 2 ** 20;
 
+/** The reused buffer in which the etcd requests of a key restore are encoded. */
 const writer = new ByteWriter();
 
 /** Reads the current values of these keys from the running cluster, in one transaction. Can throw `ResponseTooLarge`. */
@@ -55,6 +56,7 @@ export async function readLiveKeys(
   return { revision, values, bytes: reader.len };
 }
 
+/** Counts the keys that the running etcd cluster has in the selected range. */
 export const countKeys = async (call: MemberCall, { key, rangeEnd }: KeySelection): Promise<number> =>
   Number((await call.sendUnary(KV.method.range, { key, rangeEnd, countOnly: true })).count);
 

@@ -32,7 +32,7 @@ export function decideKey({ now, isTouched, hasLeaseEnded }: KeyFacts, overwrite
   return { outcome: now === undefined ? 'missing' : 'changed', writes: true };
 }
 
-/** How many key names each group lists. The answer of an agent has 4,096 bytes for five groups. */
+/** How many key names the result of a key restore lists for each outcome. The answer of an agent has 4,096 bytes for five groups. */
 const nameListLimits = { names: 20, bytes: 600 };
 
 /** Counts the keys of a key restore by outcome, and keeps a few names of each group for the status. */

@@ -41,7 +41,10 @@ export async function listOwnHistory(
   };
 }
 
-/** The wait beyond the recorder's usual delay, by kind of target. The recorder of a cluster without writes stores only once a minute that time has passed. */
+/**
+ * How long a key restore waits for the backup to reach its target, beyond the recorder's usual delay, by kind of target. The recorder of a cluster without
+ * writes stores only once a minute that time has passed.
+ */
 const extraWaitMs = { Newest: 0, Revision: clockSkewToleranceMs, Time: 60_000 + clockSkewToleranceMs };
 
 /** Lists the history once it has the last seconds, which are still on their way to the store. Does not wait for a recorder that lags. */

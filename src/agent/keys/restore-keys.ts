@@ -62,12 +62,15 @@ export async function runRestoreKeys(task: RestoreKeysTask, tools: RestoreKeysTo
   }
 }
 
+/** Whether an error comes from a gRPC call to etcd. */
 const isCallError = (error: unknown): boolean => error instanceof EtcdError || Object(error).details !== undefined;
 
+/** The backoff between attempts of a key restore after a transient etcd error. */
 const retryBackOff = { firstMs: 2_000, maxMs: 30_000 };
+/** How often a key restore is retried after a transient etcd error. */
 const maxRetries = 5;
 
-/** After a timeout or the restart of a member, goes on as the next agent would, but without another download. */
+/** Runs a key restore. After a timeout or the restart of a member, goes on as the next agent would, but without another download. */
 async function restoreWithRetries(
   source: SourceCluster,
   context: Omit<KeyRestoreContext, 'connection'>,
@@ -84,13 +87,13 @@ async function restoreWithRetries(
   }
 }
 
-/** One deadline for the read and the write of a batch. So an agent that was frozen does not write what it has decided long ago. */
+/** One deadline for the read and the write of a key restore's batch. So an agent that was frozen does not write what it has decided long ago. */
 const batchDeadlineMs = 20_000;
 
 /** How long to wait for a current database size. Etcd counts a write in it after 100 ms. */
 const dbSizeUpdateMs = 500;
 
-/** Batches share a status for so long. It must be less than `dbSizeUpdateMs`. */
+/** How long the batches of a key restore reuse a member's Status response. It must be less than `dbSizeUpdateMs`. */
 const statusMaxAgeMs = 250;
 
 /** A historical key with its current mod revision, and the decision whether to write it back. */

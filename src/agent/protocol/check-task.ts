@@ -49,6 +49,7 @@ export interface CheckResult extends WriteStatistics {
   readonly members: readonly MemberDiskLatency[];
 }
 
+/** A member's p99 latency of WAL fsync and of backend commit during a performance check. */
 export interface MemberDiskLatency {
   readonly name: string;
   /** The upper bound of a bucket of etcd's histogram. Absent if the member has not answered. */
@@ -56,7 +57,7 @@ export interface MemberDiskLatency {
   readonly commitP99?: number;
 }
 
-/** A line of the log, each second while the agent writes. */
+/** The progress line that the agent of a performance check logs each second: elapsed time and acknowledged writes. */
 export interface CheckProgressLine {
   readonly check: { readonly elapsedMs: number; readonly acknowledged: number };
 }

@@ -6,7 +6,10 @@ import type { RestoreVolumePaths } from './volume.ts';
 /** The port on which the feeder serves the operator and the restore Pods. Both sides authenticate with a pre-shared key. */
 export const feederPort = 2390;
 
-/** The folders of the Pod. A Secret that is missing must not keep the Pod from starting: the feeder names it, and reads it when it comes. */
+/**
+ * Where the Pod of the feeder (replication agent) mounts its Secrets and its writable volume. A Secret that is missing must not keep the Pod from starting: the
+ * feeder names it, and reads it when it comes.
+ */
 export const feederFolders = {
   /** Has the file `feederKeyFile`. Also in a restore Pod. */
   key: '/run/etcd-operator/feeder',
@@ -25,7 +28,10 @@ export const feederKeyFile = 'key';
 /** The name of the mounted file with the password for the source cluster. */
 export const sourcePasswordFile = 'password';
 
-/** The task of a feeder. Nothing here changes when the standby starts over from a new base: orders name the members. */
+/**
+ * The task of a feeder, the agent that replicates a source etcd to a standby. Nothing here changes when the standby starts over from a new base: orders name
+ * the members.
+ */
 export interface FeedTask {
   readonly kind: 'Feed';
   /** Higher than that of each earlier feeder of this EtcdCluster. */
@@ -44,7 +50,10 @@ export interface FeedTask {
   readonly host?: string;
 }
 
-/** Downloads the base from the feeder, in place of the task Fetch. The command of etcd follows, without a jump, and then Finish with `Keep`. */
+/**
+ * The agent's task to download a standby's base snapshot from the feeder, in place of the task Fetch. The command of etcd follows, without a jump, and then
+ * Finish with `Keep`.
+ */
 export interface FetchBaseTask extends RestoreVolumePaths {
   readonly kind: 'FetchBase';
   /** The name of the feeder's Service, which has `feederPort`. */
@@ -88,7 +97,7 @@ export interface StandbyTarget {
   readonly leaderCheck?: string;
 }
 
-/** When, and at which revision, all members had the hash of the source. */
+/** When, and at which revision, all members of a standby had the same HashKV as its source. */
 export interface HashComparison {
   readonly revision: string;
   readonly time: string;

@@ -1,13 +1,17 @@
 // The task that lists the backups of a cluster for the plugin. Times are RFC 3339, revisions are decimal digits.
 import type { Destination } from '../../crd/schema/destination.ts';
 
-/** Changes nothing in the store. The result is a line in the log, because a termination message is too short. */
+/**
+ * The agent's task to list the snapshots and recovery windows that a store has of a cluster. Changes nothing in the store. The result is a line in the log,
+ * because a termination message is too short.
+ */
 export interface InventoryTask {
   readonly kind: 'Inventory';
   readonly destination: Destination;
   readonly cluster: { readonly namespace: string; readonly name: string };
 }
 
+/** The JSON log line in which an agent reports the backups that it has found in a store, by etcd cluster. */
 export interface InventoryLine {
   /** The cluster with the newest backup comes last. */
   readonly inventory: readonly ClusterInventory[];
@@ -23,6 +27,7 @@ export interface ClusterInventory {
   readonly snapshots: readonly InventorySnapshot[];
 }
 
+/** One snapshot in the list of a store's backups: its manifest name, time, revision, size and etcd version. */
 export interface InventorySnapshot {
   readonly manifest: string;
   readonly time: string;

@@ -12,7 +12,7 @@ export interface HistoryTaskFields extends Pick<RecordTask, 'cluster' | 'earlier
   readonly delayMs: number;
 }
 
-/** Compares the keys at a point in time with those of the running cluster, and writes them back if `previewRevision` is set. */
+/** The agent's task to compare the keys at a point in time with those of the running cluster, and to write them back if `previewRevision` is set. */
 export interface RestoreKeysTask extends HistoryTaskFields, Pick<RecordTask, 'endpoints'> {
   readonly kind: 'RestoreKeys';
   readonly keys: { readonly prefix: string } | { readonly key: string };
@@ -28,7 +28,7 @@ export interface RestoreKeysTask extends HistoryTaskFields, Pick<RecordTask, 'en
   readonly folder: string;
 }
 
-/** Lists the newest changes of one key. */
+/** The agent's task to list the newest changes of one etcd key from the continuous backup. */
 export interface ListChangesTask extends HistoryTaskFields {
   readonly kind: 'ListChanges';
   readonly key: string;

@@ -3,6 +3,7 @@
 import type { Destination } from '../../crd/schema/destination.ts';
 import type { SnapshotManifest, SnapshotTask } from './task.ts';
 
+/** The names of a snapshot's data object and manifest in the backup store, and their common prefix. */
 export interface SnapshotObjectNames {
   /** The prefix of all names of this snapshot, also those of earlier attempts. */
   readonly own: string;
@@ -10,6 +11,7 @@ export interface SnapshotObjectNames {
   readonly manifest: string;
 }
 
+/** Builds the names of a snapshot's data object and manifest in the backup store, from its task. */
 export function snapshotObjectNames(task: SnapshotTask): SnapshotObjectNames {
   const { snapshot, cluster, destination, compression, recipients, startTime } = task;
   const own = `${clusterPrefix(destination, cluster)}${snapshot.name}_${snapshot.uid.slice(0, 8)}_`;
@@ -18,12 +20,13 @@ export function snapshotObjectNames(task: SnapshotTask): SnapshotObjectNames {
   return { own, data: `${name}${endings.join('')}`, manifest: `${name}${manifestSuffix}` };
 }
 
-/** The prefix of all object names of a cluster. */
+/** The prefix of the names of a cluster's objects in the backup store. */
 export const clusterPrefix = (
   { prefix }: Destination,
   { namespace, name }: Omit<SnapshotManifest['cluster'], 'id'>,
 ): string => [...(prefix === undefined ? [] : [prefix]), namespace, name, ''].join('/');
 
+/** Whether an object name in the backup store has the file extension of a snapshot's manifest. */
 export const isManifestName = (name: string): boolean => name.endsWith(manifestSuffix);
 
 /** The prefix of all object names of the snapshot with this manifest. Undefined if the name is not one of ours. */
@@ -46,10 +49,10 @@ export function manifestsNewestFirst(names: readonly string[]): readonly string[
   return manifests.sort((a, b) => (startTimeInName(a) < startTimeInName(b) ? 1 : -1));
 }
 
-/** The time in the name of a manifest. */
+/** The start time of a snapshot, as the object name of its manifest has it. */
 export const startTimeInName = (manifest: string): string => manifest.slice(manifest.lastIndexOf('_') + 1);
 
-/** The data of this manifest has one of these names. */
+/** The names that the data object of this snapshot manifest can have: with and without compression and encryption. */
 export function possibleDataNames(manifest: string): readonly string[] {
   const name = manifest.replace(/(\.rejected)?\.json$/, '');
   return ['.db', '.db.zst'].flatMap((ending) => [`${name}${ending}`, `${name}${ending}${encryptedSuffix}`]);
@@ -62,6 +65,7 @@ export const dataObjectName = (manifestName: string, { object }: SnapshotManifes
 /** The length of the folder part of an object name, with its last slash. */
 const folderLength = (name: string): number => name.lastIndexOf('/') + 1;
 
+/** The file extension of a snapshot's manifest. */
 const manifestSuffix = '.json';
 /** The file extension of objects that are encrypted with age. */
 export const encryptedSuffix = '.age';

@@ -3,7 +3,7 @@
 import type { Destination } from '../../crd/schema/destination.ts';
 import type { Successor } from '../../crd/helpers/replacement.ts';
 
-/** The task of a recorder. Nothing here changes when members come and go. */
+/** The task of a recorder, the agent that backs up a cluster's changes continuously. Nothing here changes when members come and go. */
 export interface RecordTask {
   readonly kind: 'Record';
   readonly cluster: {
@@ -43,7 +43,10 @@ export interface DivergentMember {
   readonly equalRevision: string;
 }
 
-/** A line of the log, every 5 s. Each line has the whole state, unless it lacks `completeTime`: then only `trouble` is known. */
+/**
+ * The log line in which the recorder reports the state of the continuous backup, every 5 s. Each line has the whole state, unless it lacks `completeTime`: then
+ * only `trouble` is known.
+ */
 export interface HistoryStateLine {
   readonly history: HistoryState;
 }
@@ -96,7 +99,7 @@ export interface StoredSnapshots {
   readonly ids: readonly string[];
 }
 
-/** A gap in the history, to which no restore is possible. */
+/** A gap in the continuous backup, to which no restore is possible. */
 export interface Interruption {
   /** The nearest points in time that can be restored. */
   readonly from: string;
@@ -114,6 +117,7 @@ export type InterruptionCause =
   | 'Overlap' // two clusters, or two copies of one, were recorded at the same time
   | 'SegmentMissing'; // somebody has deleted objects in the store
 
+/** Why the continuous backup agent fails: etcd or the store is unreachable or refuses it, or an encryption key is invalid. */
 export type RecorderErrorReason =
   | 'SourceUnreachable' // no member answers, or none has a leader
   | 'SourceRefused' // etcd does not accept the certificate or the user, or another cluster answers

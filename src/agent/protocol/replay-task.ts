@@ -26,7 +26,10 @@ export type ReplayOptions = ReplayTarget & {
   readonly trialMs?: number;
 };
 
-/** Between the commands `prepareCommand` and `restoreCommand`: replaces the download by the data at the recovery target. */
+/**
+ * The agent's task to replay the continuous backup onto a downloaded snapshot, up to the recovery target. Runs between the commands `prepareCommand` and
+ * `restoreCommand`.
+ */
 export interface ReplayTask extends RestoreVolumePaths {
   readonly kind: 'Replay';
   readonly destination: Destination;

@@ -50,7 +50,10 @@ export const mixedRecipientsWarning = (recipients: readonly string[]): string | 
     ? 'The snapshot does not resist quantum computers: `encryption.recipients` also has a classic key.'
     : undefined;
 
-/** Of the other clusters, the one with the highest revision: it has continued the rest, or they have less data. `manifests`: the newest first. */
+/**
+ * Of the other etcd cluster IDs in these snapshot manifests, the one with the highest revision: it has continued the rest, or they have less data. `manifests`:
+ * the newest first.
+ */
 export const earlierClusterIDOf = (manifests: readonly SnapshotManifest[], own: string): string | undefined =>
   manifests
     .filter(({ cluster: { id } }) => id !== own && /^[\da-f]{1,16}$/.test(id))

@@ -11,24 +11,24 @@ import type { FeedTask, FetchBaseTask } from './feed-task.ts';
 import type { InventoryTask } from './inventory-task.ts';
 import type { RestoreVolumePaths } from './volume.ts';
 
-/** The environment variable that has the task as JSON. */
+/** The environment variable that has an agent's task as JSON. */
 export const taskVariable = 'ETCD_OPERATOR_TASK';
 
-/** The name of the container whose termination message is the answer. */
+/** The name of the container in an agent Pod whose termination message is the task's result. */
 export const agentContainer = 'agent';
 
-/** Folders with the keys of the Secrets as files. Empty or absent: the agent uses its cloud identity, and public CAs. */
+/** Where an agent's Pod mounts the Secret with the credentials of the backup store. Empty or absent: the agent uses its cloud identity, and public CAs. */
 export const credentialsFolder = '/run/etcd-operator/credentials';
 /** Where the agent's Pod mounts the Secret with the CA of the backup store. */
 export const caFolder = '/run/etcd-operator/ca';
 
-/** The certificate for the member: tls.crt, tls.key and ca.crt. */
+/** Where an agent's Pod mounts its client certificate for etcd members: tls.crt, tls.key and ca.crt. */
 export const memberCertificateFolder = '/run/etcd-operator/member';
 
 /** Where the volume of a destination `VolumeClaim` is mounted. */
 export const volumeFolder = '/run/etcd-operator/volume';
 
-/** A folder with the keys of the Secret that decrypts, as files. Each line of a file is an identity of age, or a comment. */
+/** Where an agent's Pod mounts the Secret with the decryption keys. Each line of a file is an identity of age, or a comment. */
 export const identitiesFolder = '/run/etcd-operator/identities';
 
 /** Where the volume of an old member is mounted, read-only. */
@@ -67,7 +67,7 @@ export interface SnapshotTask {
   readonly earliestTime: string;
 }
 
-/** Deletes the data and the manifest of a snapshot. */
+/** The agent's task to delete the data and the manifest of a snapshot from the store. */
 export interface DeletionTask {
   readonly kind: 'Delete';
   readonly destination: Destination;
@@ -77,7 +77,7 @@ export interface DeletionTask {
   readonly mustExist?: true;
 }
 
-/** Finds the snapshot of an EtcdSnapshot that has lost its status. Changes nothing in the store. */
+/** The agent's task to find the snapshot of an EtcdSnapshot that has lost its status. Changes nothing in the store. */
 export interface FindTask {
   readonly kind: 'Find';
   readonly destination: Destination;
@@ -90,7 +90,7 @@ export interface FindTask {
   readonly backTime: string;
 }
 
-/** Downloads a snapshot to the volume of the member that will be restored. The command in src/etcd/restore.ts follows, and then Finish. */
+/** The agent's task to download a snapshot to the volume of the member that will be restored. The command in src/etcd/restore.ts follows, and then Finish. */
 export interface FetchTask extends RestoreVolumePaths {
   readonly kind: 'Fetch';
   readonly destination: Destination;
@@ -110,7 +110,7 @@ export interface FetchTask extends RestoreVolumePaths {
   readonly acceptsAuth: boolean;
 }
 
-/** Compares a member that runs on the restored data with the hash in the manifest. */
+/** The agent's task in a restore test: to compare a member that runs on the restored data with the hash in the snapshot's manifest. */
 export interface CompareTask {
   readonly kind: 'Compare';
   readonly destination: Destination;
@@ -119,7 +119,7 @@ export interface CompareTask {
   readonly peerURL: string;
 }
 
-/** Turns off what would stop the new cluster, and then atomically makes the restored data the data of the member. */
+/** The agent's last task in a restore: turns off what would stop the new cluster, and atomically makes the restored data that of the member. */
 export interface FinishRestoreTask extends RestoreVolumePaths {
   readonly kind: 'Finish';
   /** The folder with the clone of an old member, which is no longer needed. */
@@ -132,7 +132,7 @@ export interface FinishRestoreTask extends RestoreVolumePaths {
   readonly revisionFromClock?: true;
 }
 
-/** Copies the data of an old member to the volume of the member that will be restored. The old volume is only read. */
+/** The agent's task to copy the data of an old member to the volume of the member that will be restored. The old volume is only read. */
 export interface CloneMemberTask extends RestoreVolumePaths {
   readonly kind: 'Copy';
   /** The data directory of the old member. */
@@ -141,14 +141,14 @@ export interface CloneMemberTask extends RestoreVolumePaths {
   readonly copy: string;
 }
 
-/** Saves a snapshot of the cloned member, which runs in the same Pod. The command in src/etcd/restore.ts follows, and then Finish. */
+/** The agent's task to save a snapshot of the cloned member, which runs in the same Pod. The command in src/etcd/restore.ts follows, and then Finish. */
 export interface SaveCloneTask extends RestoreVolumePaths {
   readonly kind: 'Save';
   /** As in the task `Copy`. */
   readonly copy: string;
 }
 
-/** Reads how far the log of an old member goes. */
+/** The agent's task to read the term and index of the last raft log entry on an old member's volume. */
 export interface ReadLogTask {
   readonly kind: 'ReadLog';
   /** The data directory of the old member. */
@@ -207,7 +207,7 @@ export interface LastRaftEntry {
   readonly index: number;
 }
 
-/** Why a task has failed. Each has a row in the table of reasons. */
+/** Why an agent's task has failed. Each has a row in the table of reasons. */
 export type FailureReason =
   | 'StoreUnreachable'
   | 'StoreRefused'
@@ -238,7 +238,7 @@ export type FailureReason =
   | 'VolumeTooSmall'
   | 'VolumeInUse'; // the data directory has data that is not of this restore
 
-/** A line of the log while the agent works. A snapshot adds one percentage for all its steps. */
+/** The progress that a working agent logs as one line. A snapshot adds one percentage for all its steps. */
 export type ProgressLine = Progress & { readonly progressPercent?: number };
 
 /** The JSON object beside the data of each snapshot. It is written last: a snapshot exists only when its manifest does. */

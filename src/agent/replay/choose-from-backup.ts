@@ -10,7 +10,7 @@ import type { ReplayOptions } from '../protocol/replay-task.ts';
 import { chooseRestore, filterByClusterID, type RestoreChoice } from './choose.ts';
 import { assertContinuesOthers } from './lineage.ts';
 
-/** What the store has beyond the listing. */
+/** What a backup store has that its listing leaves out: unusable snapshot manifests, and segments without an index. */
 interface Unlisted {
   /** The manifests that cannot be restored, the newest first. No late object repairs one with a `defect`. */
   readonly unusable: readonly { readonly name: string; readonly defect: string | undefined }[];
@@ -18,7 +18,7 @@ interface Unlisted {
   readonly lacksIndex: boolean;
 }
 
-/** Throws an `AgentError`. */
+/** Chooses the snapshot and replay for `bootstrap.fromBackup`. Throws an `AgentError` if the backup still grows, is ambiguous, or is incomplete. */
 export function chooseFromBackup(
   listing: HistoryListing,
   { unusable, lacksIndex }: Unlisted,
@@ -47,7 +47,10 @@ export function chooseFromBackup(
     : choice;
 }
 
-/** A running recorder stores a segment at least once a minute, or once in its interval. */
+/**
+ * Throws BackupStillGrowing if the original cluster possibly still writes its backup. A running recorder stores a segment at least once a minute, or once in
+ * its interval.
+ */
 function assertSilent(clusters: readonly ClusterBackups[], now: number, { fromBackup }: ReplayOptions): void {
   // The times of a cluster leave out a recorder whose clock is ahead. Those of a range do not.
   const until = Math.max(0, ...clusters.flatMap((each) => [each.until, each.ranges.at(-1)?.until ?? 0]));
@@ -60,9 +63,11 @@ function assertSilent(clusters: readonly ClusterBackups[], now: number, { fromBa
     throw stillGrowingError(`at ${rfc3339(until)}`);
 }
 
+/** The BackupStillGrowing error: the backup was written recently, so the original cluster possibly still runs. */
 export const stillGrowingError = (when: string): AgentError =>
   new AgentError('BackupStillGrowing', `The backup was still written ${when}, so the original cluster possibly runs.`);
 
+/** Throws BackupIncomplete for a backup that lacks its newest data, unless the restore has `acceptLoss`. */
 function assertLossAccepted(
   { acceptLoss }: ReplayOptions,
   complete: string,
@@ -74,16 +79,22 @@ function assertLossAccepted(
   throw new AgentError('BackupIncomplete', `The backup is ${complete}. ${cause}.`);
 }
 
+/** The time and revision that a chosen restore reaches: the end of its replay, or else those of its snapshot. */
 const endOf = ({ snapshot, restorePlan }: RestoreChoice) =>
   restorePlan === undefined
     ? pointOf(snapshot)
     : { time: rfc3339(restorePlan.range.until), revision: restorePlan.range.last };
 
+/** The start time and the revision of a snapshot, from its manifest. */
 const pointOf = ({ manifest }: ListedSnapshot) => ({ time: manifest.startTime, revision: BigInt(manifest.revision) });
 
+/** Whether the continuous backup of this etcd cluster has a base snapshot to replay on. */
 const hasBase = ({ ranges }: ClusterBackups): boolean => ranges.some(({ bases }) => bases.length > 0);
 
-/** Also true if the newest timeline has no base: after volumes went back in time, its writes have lower revisions. */
+/**
+ * Whether a cluster's continuous backup has writes after this revision. Also true if the newest timeline has no base: after volumes went back in time, its
+ * writes have lower revisions.
+ */
 function hasWritesAfter({ ranges, snapshots }: ClusterBackups, revision: bigint): boolean {
   const timeline = ranges.at(-1)?.timeline;
   const based = ranges.findLast(({ bases }) => bases.length > 0)?.timeline ?? timeline;
@@ -94,13 +105,13 @@ function hasWritesAfter({ ranges, snapshots }: ClusterBackups, revision: bigint)
   return timeline.last > revision || (based !== timeline && !isSaved);
 }
 
-/** For a cluster without a snapshot. Clients can have written before the first segment, so only a cluster at revision 1 has none for sure. */
+/** Whether a backed-up cluster without a snapshot possibly had writes. They can precede the first segment, so only revision 1 rules them out. */
 const hasWrites = ({ revision }: ClusterBackups): boolean => revision > 1n;
 
 /** How long a new cluster can need for its first base snapshot. Later, a missing base is a missing object. */
 const firstBaseMs = 900_000;
 
-/** Whether the cluster was lost before its first base. No object is missing then, and no wait brings its writes back. */
+/** Whether the cluster was lost before its first base snapshot. No object is missing then, and no wait brings its writes back. */
 const isBeforeFirstBase = (cluster: ClusterBackups): boolean =>
   !hasBase(cluster) &&
   cluster.until - cluster.from < firstBaseMs &&

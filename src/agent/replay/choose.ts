@@ -37,7 +37,9 @@ export const chooseRestore = (listing: HistoryListing, replay: ReplayOptions, na
     ? chooseForRestore(listing, replay, named)
     : chooseForTrial(continuousRangesOf(listing), replay.trialMs);
 
-/** Chooses a base that is at least `trialMs` old, if there is one: after the newest snapshot come only some seconds, and no hash. */
+/**
+ * Chooses for a restore test a base snapshot that is at least `trialMs` old, if there is one: after the newest snapshot come only some seconds, and no hash.
+ */
 function chooseForTrial(ranges: readonly ContinuousRange[], trialMs: number): RestoreChoice {
   const restorePlan = planRestore(ranges, { target: 'Newest' });
   if (restorePlan.kind !== 'Restorable') throw unrestorableError(restorePlan, ranges);
@@ -74,6 +76,7 @@ export const filterByClusterID = (listing: HistoryListing, id: string): HistoryL
   snapshots: listing.snapshots.filter(({ manifest }) => manifest.cluster.id === id),
 });
 
+/** Parses the time or revision that a point-in-time recovery asks for. Throws MomentNotCovered for a malformed time. */
 function parseRecoveryTarget(asked: ReplayTarget): RecoveryTarget {
   if (asked.target === 'Newest') return { target: 'Newest' };
   if (asked.target === 'Revision') return { target: 'Revision', revision: BigInt(asked.revision) };
@@ -115,7 +118,7 @@ function fallBackToSnapshot(
   return { snapshot: named, warning: `Only the snapshot was restored. ${why.message}` };
 }
 
-/** The choice for the target Newest. The history can end before a snapshot, and its newest writes can lack one. */
+/** Chooses the snapshot and replay for a restore to the latest point. The history can end before a snapshot, and its newest writes can lack one. */
 function chooseNewest(
   restorePlan: RestorePlan,
   ranges: readonly ContinuousRange[],
@@ -136,6 +139,7 @@ function chooseNewest(
   return { snapshot: restorePlan.base, restorePlan, warning: `${gap}, so they are lost.` };
 }
 
+/** Whether a restore accepts less data than its recovery target, by `orLess` or `acceptLoss`. */
 const acceptsGap = ({ orLess, acceptLoss }: ReplayOptions): boolean => orLess === true || acceptLoss === true;
 
 /** A snapshot that is newer than the end of this range. In one timeline the revision tells what is later: the clock of the recorder can be ahead. */
@@ -210,6 +214,7 @@ function unrestorableError(noWay: Unrestorable, ranges: readonly ContinuousRange
       );
 }
 
+/** A sentence for error messages: from when to when the continuous backup can be restored, or why it cannot. */
 function describeRestorableRange(ranges: readonly ContinuousRange[]): string {
   if (ranges.length === 0)
     return 'The store has no history beside the snapshots. Without `target`, a snapshot is enough';

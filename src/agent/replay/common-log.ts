@@ -23,7 +23,7 @@ interface VoterURLs {
   readonly ownURLs: readonly string[];
 }
 
-/** The voters according to the `lists` of all members. Undefined if one did not answer, unless another list is reason to throw. */
+/** The raft IDs of a standby's voters, according to the `lists` of all members. Undefined if one did not answer, unless another list is reason to throw. */
 export function agreedVoters(lists: readonly (PeerMemberList | undefined)[], urls: VoterURLs): VoterIDs | undefined {
   const all = lists.filter((list) => list !== undefined).map((list) => votersInList(list, urls));
   if (new Set(all.map(({ clusterID }) => clusterID)).size > 1)
@@ -50,7 +50,7 @@ function votersInList(
   return { clusterID, members, votes };
 }
 
-/** What one member has said about its log. */
+/** What one restored member has told the feeder about its raft log. */
 export interface MemberLogState {
   readonly peerURL: string;
   readonly end: LogPosition;
@@ -64,8 +64,8 @@ export const lowestTerm = (ends: readonly LogPosition[]): bigint =>
   ends.map(({ logTerm }) => logTerm).reduce((a, b) => (a < b ? a : b));
 
 /**
- * The last entry that all members have. Only that can be committed, so a new feeder replaces what follows. The commit index of a member
- * would be too early: etcd does not sync it to the disk.
+ * The last raft log entry that all members have. Only that can be committed, so a new feeder replaces what follows. The commit index of a member would be too
+ * early: etcd does not sync it to the disk.
  */
 export function lastCommonEntry(logs: readonly MemberLogState[]): LogPosition {
   const logTerm = lowestTerm(logs.map(({ end }) => end));

@@ -26,7 +26,7 @@ const heartbeatMs = 100;
 /** Limits on the queued proposals of members. Members and clients repeat what is dropped. */
 const proposalLimits = { entries: 1_000, bytesOfOne: 8_192 };
 
-/** So long, a takeover waits for all members. The source accepts no writes meanwhile. */
+/** How long a standby's takeover waits for all of its members. The source accepts no writes meanwhile. */
 const takeoverWaitForAllMs = 500;
 
 /** Acts as the raft leader of restored members, and appends requests to their logs. */

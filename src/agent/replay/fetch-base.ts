@@ -27,7 +27,7 @@ import type { ReplayOptions } from '../protocol/replay-task.ts';
 import { backupFingerprint, planFromBackup } from './from-backup.ts';
 import { fetchFirstUsableBase } from './usable-base.ts';
 
-/** The plan that the Fetch container leaves for the Replay container. */
+/** The plan of a point-in-time recovery that the Fetch container leaves for the Replay container. */
 export interface ReplayPlan extends RestoreChoice {
   readonly replay: ReplayOptions;
   /** Has the passwords, unless the base is the newest snapshot. */
@@ -48,6 +48,7 @@ const writeReplayPlan = (copy: string, { restorePlan, ...rest }: ReplayPlan): Pr
     serialize({ ...rest, way: restorePlan && { ...restorePlan, stretch: restorePlan.range } }),
   );
 
+/** Reads the plan of a point-in-time recovery that the Fetch container has saved. */
 export async function readReplayPlan(copy: string): Promise<ReplayPlan> {
   const { way, ...rest } = deserialize(await readFile(join(copy, replayPlanFile)));
   return way === undefined ? rest : { ...rest, restorePlan: { ...way, range: way.stretch } };
@@ -140,7 +141,7 @@ async function checkAndDownload(task: FetchTask, snapshot: ListedSnapshot, tools
   await downloadVerifiedSnapshot(snapshot, restorePaths(task.folder).snapshot, tools);
 }
 
-/** Where the history is: beside the snapshots, also after somebody has copied both to another place. */
+/** Where in the store the continuous backup is: beside the snapshots, also after somebody has copied both to another place. */
 function historyLocationOf({ destination, cluster, manifest }: FetchTask): ReplayPlan['place'] {
   if (cluster !== undefined) return { destination, cluster };
   if (manifest === undefined) throw new Bug('a task that names neither a manifest nor a cluster');

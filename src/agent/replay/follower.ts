@@ -6,10 +6,10 @@ import type { LogPosition } from './common-log.ts';
 import { totalBytes } from '../../etcd/byte-writer.ts';
 import type { PeerMemberList, OutgoingRaftMessage, RaftTransport } from './raft-transport.ts';
 
-/** How long to wait for an answer before resending. A message that was received can still get lost, as can its answer. */
+/** How long the feeder waits for a member's answer before it resends a raft message. A message that was received can still get lost, as can its answer. */
 const resendIntervalMs = 1_000;
 
-/** After so long without a message, a member counts as silent. Longer than it waits between two requests for votes. */
+/** After so long without a raft message, a member counts as silent. Longer than it waits between two requests for votes. */
 const silenceThresholdMs = 2_500;
 
 /** The assumed speed at which a member writes entries to its log. It answers nothing meanwhile. */

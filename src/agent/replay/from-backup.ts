@@ -12,7 +12,7 @@ import { findNewestSnapshot } from '../restore/newest-snapshot.ts';
 import { chooseFromBackup, stillGrowingError } from './choose-from-backup.ts';
 import type { RestoreChoice } from './choose.ts';
 
-/** Chooses the newest state. Throws NoBackup only if both folders of the cluster have no object at all. */
+/** Plans the restore of `bootstrap.fromBackup`, to the newest state in the store. Throws NoBackup only if both folders of the cluster have no object at all. */
 export async function planFromBackup(
   catalog: HistoryCatalog,
   listing: HistoryListing,
@@ -31,14 +31,14 @@ export async function planFromBackup(
   return chooseFromBackup(listing, { unusable, lacksIndex: await lacksIndex(catalog, listing) }, replay);
 }
 
-/** Whether the cluster of the newest snapshot has segments, but no marker that leads to them. */
+/** Whether the cluster of the newest snapshot has backup segments, but no index object that leads to them. */
 async function lacksIndex(catalog: HistoryCatalog, { snapshots, runs }: HistoryListing): Promise<boolean> {
   const id = snapshots[0]?.manifest.cluster.id;
   if (id === undefined || runs.some(({ part }) => part.clusterID === id)) return false;
   return (await listNames(catalog, `${catalog.folder}${id}/`)).some((name) => name !== replacedFileName(catalog, id));
 }
 
-/** Without the objects with which consoles show an empty folder. */
+/** Lists the object names under a prefix of the backup store, without the objects with which consoles show an empty folder. */
 const listNames = async ({ store }: HistoryCatalog, prefix: string): Promise<readonly string[]> =>
   (await store.list(prefix)).map(({ name }) => name).filter((name) => !name.endsWith('/'));
 
@@ -50,6 +50,7 @@ export async function backupFingerprint(catalog: HistoryCatalog): Promise<string
   return hash({ segments, snapshot: manifestsNewestFirst(await listNames(catalog, catalog.snapshotFolder))[0] });
 }
 
+/** Throws BackupStillGrowing if the backup has changed during the restore: the original cluster possibly runs. */
 export async function assertBackupUnchanged(catalog: HistoryCatalog, fingerprint: string): Promise<void> {
   if ((await backupFingerprint(catalog)) !== fingerprint) throw stillGrowingError('during the restore');
 }

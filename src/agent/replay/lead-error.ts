@@ -1,6 +1,7 @@
 // Why a feeder leads no longer. After each of these, the feeder is of no further use.
 import { AgentError } from '../failure.ts';
 
+/** Why the feeder, the replication agent, cannot be the raft leader of the restored members. */
 export type LeadershipLossReason =
   /** The removal of votes is committed: the members elect their own leader. */
   | 'TakenOver'

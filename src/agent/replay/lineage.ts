@@ -5,7 +5,7 @@ import { AgentError } from '../failure.ts';
 import type { ClusterBackups } from '../history/inventory.ts';
 import { maxHandoverMs } from '../history/restore-plan.ts';
 
-/** Throws SnapshotUnclear if another cluster can be the one that people want. */
+/** Throws SnapshotUnclear unless the etcd cluster chosen for a restore clearly continues all others with backups in the same folder. */
 export function assertContinuesOthers(chosen: ClusterBackups, all: readonly ClusterBackups[]): void {
   const others = all.filter((each) => each !== chosen).sort((a, b) => Number(b.revision - a.revision));
   for (const other of others) {
@@ -14,6 +14,7 @@ export function assertContinuesOthers(chosen: ClusterBackups, all: readonly Clus
   }
 }
 
+/** Why the etcd cluster chosen for a restore possibly does not continue another one: both ran at once, or it can lack that data. Else undefined. */
 function ambiguityMessage(chosen: ClusterBackups, other: ClusterBackups): string | undefined {
   const [earlier, later] = other.until <= chosen.until ? [other, chosen] : [chosen, other];
   const hasJumped = later.revision > defaultRevisionJump && later.revision > earlier.revision;
@@ -23,7 +24,10 @@ function ambiguityMessage(chosen: ClusterBackups, other: ClusterBackups): string
   return isContinued ? undefined : `is the newest, but possibly lacks the data of ${other.clusterID}`;
 }
 
-/** The store does not say whose data a restore or a quorum recovery took. That matters if a cluster in between started empty, and got writes. */
+/**
+ * The message if it is unclear which earlier cluster's data the chosen backup has, because a cluster in between possibly started empty, and got writes. The
+ * store does not say whose data a restore or a quorum recovery took.
+ */
 function parentAmbiguityMessage(
   chosen: ClusterBackups,
   other: ClusterBackups,

@@ -4,7 +4,7 @@ import { lastCommonEntry, lowestTerm, type LogPosition } from './common-log.ts';
 import type { RaftFollower } from './follower.ts';
 import type { FollowerGroup } from './followers.ts';
 
-/** An index beyond any log. So each member rejects an append there, and names its last entry up to the term of the probe. */
+/** A raft index beyond any log. So each member rejects an append there, and names its last entry up to the term of the probe. */
 const unreachableIndex = 1n << 60n;
 
 /** Probes the members in a new raft term, to find the last log entry that all of them have. */
@@ -38,7 +38,7 @@ export async function findCommonEnd(followers: FollowerGroup): Promise<LogPositi
 /** The position before the first entry of a raft log. */
 const logStart: LogPosition = { index: 0n, logTerm: 0n };
 
-/** Whether a reject hint names this end of a log. Etcd 3.4 names no term. */
+/** Whether the reject hint of a raft append names this end of a log. Etcd 3.4 names no term. */
 const matchesLogEnd = (end: LogPosition, { index, logTerm }: LogPosition = logStart): boolean =>
   index === end.index && (logTerm === 0n || logTerm === end.logTerm);
 

@@ -7,7 +7,7 @@ import type { RaftRequestBuilder } from '../history/requests.ts';
 import type { ReplayEtcd } from './replay-etcd.ts';
 import type { RestoredPoint } from '../protocol/replay-task.ts';
 
-/** The size of one batch. Each costs a write to the disk and a status call. Larger ones gain nothing. */
+/** The size limits of one batch of history entries in a replay. Each costs a write to the disk and a status call. Larger ones gain nothing. */
 const batchLimits = { requests: 2_000, bytes: 2 ** 20 };
 
 /** How far the database can exceed the quota during the replay, because a compaction can come soon. */

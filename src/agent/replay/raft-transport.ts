@@ -28,7 +28,7 @@ export interface PeerTLS {
   readonly peerName: string;
 }
 
-/** The members as one of them knows them. */
+/** The etcd member list that one member returns at its peer port. */
 export interface PeerMemberList {
   /** In hexadecimal. */
   readonly clusterID: string;
@@ -40,19 +40,19 @@ export type OutgoingRaftMessage = MessageInitShape<typeof RaftMessageSchema>;
 export const encodeRaftMessage = (message: OutgoingRaftMessage): Uint8Array =>
   toBinary(RaftMessageSchema, create(RaftMessageSchema, message));
 
-/** The headers that are echoed to the members, which refuse a request without them. */
+/** The HTTP headers of raft requests that are echoed to the members, which refuse a request without them. */
 const echoedHeaders = ['x-etcd-cluster-id', 'x-server-version', 'x-min-cluster-version'];
 
-/** The largest body that is kept. Only the write of a client is larger. */
+/** The largest body of an incoming raft request that is kept. Only the write of a client is larger. */
 const maxBodyBytes = 2 ** 20;
 
-/** A larger request is streamed with backpressure. */
+/** The largest raft request that is sent in a single write. A larger one is streamed with backpressure. */
 const maxSingleWriteBytes = 2 ** 16;
 
-/** The timeout for a request of this size. A Pod that is gone does not close its connections. */
+/** The timeout for sending a raft request of this size. A Pod that is gone does not close its connections. */
 const sendTimeoutMs = (bytes: number): number => 3_000 + Math.ceil(bytes / 1_000);
 
-/** Handles a received message, and returns whether it is accepted. Only the headers of an accepted message are echoed. */
+/** Handles a received raft message, and returns whether it is accepted. Only the headers of an accepted message are echoed. */
 type MessageHandler = (message: RaftMessage, clusterID: string) => boolean;
 
 /** Sends and receives raft messages over HTTP, as an etcd peer does. */
@@ -164,7 +164,7 @@ export class RaftTransport implements Disposable {
   }
 }
 
-/** Reads a body to its end. Undefined if it is too large to keep. */
+/** Reads the body of an HTTP request or response of the raft transport to its end. Undefined if it is too large to keep. */
 async function readBody(body: AsyncIterable<Buffer>): Promise<Buffer | undefined> {
   const pieces: Buffer[] = [];
   let bytes = 0;

@@ -57,10 +57,11 @@ export async function replayHistory(task: ReplayTask, tools: ReplayTools): Promi
   return { ok: true, ...source };
 }
 
+/** The catalog for listing the continuous backup that a replay plan names. */
 const catalogOf = ({ place }: ReplayPlan, { store }: ReplayTools): HistoryCatalog =>
   new HistoryCatalog(store, place.destination, place.cluster);
 
-/** Leaves the download as it is. The temporary etcd has a copy of it, and the volume has room for only two. */
+/** Handles a restore with nothing to replay: keeps the downloaded snapshot, and frees the temporary etcd's copy if the volume lacks room for a third. */
 async function skipReplay(task: ReplayTask, tools: ReplayTools): Promise<Partial<RestoredPoint>> {
   if (await hasRoomForRestore(task)) return {};
   using copy = await ReplayEtcd.open(task.copy, await databaseSize(restorePaths(task.folder).snapshot), tools);

@@ -14,7 +14,10 @@ const retryIntervalMs = 10;
 /** How often MsgTimeoutNow is sent. A member ignores it while it still applies a removal. Once it has a new term, it ignores the further ones. */
 const timeoutNowAttempts = 4;
 
-/** Commits the removal of the votes, and makes a member start an election. `removals`: the last of those entries, which most members have on their disks. */
+/**
+ * Hands raft leadership from the feeder to the standby: commits the removal of the feeder's votes, and makes a member start an election. `removals`: the last
+ * of those entries, which most members have on their disks.
+ */
 export async function handOverLeadership(followers: FollowerGroup, removals: LogPosition): Promise<void> {
   // Etcd syncs its commit index only together with an entry. Without one, a member that is killed now could refuse the votes and still need them.
   const entries = [{ ...emptyEntry, term: removals.logTerm, index: removals.index + 1n }];
@@ -45,8 +48,8 @@ export async function handOverLeadership(followers: FollowerGroup, removals: Log
 }
 
 /**
- * After the feeder is closed. Resolves when the members have a leader of their own and no vote remains; to be repeated until then.
- * A vote remains if a loss of power has cut the removals in two. It would count for the quorum, and never answer.
+ * Ends a takeover once the feeder is closed: checks that the members have their own leader, and removes leftover votes of the feeder; to be repeated until
+ * then. A vote remains if a loss of power has cut the removals in two. It would count for the quorum, and never answer.
  */
 export async function finishTakeover(call: MemberCall, ownURLs: readonly string[]): Promise<void> {
   await call.linearizableRead();

@@ -13,18 +13,28 @@ import { keyBucket } from '../formats/bucket-facts.ts';
 import { readNewestMeta, readPage, readRootBucketPages } from '../formats/database-file.ts';
 import { editBuckets, pageValue, writePage } from './edit-database.ts';
 
+/** The start of 2026: the time from which a restore's clock-derived etcd revision is counted. */
 const epochMs = Date.parse('2026-01-01T00:00:00Z');
 
-/** More than any etcd writes. For 30 years, the revisions have at most 14 digits, which clients in Lua print exactly. */
+/**
+ * How fast a restore's clock-derived revision grows: faster than any etcd writes. For 30 years, the revisions have at most 14 digits, which clients in Lua
+ * print exactly.
+ */
 const revisionsPerMs = 100;
 
-/** The revision of the clock. Undefined if it is not above that of the data: then this clock is wrong, or an earlier one was. Pure. */
+/**
+ * The revision that restored data jumps to, derived from the current time. Undefined if it is not above that of the data: then this clock is wrong, or an
+ * earlier one was. Pure.
+ */
 export function clockRevision(ofData: bigint, nowMs: number): bigint | undefined {
   const revision = BigInt(Math.floor(nowMs - epochMs) * revisionsPerMs);
   return revision > ofData + 1n ? revision : undefined;
 }
 
-/** Changes the target of the jump that `--bump-revision --mark-compacted` has made: an empty last key, and a compaction at its revision. */
+/**
+ * Changes, in a restored database file, the target of the revision jump that `--bump-revision --mark-compacted` has made: an empty last key, and a compaction
+ * at its revision.
+ */
 export async function moveRevisionJump(path: string, revision: bigint): Promise<void> {
   let jump: Buffer | undefined;
   await editBuckets(path, {
@@ -38,7 +48,7 @@ export async function moveRevisionJump(path: string, revision: bigint): Promise<
     throw new Error('the restored data has no revision jump');
 }
 
-/** Also in each branch page that has the key. False if the last key is another one. */
+/** Changes the revision of the last key in an etcd database file, also in each bbolt branch page that has it. False if the last key is another one. */
 async function renameLastKey(path: string, expected: Buffer, revision: bigint): Promise<boolean> {
   await using file = await open(path, 'r+');
   const meta = await readNewestMeta(file);
@@ -56,7 +66,7 @@ async function renameLastKey(path: string, expected: Buffer, revision: bigint): 
   }
 }
 
-/** `key`: a view from the start of the key. Only a branch page has a `child`. */
+/** The last element of a bbolt page. `key`: a view from the start of its key. Only a branch page has a `child`. */
 function lastElementOf(page: Buffer): { readonly key: Buffer; readonly child?: number } {
   const { kind, elements } = readPageHeader(page);
   const element = elementOffset(elements - 1);

@@ -19,6 +19,7 @@ export interface FetchTools extends ReadTools {
   readonly identities: string;
 }
 
+/** Deletes a folder with all that an earlier Pod has left in it, and creates it again, empty. */
 export async function recreateFolder(folder: string): Promise<void> {
   // What an earlier Pod has left is possibly cut short.
   await rm(folder, { recursive: true, force: true });
@@ -40,6 +41,7 @@ export const downloadForRestoreTool = (found: FoundSnapshot, path: string, tools
 /** Which digest is compared with the manifest: one that is computed from the data, or the one that etcd has appended. */
 type DigestSource = 'Computed' | 'Appended';
 
+/** Downloads a snapshot from the store to a file: decrypts and decompresses it, checks its digest, and reports the progress. */
 async function download(
   { manifest, manifestName }: FoundSnapshot,
   path: string,
@@ -64,7 +66,7 @@ async function download(
   throw failed.code === 'Refused' ? await readRefusedError('data', name, failed, tools.store) : failed;
 }
 
-/** Decrypts and decompresses. `identities` is a folder with the identities of age. */
+/** Decrypts and decompresses the stream of a stored snapshot. `identities` is a folder with the identities of age. */
 async function* decryptAndDecompress(
   object: AsyncIterable<Uint8Array>,
   { compression, recipients }: Pick<SnapshotManifest['object'], 'compression' | 'recipients'>,
@@ -113,7 +115,7 @@ async function* verifyDigest(
   }
 }
 
-/** An error that comes neither from the store nor from the agent comes from decoding, and means damaged data. */
+/** Reports an error of a snapshot download as damaged data, unless it comes from the store or the agent: all others come from decoding. */
 const classifyReadError = (error: unknown): Error =>
   error instanceof AgentError || error instanceof StoreError
     ? error

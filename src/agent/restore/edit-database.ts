@@ -50,16 +50,20 @@ export async function clearLeaseCheckpoints(path: string): Promise<void> {
   }
 }
 
-/** A stored lease has three varints: ID, TTL, and last the remaining TTL. Each byte keeps its continuation bit, so the length stays. */
+/**
+ * Sets the remaining TTL of an encoded etcd lease to zero, in place. A stored lease has three varints: ID, TTL, and last the remaining TTL. Each byte keeps its
+ * continuation bit, so the length stays.
+ */
 function zeroRemainingTTL(lease: Buffer): void {
   const reader = new BinaryReader(lease);
   while (reader.pos < reader.len && reader.tag()[0] !== remainingTTLField) reader.skip(WireType.Varint);
   for (let at = reader.pos; at < lease.length; at += 1) lease[at] = lease.readUInt8(at) & 0x80;
 }
 
+/** The protobuf field number of the remaining TTL in a stored etcd lease. */
 const remainingTTLField = 3;
 
-/** Edits by bucket name. Each changes the page of its bucket in place, and moves nothing. */
+/** Edits of an etcd database file, by bbolt bucket name. Each changes the page of its bucket in place, and moves nothing. */
 type BucketEdits = Readonly<Partial<Record<string, (page: Buffer) => unknown>>>;
 
 /** The in-place bbolt edits that clear all alarms and cancel a downgrade. */

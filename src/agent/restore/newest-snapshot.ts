@@ -65,6 +65,7 @@ async function* snapshotCandidates(
   }
 }
 
+/** The error for a restore that cannot read the manifest of the newest snapshot. A refusal of the store becomes StoreRefused. */
 const unreadableSnapshotError = ({ manifestName, error }: UnreadableSnapshot): Error =>
   error instanceof StoreError && error.code === 'Refused'
     ? new AgentError(

@@ -65,6 +65,7 @@ async function downloadFile(name: string, path: string, tools: DecodeTools): Pro
   throw failed.code === 'Refused' ? await readRefusedError('data', name, failed, tools.store) : failed;
 }
 
+/** The dependencies for decrypting, decompressing and unpacking a downloaded database file. */
 type DecodeTools = FetchTools & ArchiveSpace;
 
 /** The decoders for gzip, zstd, age, tar and zip, each with its magic bytes and their offset. */
@@ -84,10 +85,10 @@ const decoders: readonly (readonly [
   ],
 ];
 
-/** How many layers are decoded: archived, compressed and encrypted, and once more by a tool on the way. */
+/** How many nested encodings of a database file are decoded: archived, compressed and encrypted, and once more by a tool on the way. */
 const maxEncodingLayers = 4;
 
-/** Removes all layers from a stream. Throws unless a bbolt database remains. */
+/** Decrypts, decompresses and unpacks a downloaded file, layer by layer. Throws unless a bbolt database remains. */
 async function* decodeLayers(source: ByteStream, tools: DecodeTools, depth = 0): AsyncGenerator<Uint8Array> {
   try {
     const { head, whole } = await peek(source);
@@ -102,7 +103,10 @@ async function* decodeLayers(source: ByteStream, tools: DecodeTools, depth = 0):
   }
 }
 
-/** Throws if the file is truncated or has a wrong digest. Pages have a multiple of 512 bytes, so 32 more are a digest. Etcd's tool detects it the same way. */
+/**
+ * Throws if a downloaded database file is truncated or has a wrong digest. Pages have a multiple of 512 bytes, so 32 more are a digest. Etcd's tool detects it
+ * the same way.
+ */
 async function verifyComplete(path: string): Promise<{ readonly size: number; readonly hasDigest: boolean }> {
   const { size: all } = await stat(path);
   const size = await databaseSize(path).catch(() => Promise.reject(damagedFileError(`it ends after ${all} bytes`)));
@@ -122,5 +126,6 @@ function throwDamaged(error: unknown): never {
   throw damagedFileError(errorClause(error));
 }
 
+/** The SnapshotDamaged error for a plain database file that is to be restored. */
 const damagedFileError = (text: string): AgentError =>
   new AgentError('SnapshotDamaged', `The file is damaged: ${text}.`);

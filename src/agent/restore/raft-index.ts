@@ -17,7 +17,7 @@ const indexFiles = { first: 'first-index', known: 'known-index' } as const;
 export const saveFirstIndex = (folder: string, index: bigint): Promise<void> =>
   writeFile(join(folder, indexFiles.first), String(index));
 
-/** Keeps the index of the download before a replay replaces that file. */
+/** Saves the raft index of the downloaded snapshot, before a replay replaces that file. */
 export const saveSnapshotIndex = async (folder: string): Promise<void> =>
   writeFile(join(folder, indexFiles.known), String(await readConsistentIndex(restorePaths(folder).snapshot)));
 
@@ -49,6 +49,7 @@ async function highestKnownIndex({ folder, replacedIndex = 0 }: FinishRestoreTas
 const readIndexFile = async (folder: string, name: string): Promise<bigint | undefined> =>
   (await listFolder(folder)).includes(name) ? BigInt(await readFile(join(folder, name), 'utf8')) : undefined;
 
+/** The bbolt key under which etcd stores the index of the last raft entry that it has applied. */
 const consistentIndexKey = 'consistent_index';
 
 /** The last raft entry that a database has applied. Zero if the database names none. */
@@ -73,5 +74,6 @@ function snapFileWithIndex(file: Uint8Array, index: bigint): Uint8Array {
   return encodeProtoFields({ 1: BigInt(updateCrc32c(0, moved)), 2: moved });
 }
 
+/** Decodes a protobuf field as a nested message. Empty if the field is absent or a number. */
 const decodeNestedMessage = (field: bigint | Uint8Array | undefined) =>
   field instanceof Uint8Array ? decodeProtoFields(field) : {};

@@ -7,9 +7,13 @@ import { manifestsNewestFirst } from '../protocol/names.ts';
 import { earlierClusterIDOf } from '../protocol/snapshot-match.ts';
 import type { SnapshotManifest } from '../protocol/task.ts';
 
+/** The most snapshot manifests that are read in the search for an earlier etcd cluster in the same folder. */
 const maxManifestReads = 200;
 
-/** Reads only the oldest manifest, unless that is of another cluster. Only for a cluster that no restore has made skip revisions. */
+/**
+ * Finds the ID of an earlier etcd cluster with snapshots in the same folder, for a warning. Reads only the oldest manifest, unless that is of another cluster.
+ * Only for a cluster that no restore has made skip revisions.
+ */
 export async function findEarlierClusterID(
   { manifest, manifestName }: FoundSnapshot,
   store: Store,
@@ -25,6 +29,7 @@ export async function findEarlierClusterID(
   return earlierClusterIDOf([...newer, ...oldest], manifest.cluster.id);
 }
 
+/** Reads these snapshot manifests from the store one by one, and skips those that are damaged or unreadable. */
 async function readManifests(names: readonly string[], store: Store): Promise<readonly SnapshotManifest[]> {
   const manifests = [];
   for (const name of names) {

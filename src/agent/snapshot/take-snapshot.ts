@@ -16,12 +16,13 @@ import { uploadDatabase, verifyObject, type UploadedObject, type TransferTools }
 import { mixedRecipientsWarning, shortenRecipient } from '../protocol/snapshot-match.ts';
 import { findEarlierClusterID } from './earlier-cluster.ts';
 
-/** The dependencies of `takeSnapshot`. */
+/** The dependencies for taking a snapshot of an etcd member and uploading it to the store. */
 export interface SnapshotTools extends TransferTools, MemberTools {
   /** Milliseconds since the epoch. */
   readonly now: () => number;
 }
 
+/** Takes a snapshot of an etcd member, uploads and verifies it, and writes its manifest. Reuses the complete one of an earlier attempt. */
 export async function takeSnapshot(task: SnapshotTask, tools: SnapshotTools): Promise<AgentAnswer> {
   const { store, etcd, now } = tools;
   const names = snapshotObjectNames(task);

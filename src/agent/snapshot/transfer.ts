@@ -101,7 +101,7 @@ export async function* compressAndEncrypt(
   }
 }
 
-/** The fastest level: higher ones cost more time than they save in the transfer. */
+/** The zstd settings for snapshots, with the fastest level: higher ones cost more time than they save in the transfer. */
 const zstdParams = { [constants.ZSTD_c_compressionLevel]: 1, [constants.ZSTD_c_checksumFlag]: 1 };
 
 /** Compresses a stream with zstd. */
@@ -111,7 +111,7 @@ function compress(source: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> 
   return pipeline(input, createZstdCompress({ chunkSize: 128 * 1024, params: zstdParams }), () => undefined);
 }
 
-/** Reads the object again, and deletes it if it is not what was written. */
+/** Reads an uploaded snapshot back from the store, and deletes it if it is not what was written. */
 export async function verifyObject(object: UploadedObject, tools: TransferTools): Promise<void> {
   const measure = new StreamDigest();
   using _ = startProgressReports(tools, () => ({
@@ -135,7 +135,7 @@ export async function verifyObject(object: UploadedObject, tools: TransferTools)
   throw new AgentError('DigestMismatch', 'The store returned other data than the agent had stored.');
 }
 
-/** The content of an object. Throws if the Pod must end. */
+/** Streams the content of an object from the backup store. Throws if the Pod must end. */
 export async function* readObject(name: string, { store, stopping }: ReadTools): AsyncGenerator<Uint8Array> {
   for await (const piece of store.read(name)) {
     stopping.throwIfAborted();

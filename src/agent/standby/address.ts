@@ -43,8 +43,10 @@ export async function resolveAddresses(url: string): Promise<readonly ClientAddr
   }
 }
 
+/** The timeout of a probe of an etcd client port. */
 const httpTimeoutMs = 2_000;
 
+/** The response to an HTTP probe of an etcd client port. */
 export type HttpResponse = Awaited<ReturnType<typeof fetchResponse>>;
 
 /** Sends an HTTP GET to an etcd client port, with a short timeout. */

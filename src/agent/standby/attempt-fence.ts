@@ -80,7 +80,7 @@ export class AttemptFence {
   }
 }
 
-/** Ends the fences with these alarms. */
+/** Lifts the write fences that the cutover attempts with these alarm IDs have raised at the source. */
 export async function endAttemptFences(
   { source, atFence }: FenceTools,
   copy: string,

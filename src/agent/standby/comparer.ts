@@ -16,6 +16,7 @@ import type { Mutex } from '../waiting.ts';
 /** Gets the hash of the source at a revision. Undefined if there is none. `isLastAttempt`: a difference would halt the standby. */
 type SourceHash = (revision: bigint, isLastAttempt?: boolean) => Promise<KeyspaceHash | undefined>;
 
+/** What is needed to compare the HashKV of a standby with that of its source: the members, and the record of earlier comparisons. */
 export interface ComparerInputs {
   readonly members: Pick<StandbyMembers, 'revision' | 'hashes' | 'apply'>;
   readonly leaderHashes: LeaderHashes;
@@ -23,7 +24,7 @@ export interface ComparerInputs {
   readonly comparedBefore: HashComparison | undefined;
 }
 
-/** Compares hashes, for as long as one watch on the source lasts. */
+/** Compares the HashKV of a standby's members with that of the source, for as long as one watch on the source lasts. */
 export class HashComparer {
   compared: HashComparison | undefined;
   readonly #inputs: ComparerInputs;
@@ -107,11 +108,12 @@ export class HashComparer {
   }
 }
 
+/** A `catch` handler that rethrows an error of a call to the source etcd as a classified error of the feeder. */
 function throwAsSourceError(error: unknown): never {
   throw toSourceError(error);
 }
 
-/** The hash of a member of the source, once it has applied the revision. */
+/** The HashKV of a member of the source cluster, once it has applied the revision. */
 const hashOfSource = (connection: SourceConnection, revision: bigint): ReturnType<SourceHash> =>
   connection
     .call()

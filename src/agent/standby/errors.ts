@@ -4,7 +4,7 @@ import { truncate } from '../../values/sentence.ts';
 import { AgentError, errorClause } from '../failure.ts';
 import type { ManualHaltCause, ReseedCause, FeederErrorCause } from '../protocol/feed-task.ts';
 
-/** An error that the feeder reports, and retries by itself. */
+/** An error that the feeder (replication agent) reports, and retries by itself. */
 export class RetryableError extends Error {
   override readonly name = 'RetryableError';
   readonly why: FeederErrorCause;
@@ -27,6 +27,7 @@ export class HaltError extends Error {
 /** An error of the replication agent: one that it retries, or one that halts replication. */
 export type FeederError = RetryableError | HaltError;
 
+/** The length to which an error message in the feeder's state is cut. */
 const maxMessageLength = 200;
 
 /** The cause and the truncated message of an error, as the feeder's state has them. */
@@ -53,7 +54,7 @@ function findFeederError(error: unknown): FeederError | undefined {
   return error instanceof Error && error.cause !== undefined ? findFeederError(error.cause) : undefined;
 }
 
-/** Classifies whatever a call to the source has thrown. */
+/** Converts whatever a call to the source etcd has thrown to a classified error of the feeder, the replication agent. */
 export function toSourceError(error: unknown): FeederError {
   const found = findFeederError(error);
   if (found !== undefined) return found;
@@ -82,7 +83,7 @@ export function toSourceError(error: unknown): FeederError {
   return new RetryableError(code === 'Refused' ? 'SourceRefused' : 'SourceUnreachable', `${errorClause(message)}.`);
 }
 
-/** Classifies whatever a call to a member of the standby has thrown. */
+/** Converts whatever a call to a standby member has thrown to a classified error of the feeder, the replication agent. */
 export const toMemberError = (error: unknown, who = 'A member of the standby'): FeederError =>
   findFeederError(error) ?? new RetryableError('MembersUnreachable', `${errorClause(toEtcdError(who, error))}.`);
 
@@ -90,7 +91,7 @@ export const toMemberError = (error: unknown, who = 'A member of the standby'): 
 export const isWrongSourceHalt = (error: unknown): error is HaltError =>
   error instanceof HaltError && ['OtherCluster', 'LowerRevision', 'LowerTerm'].includes(error.why);
 
-/** The halt in place of Compacted, for a source that has possibly gone back in time. */
+/** The error that halts replication if the source has possibly gone back in time. It is reported in place of Compacted. */
 export const incomparableHistoryError = (): HaltError =>
   new HaltError(
     'OtherHistory',

@@ -32,7 +32,7 @@ const orderAgeMs = ({ stateTime }: AddressedOrder, now: number): number =>
 /** A cutover command of the operator to the feeder: Fence, TakeOver or TakeBack. */
 type SwitchOrder = Extract<FeederOrder, { readonly operation: string }>;
 
-/** Executes the operator's orders, and reports the state of base, replication and switch. */
+/** The core of a standby's replication agent: executes the operator's orders, and reports the state of base snapshot, replication and cutover. */
 export class FeederService implements Disposable {
   readonly #runID = randomUUID();
   readonly #tools: SwitchTools;

@@ -13,8 +13,8 @@ import { RetryableError } from './errors.ts';
 import { changedPasswords, isAuthEnabledIn, type AuthData } from './users.ts';
 
 /**
- * Whether all voters of the source check admin rights behind a fence. Each applies a change by itself, so the oldest decides. One that does not answer counts
- * as old.
+ * Whether all voters of the source check admin rights while a write fence is raised. Each applies a change by itself, so the oldest decides. One that does not
+ * answer counts as old.
  */
 export async function checksRightsBehindFence(source: SourceClient, connection: SourceConnection): Promise<boolean> {
   const { version, storageVersion } = await connection.call().status();

@@ -28,7 +28,7 @@ export async function hashAtRevision(
   return last?.header?.revision === revision ? last : ask(revision);
 }
 
-/** Whether the revision can still be read. */
+/** Whether an etcd member can still read this revision, because it has not compacted it. */
 async function keepsRevision(call: MemberCall, revision: bigint): Promise<boolean> {
   const read = { key: new Uint8Array([0]), countOnly: true, serializable: true, revision };
   return revision > 0n && (await call.sendUnary(KV.method.range, read).catch(ignoreCompacted)) !== undefined;

@@ -5,10 +5,10 @@ import type { StandbyTarget } from '../protocol/feed-task.ts';
 import { maxHashBytesOnLeader } from '../snapshot/member.ts';
 import { abortableSleep } from '../waiting.ts';
 
-/** After a hash without a good result, the pause is a multiple of the time that all such hashes have taken. */
+/** The backoff before a source's large leader is hashed again after a hash without a good result: a multiple of the time that all such hashes took. */
 const backOff = { factor: 10, maxMs: 3_600_000 };
 
-/** Whether a hash of this member stops the clients of the source for a time that they notice. */
+/** Whether this member of the source is the leader, with a database so large that a HashKV stops its clients for a noticeable time. */
 export async function isLargeLeader(connection: MemberConnection): Promise<boolean> {
   const { leader, dbSize } = await connection.call().status();
   return leader === connection.memberID && dbSize > maxHashBytesOnLeader;

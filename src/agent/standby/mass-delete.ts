@@ -2,7 +2,7 @@
 import { mutationsOf } from '../../etcd/txn-bytes.ts';
 import { encodeRaftRequest } from '../history/requests.ts';
 
-/** A smaller request is applied in under a second, so counting its keys does not pay. */
+/** The smallest mass delete, in request bytes, to try as one range delete. A smaller one is applied in under a second, so counting keys does not pay. */
 const minRequestBytes = 2 ** 19;
 
 /** The smallest range that has all keys of a mass delete. Only if it has no more than `count` keys does a delete of the range do the same. */

@@ -3,12 +3,16 @@
 import { clientPort, peerPort } from '../../etcd/arguments.ts';
 import { podHostOf } from '../member-urls.ts';
 
+/** The client and peer URLs of an entry in the source cluster's member list. */
 interface ListedMember {
   readonly clientURLs: readonly string[];
   readonly peerURLs: readonly string[];
 }
 
-/** The advertised URLs. If all members have these, URLs at the hosts of the member's peer URLs come first. The survey checks which cluster answers there. */
+/**
+ * The client URLs at which to try a member of the source: the advertised ones. If all members have these, URLs at the hosts of its peer URLs come first. The
+ * survey checks which cluster answers there.
+ */
 export function clientURLsOf(
   { clientURLs, peerURLs }: ListedMember,
   all: readonly ListedMember[],
@@ -20,7 +24,10 @@ export function clientURLsOf(
   return [...new Set([...own, ...clientURLs])];
 }
 
-/** None for etcd's default, `localhost`, and for an unusual peer port: the usual client port can then belong to another etcd. */
+/**
+ * The host at which a member with this peer URL probably serves clients, as a list. None for etcd's default, `localhost`, and for an unusual peer port: the
+ * usual client port can then belong to another etcd.
+ */
 function clientHostsOf(peerURL: string): readonly string[] {
   const url = URL.parse(peerURL);
   if (url?.port !== String(peerPort) || url.hostname === 'localhost') return [];

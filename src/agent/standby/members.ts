@@ -54,6 +54,7 @@ const appliedBytesPerMs = 500;
 /** The largest request for etcd before 3.5.5, with room for headers. It writes a log entry of 10 MiB, but never starts with that log again. */
 const maxLegacyRequestBytes = 10 * 2 ** 20 - 1_024;
 
+/** The extra time that a standby member can need to read its whole database once, by the size of that. */
 const readAllowanceMs = ({ status }: TrackedMember): number => databaseReadAllowanceMs(Number(status?.dbSize ?? 0n));
 
 /** The total and the used database size in a member's Status response. */

@@ -10,7 +10,7 @@ import type { SourceClient, SourceConnectOptions } from './source-client.ts';
 import { SourceMonitor, type MonitorContext } from './source-monitor.ts';
 import type { FeederContext } from './tools.ts';
 
-/** All I/O of `FeederService` and its cutovers. */
+/** The I/O dependencies of the feeder, a standby's replication agent, and of its cutovers. Not network ports. */
 export interface FeederPorts {
   /** As in the task. */
   readonly number: number;
@@ -24,22 +24,22 @@ export interface FeederPorts {
   readonly startSession: (standby: StandbyTarget, base: BaseSnapshotter | undefined) => SessionPort;
 }
 
-/** The source client, with connections that have only the calls of a fence. */
+/** The interface through which a cutover reaches the source cluster, with connections that have only the calls of a write fence. */
 interface SourcePort extends Pick<SourceClient, 'isInDoubt' | 'setExpectedPosition' | 'rememberAddresses'> {
   withConnection<T>(calls: (connection: FenceTarget) => Promise<T>): Promise<T>;
   connect(options: SourceConnectOptions): Promise<FenceTarget & Disposable>;
 }
 
-/** Polls the source for the feeder's state. */
+/** The interface of the component that polls the source cluster for the feeder's state. */
 export type MonitorPort = Pick<SourceMonitor, keyof SourceMonitor>;
 
-/** The session of a standby, with only those methods of its parts that a cutover calls. */
+/** The interface of a standby's replication session, with only those methods of its parts that a cutover calls. */
 export interface SessionPort extends Omit<StandbySession, 'members' | 'replicator'> {
   readonly members: Pick<StandbyMembers, 'revision' | 'fatalError' | 'takeOver' | 'completeTakeover'> | undefined;
   readonly replicator: ReplicatorPort | undefined;
 }
 
-/** The steps of replication that a cutover waits for. */
+/** The interface of a standby's replicator, with only the steps that a cutover waits for. */
 export type ReplicatorPort = Pick<
   Replicator,
   | 'hasBegun'
@@ -53,7 +53,7 @@ export type ReplicatorPort = Pick<
   | 'flush'
 >;
 
-/** The ports of a real feeder. */
+/** The real I/O dependencies of the feeder, a standby's replication agent. Not network ports. */
 export const feederPorts = (tools: FeederContext): FeederPorts => ({
   number: tools.task.number,
   clock: processClock,

@@ -18,7 +18,9 @@ import { incomparableHistoryError, HaltError, isWrongSourceHalt, RetryableError,
 import { changedPasswords, isAuthEnabledIn, userChangeRequests, type AuthData } from './users.ts';
 import { abortableSleep, Mutex, retryPauseMs } from '../waiting.ts';
 
-/** How long entries are collected before they are sent, except in a switch. Each batch costs each member a write to its disk, and several calls. */
+/**
+ * How long changes are collected before they are sent to a standby, except in a cutover. Each batch costs each member a write to its disk, and several calls.
+ */
 const batchDelayMs = 200;
 
 /** How many leases are looked up at once. Each call has its own deadline, and costs memory. */
@@ -306,7 +308,7 @@ export class Replicator {
   }
 }
 
-/** The entry that grants a lease of the source. None if the lease has ended meanwhile. */
+/** The history entry that grants one of the source's leases on the standby. None if the lease has ended meanwhile. */
 async function grantOf(connection: SourceConnection, lease: bigint): Promise<readonly HistoryEntryContent[]> {
   const { grantedTTL: ttl } = await connection.call().sendUnary(Lease.method.leaseTimeToLive, { ID: lease });
   return ttl > 0n ? [{ kind: 'Grant', lease, ttl }] : [];

@@ -18,7 +18,7 @@ import { SourceUsers } from './source-users.ts';
 import { defaultSpoolLimits } from './spool.ts';
 import { Notifier } from '../waiting.ts';
 
-/** A line of the log, after each change that a person would look for. */
+/** The line in which the feeder (replication agent) logs its state, after each change that a person would look for. */
 export interface FeederStateLine {
   readonly feeder: FeederState;
 }
@@ -63,7 +63,7 @@ export async function runFeeder(task: FeedTask, { root, say, stopping }: FeederS
   return { ok: true };
 }
 
-/** Reads the key anew each time: the operator makes a deleted Secret again, with another key. */
+/** Reads the feeder's TLS pre-shared key from its mounted Secret, anew each time: the operator makes a deleted Secret again, with another key. */
 function readPreSharedKey(root: string): string {
   try {
     return readFileSync(join(root, feederFolders.key, feederKeyFile), 'utf8');

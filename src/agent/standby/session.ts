@@ -12,12 +12,13 @@ import type { FeederContext } from './tools.ts';
 import { HaltError, toMemberError, type FeederError } from './errors.ts';
 import { abortableSleep, retryPauseMs } from '../waiting.ts';
 
+/** The pause before replication to a standby is restarted after an error. */
 const retryDelayMs = 1_000;
 
-/** The delay before a retry after `OtherHistory`. It is long, because each attempt reads all data on both sides. */
+/** The delay before replication is retried after the halt `OtherHistory`. It is long, because each attempt reads all data on both sides. */
 const otherHistoryRetryMs = (tookMs: number): number => 10 * Math.min(tookMs, 30_000);
 
-/** Leads the members of one standby, and restarts replication to them after errors. */
+/** Acts as the raft leader of one standby's members, and restarts replication to them after errors. */
 export class StandbySession implements Disposable {
   readonly copy: StandbyTarget;
   readonly leaderHashes: LeaderHashes;

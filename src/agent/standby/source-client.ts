@@ -299,7 +299,7 @@ export class SourceClient {
   }
 }
 
-/** The causes that explain least, the least specific last: a member that is down. */
+/** The causes of a failed connection to the source that explain least, the least specific last: a member that is down. */
 const leastSpecificCauses: readonly FeederError['why'][] = [
   'SourceHasNoLeader',
   'OtherCluster',

@@ -93,6 +93,7 @@ export class SourceConnection extends MemberConnection {
   }
 }
 
+/** The timeout for logging in at a member of a standby's source cluster. */
 export const loginTimeoutMs = 5_000;
 
 /** Gets the cluster and member ID by opening a watch. Only that answer, accepted or not, has a header also without a user and without a leader. */

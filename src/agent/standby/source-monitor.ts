@@ -19,7 +19,10 @@ import type { FeederContext } from './tools.ts';
 import { toSourceError, toReportedError, type FeederError } from './errors.ts';
 import { abortableSleep } from '../waiting.ts';
 
-/** How often each check runs. Each survey opens a connection to each address, and each comparison makes each member read all its keys. */
+/**
+ * How often the feeder runs each of its checks of the source cluster. Each survey opens a connection to each address, and each comparison makes each member
+ * read all its keys.
+ */
 const intervalsMs = { look: 1_000, survey: 3_000, surveyInSwitch: 500, findings: 10_000, members: 3_600_000 };
 
 /** What the checks before a cutover need of the standby. */
@@ -245,7 +248,7 @@ export class SourceMonitor {
   }
 }
 
-/** Compares the members of the source. A large leader takes part only until all were equal once. */
+/** Compares the HashKV of the source's members. A large leader takes part only until all were equal once. */
 async function compareWithLeaderOnce(connections: readonly SourceConnection[], leaderHashes: LeaderHashes) {
   if (connections.length < 2) return [];
   const isLarge = await Promise.all(connections.map(isLargeLeader));

@@ -7,7 +7,7 @@ import { decodePassword } from '../../values/password.ts';
 import { feederFolders, sourcePasswordFile, type FeedTask } from '../protocol/feed-task.ts';
 import { endpointsField, RetryableError } from './errors.ts';
 
-/** A Secret does not have to have each key, so a missing file is empty. */
+/** Reads a file of a mounted Secret. A missing file is empty, because a Secret does not have to have each key. */
 async function readFileOrEmpty(path: string, unreadable: (why: string) => RetryableError): Promise<Buffer> {
   try {
     return await readFile(path);

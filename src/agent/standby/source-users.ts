@@ -22,10 +22,10 @@ export interface AuthFingerprint {
   readonly hasAny: boolean;
 }
 
-/** How long a fingerprint of etcd 3.4 is cached. To tell whether authentication is on costs it a warning in its log. */
+/** How long the summary of an etcd 3.4 source's authentication state is cached. To tell whether authentication is on costs it a warning in its log. */
 const legacyFingerprintCacheMs = 5_000;
 
-/** How often users are read again where no auth revision shows a change. */
+/** How often the source's users and roles are read again where no auth revision shows a change. */
 const blindRefreshMs = 600_000;
 
 /** A summary of the source's authentication state, with the cluster, raft index and time at which it was read. */

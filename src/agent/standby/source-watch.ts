@@ -11,7 +11,7 @@ import { diskFullError, HaltError, toSourceError, type FeederError } from './err
 /** The intervals of the change stream. It takes no hashes: the feeder compares them by itself. */
 const streamIntervals = { lookMs: 1_000, firstHashMs: Infinity, hashMs: Infinity };
 
-/** Streams the changes of the source into a spool. */
+/** Watches the source cluster of a standby, and queues its changes in a spool for replication. */
 export class SourceWatch implements Disposable {
   readonly spool: Spool;
   /** The watch runs: the spool gets each later write. */

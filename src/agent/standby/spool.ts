@@ -6,7 +6,7 @@ import { collectGarbage, largeBufferBytes } from '../heap.ts';
 import { decodeEntries, encodeEntries } from '../history/entry-codec.ts';
 import { entryMemoryBytes, type HistoryEntry } from '../history/entry.ts';
 
-/** One message to the members. */
+/** A batch of the source's changes that is sent to the members of a standby in one message. */
 export interface SpoolBatch {
   readonly entries: HistoryEntry[];
   /** With these entries, the standby has all writes that were acknowledged before this time. */
@@ -32,7 +32,7 @@ interface QueuedBatch {
   bytes: number;
 }
 
-/** A queue of entry batches in memory that spills to the disk. */
+/** The queue of the source's changes that a standby does not have yet. Keeps batches in memory, and spills to the disk. */
 export class Spool implements Disposable {
   readonly #folder: string;
   readonly #limits: SpoolLimits;

@@ -63,7 +63,7 @@ async function checkCertificates({
   ];
 }
 
-/** Bounds the size of the feeder's state. */
+/** The most names to report that the source's certificates have and the standby's lack. Bounds the size of the feeder's state. */
 const maxMissingNames = 64;
 
 /** The names and addresses in the certificates of the source that a member of the standby lacks. Not `clientNames`, which are obstacles, and no loopback. */
@@ -87,6 +87,7 @@ export async function findMissingNames({
     .slice(0, maxMissingNames);
 }
 
+/** The subject alternative names of an X.509 certificate. */
 const namesOf = ({ subjectAltName = '' }: X509Certificate): readonly string[] => parseAltNames(subjectAltName);
 
 /** Whether a URL has https. */
@@ -112,7 +113,7 @@ const nameMissingObstacle = (name: string): SwitchObstacle => ({
   message: `Clients that connect to ${name} would refuse the members. Add this name to tls.client.extraNames.`,
 });
 
-/** What a client gets that connects now. */
+/** The result of a TLS probe of an etcd client port: what a client gets that connects now. */
 interface TLSProbeResult {
   readonly certificate?: X509Certificate | undefined;
   readonly isTrusted?: boolean;
@@ -120,7 +121,7 @@ interface TLSProbeResult {
   readonly isRefused: boolean;
 }
 
-/** How far a probe must get. A client port without HTTP shows its certificate, and answers no request. */
+/** How far a TLS probe must get. A client port without HTTP shows its certificate, and answers no request. */
 type ProbeDepth = 'Handshake' | 'Answer';
 
 /** The TLS probes of those URLs that answer: one member that is down is no obstacle. */

@@ -19,6 +19,7 @@ export interface AgentProgram {
   readonly pullSecrets: readonly string[];
 }
 
+/** What the container of an agent is built from: its name, image, settings, task and mounts. */
 export interface AgentContainerInput {
   readonly name: string;
   readonly program: AgentProgram;
@@ -27,6 +28,7 @@ export interface AgentContainerInput {
   readonly mounts: readonly V1VolumeMount[];
 }
 
+/** Builds the container that runs one task of the operator's agent. */
 export const agentContainerOf = (input: AgentContainerInput): Raw<V1Container> => {
   const { name, program, spec, task, mounts } = input;
   const settings = spec.backup?.agent ?? {};
@@ -43,7 +45,10 @@ export const agentContainerOf = (input: AgentContainerInput): Raw<V1Container> =
   });
 };
 
-/** The task as a variable, and the user's variables only if it uses a store: a Secret missing there must not hold up the recovery of a lost quorum. */
+/**
+ * The environment of an agent's container: the task as JSON, and the user's variables only if it uses a store: a Secret missing there must not hold up the
+ * recovery of a lost quorum.
+ */
 function envOf({ env = [] }: AgentSettings, task: AgentTask): Raw<V1EnvVar>[] {
   // The kubelet would replace `$(NAME)` and `$$`, for example in a prefix.
   const value = JSON.stringify(task).replaceAll('$', String.raw`\u0024`);
@@ -52,8 +57,8 @@ function envOf({ env = [] }: AgentSettings, task: AgentTask): Raw<V1EnvVar>[] {
 }
 
 /**
- * Requests and limits, with defaults. Kubernetes refuses a limit below its request. So a default follows what the user has set, and a limit follows a request
- * of the user.
+ * The resource requests and limits of an agent's container, with defaults. Kubernetes refuses a limit below its request. So a default follows what the user has
+ * set, and a limit follows a request of the user.
  */
 function resourcesOf({ resources = {} }: AgentSettings): V1ResourceRequirements {
   const limits = replaceTinyMemory(stringifyAmounts(resources.limits), '256Mi') ?? { memory: '256Mi' };

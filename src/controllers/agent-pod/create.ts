@@ -69,7 +69,7 @@ function createWithPullSecrets(kube: Kube, pod: Pod): Promise<Pod> {
     .then((more) => kube.create(podKind, { ...pod, spec: { ...spec, imagePullSecrets: [...own, ...more] } }));
 }
 
-/** No pull Secrets if the ServiceAccount cannot be read. If it does not exist, Kubernetes refuses the Pod and says so. */
+/** A `catch` handler that gives no image pull Secrets if the ServiceAccount cannot be read. If it does not exist, Kubernetes refuses the Pod and says so. */
 function noneIfUnknown(error: unknown): never[] {
   if (isKubeRejection(error) || (error instanceof KubeError && error.code === 'NotFound')) return [];
   throw error;

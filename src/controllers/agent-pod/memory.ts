@@ -14,7 +14,10 @@ export interface OutOfMemory {
   readonly at: number;
 }
 
-/** The back-off of a Pod that lacks memory, unless its settings change. Not for ever: the node or a single large write can have been the cause. */
+/**
+ * The delay before an agent Pod that ran out of memory is retried, unless its settings change. Not for ever: the node or a single large write can have been the
+ * cause.
+ */
 export const outOfMemoryBackOffMs = 30 * 60_000;
 
 /** The names of containers that run etcd or its tool. They have the resources of a member. */
@@ -40,7 +43,10 @@ export function outOfMemoryOf({ metadata = {}, status = {} }: Pod, names: readon
   return failures[0];
 }
 
-/** V8 aborts by itself when its heap is full. The exit code depends on the platform, but the termination message has the end of the log. */
+/**
+ * The current and the last termination of a container, if it ran out of memory. V8 aborts by itself when its heap is full. The exit code depends on the
+ * platform, but the termination message has the end of the log.
+ */
 const outOfMemoryEndsOf = ({ state, lastState }: Raw<V1ContainerStatus>) =>
   [state?.terminated ?? [], lastState?.terminated ?? []]
     .flat()

@@ -13,6 +13,7 @@ import { withoutUndefined } from '../../values/without-undefined.ts';
 import { withGoMemoryLimit } from './memory.ts';
 import { pickAgentSpec, type AgentSpec } from './spec.ts';
 
+/** What the Pod of an agent is built from: the cluster's settings, metadata, containers and placement. */
 export interface AgentPodInput {
   readonly spec: AgentSpec;
   /** Name, owner, and the labels and annotations by which the operator knows the Pod. */
@@ -162,7 +163,10 @@ const neverRunProbes = {
   readinessProbe: { tcpSocket: { port: 2 }, initialDelaySeconds: 2 ** 31 - 1 },
 };
 
-/** Merges the user's labels and annotations, except reserved names. So only the caller could add the labels that our Services and our budget select. */
+/**
+ * The metadata of an agent Pod. Merges the user's labels and annotations, except reserved names. So only the caller could add the labels that our Services and
+ * our budget select.
+ */
 function metadataOf(input: AgentPodInput): ObjectMeta {
   const { spec, metadata, work, stands } = input;
   const sources = [spec.inheritedMetadata, inheritedPodSettings(spec, stands), spec.backup?.agent];
@@ -191,7 +195,7 @@ const containersIn = ({ initContainers = [], containers }: Raw<V1PodSpec>): read
   ...containers,
 ];
 
-/** A hash of all that can keep a Pod from starting. Not of the task, which can have the time in it. */
+/** A hash of all that can keep an agent Pod from starting. Not of the task, which can have the time in it. */
 function settingsHash({ spec, work, pullSecrets }: AgentPodInput): string {
   const containers = containersIn(work).map(({ env = [], ...rest }) => ({
     ...rest,

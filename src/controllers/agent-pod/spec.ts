@@ -16,7 +16,7 @@ const place = { nodeSelector: 'map', tolerations: 'list', priorityClassName: 'te
 /** The field types of the security settings, as a part of `agentSpecShape`. */
 const security = { securityProfile: 'text', securityContext: 'map', containerSecurityContext: 'map' };
 
-/** The fields that count. Kubernetes checks what is in the maps and lists when it gets the Pod. */
+/** The names and JSON types of the EtcdCluster spec fields that agent Pods use. Kubernetes checks what is in the maps and lists when it gets the Pod. */
 const agentSpecShape = {
   inheritedMetadata: metadata,
   image: { pullSecrets: 'list' },
@@ -24,7 +24,7 @@ const agentSpecShape = {
   backup: { agent: { ...metadata, ...place, env: 'list', resources: { requests: 'map', limits: 'map' } } },
 };
 
-/** Copies only the fields that agent Pods use. */
+/** Copies from an EtcdCluster's spec only the fields that agent Pods use. */
 export const pickAgentSpec = (spec: object): AgentSpec => pickFields(spec, agentSpecShape);
 
 /** Parses stored agent settings. Undefined if the text is no JSON, or has another field or another type. People edit this text. */

@@ -10,7 +10,7 @@ import { withoutUndefined } from '../../values/without-undefined.ts';
 /** The status of one container of a Pod. */
 type Status = Raw<V1ContainerStatus>;
 
-/** The names of our containers that run one after another, in their order. The Pod has at least the last one. */
+/** The names of an agent Pod's own containers that run one after another, in their order. The Pod has at least the last one. */
 type Steps = readonly string[];
 
 /** The statuses of the named containers of an agent Pod, in the order in which they run. */
@@ -22,16 +22,16 @@ const statusesOf = ({ status }: Pod, steps: Steps): readonly Status[] => {
 /** Whether the container has exited with code 0. */
 const hasSucceeded = ({ state }: Status): boolean => state?.terminated?.exitCode === 0;
 
-/** The first of our containers that has not succeeded, or else the last one. Undefined until the kubelet reports it. */
+/** The first of an agent Pod's own containers that has not succeeded, or else the last one. Undefined until the kubelet reports it. */
 export const currentContainer = (pod: Pod, steps: Steps): Status | undefined =>
   statusesOf(pod, steps).find((status) => !hasSucceeded(status) || status.name === steps.at(-1));
 
-/** Whether none of our containers will run any more. Containers of others possibly still do. */
+/** Whether none of an agent Pod's own containers will run any more. Injected sidecars possibly still do. */
 export const hasAgentEnded = (pod: Pod, steps: Steps): boolean =>
   currentContainer(pod, steps)?.state?.terminated !== undefined ||
   ['Succeeded', 'Failed'].includes(pod.status?.phase ?? '');
 
-/** Why and since when a Pod waits: nothing of ours runs now, though something is left to do. */
+/** Why and since when an agent Pod waits: nothing of ours runs now, though something is left to do. */
 export interface AgentWait {
   /** Milliseconds since the epoch. Absent if the kubelet does not say when the last container has ended. */
   readonly since?: number;
@@ -69,14 +69,14 @@ function waitStartOf({ metadata }: Pod, last: Status | undefined): number | unde
 /** The hash of the settings that an agent Pod was built with, from its annotation. */
 export const settingsHashOf = ({ metadata }: Pod): string => metadata?.annotations?.[annotations.settingsHash] ?? '';
 
-/** How long a Pod can wait before it is overdue. A node group that grows on demand needs some minutes. */
+/** How long an agent Pod can wait to start before it is overdue. A node group that grows on demand needs some minutes. */
 const startTimeoutMs = 300_000;
 
 /** Whether an agent Pod has waited for `startTimeoutMs` or longer for a container to start. */
 export const isStartOverdue = ({ since }: Pick<AgentWait, 'since'>, now: number): boolean =>
   since !== undefined && now - since >= startTimeoutMs;
 
-/** Why the Pod does not go on. Empty while that is as usual. */
+/** Why a waiting agent Pod does not start its next container. Empty during a normal start. */
 export function describeWaitProblem(wait: AgentWait, now: number): string {
   if (wait.words !== '' || !isStartOverdue(wait, now)) return wait.words;
   return wait.behind === undefined
@@ -88,7 +88,7 @@ export function describeWaitProblem(wait: AgentWait, now: number): string {
 export const shouldReplaceWaitingPod = (wait: AgentWait, wanted: Pod, now: number): boolean =>
   wait.settings !== settingsHashOf(wanted) && (!wait.hasBegun || describeWaitProblem(wait, now) !== '');
 
-/** What an init container of another tool does wrong, so that ours do not start. */
+/** Describes how an init container that another tool has injected keeps an agent Pod's own containers from starting. */
 export const foreignContainerProblem = (pod: Pod, steps: Steps): string | undefined =>
   describeContainerProblem(blockingForeignContainer(pod, steps));
 
@@ -103,6 +103,7 @@ function blockingForeignContainer(pod: Pod, steps: Steps): Status | undefined {
   return first === undefined || steps.includes(first.name) ? undefined : first;
 }
 
+/** Says that a container has exited, with its code, or why it cannot start. Undefined if it runs or starts normally. */
 function describeContainerProblem(other: Status | undefined): string | undefined {
   if (other === undefined) return undefined;
   const { exitCode } = other.state?.terminated ?? {};
@@ -127,8 +128,8 @@ function whyWaiting(status: Status | undefined): string {
 const normalWaitReasons: ReadonlySet<string> = new Set(['', 'ContainerCreating', 'PodInitializing']);
 
 /**
- * The message of an agent that has failed, with what a person would hardly find out: a mesh with a CNI plugin redirects connections from the
- * start of the Pod on, but a classic sidecar starts after the init containers. `ours`: all our containers.
+ * Adds a hint to a failed agent's message if a service mesh sidecar is the likely cause: a mesh with a CNI plugin redirects connections from the start of the
+ * Pod on, but a classic sidecar starts after the init containers. `ours`: all our containers.
  */
 export function withSidecarHint(pod: Pod, ours: Steps, { reason, message }: AgentFailure): string {
   const { initContainerStatuses: first = [] } = pod.status ?? {};
@@ -138,6 +139,7 @@ export function withSidecarHint(pod: Pod, ours: Steps, { reason, message }: Agen
   return `The download comes before the sidecar ${late.name} starts: if that is a proxy, make it a native sidecar. ${message}`;
 }
 
+/** The reason and the message with which an agent's task has failed. */
 interface AgentFailure {
   readonly reason: string;
   readonly message: string;

@@ -106,7 +106,7 @@ function usableAuthority(pair: KeyPair, now: number): KeyPair | undefined {
   return facts === undefined || facts.startsAt > now || isCAExpiring(facts, now) ? undefined : toUsableCA(pair);
 }
 
-/** Kubernetes demands these fields in a TLS Secret. */
+/** Empty `tls.crt` and `tls.key` entries. Kubernetes demands these fields in a TLS Secret. */
 const emptyKeyPair = { 'tls.crt': '', 'tls.key': '' };
 
 /** The Secret's data after a CA switch: the next CA issues now, and members still trust the one before. */

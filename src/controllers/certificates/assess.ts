@@ -16,7 +16,10 @@ export const isExternallyIssued = (
   { name }: Pick<DesiredLeafSecret, 'name'>,
 ): boolean => name === 'server' && spec.tls !== undefined && spec.tls.client.issuer.type !== 'Operator';
 
-/** Whether the issued certificate is the same, or about to expire before the one that members show: somebody has restored an older Secret. */
+/**
+ * Whether an external issuer's certificate is the one that members have, or about to expire before the one that members show: somebody has restored an older
+ * Secret.
+ */
 export function isNoBetter(
   { certificate: next, files }: ObservedLeaf,
   shown: ObservedLeaf | undefined,

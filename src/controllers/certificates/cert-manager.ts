@@ -40,7 +40,7 @@ export function desiredCertificateSpec(
   };
 }
 
-/** Whether the Certificate has all wanted fields. Others can add more. */
+/** Whether the cert-manager Certificate has all wanted fields. Others can add more. */
 export const hasCertificateSpec = (
   found: CertManagerCertificate | undefined,
   wanted: CertManagerCertificate['spec'],
@@ -49,7 +49,7 @@ export const hasCertificateSpec = (
 /** How long cert-manager gets before a person is asked. An issuer with ACME needs minutes. */
 const issuanceTimeoutMs = 300_000;
 
-/** Advice for a Certificate whose Secret does not exist. Undefined: it is too early to ask a person. */
+/** Advice for a cert-manager Certificate whose Secret does not exist. Undefined: it is too early to ask a person. */
 export function whyNotIssued(request: CertManagerCertificate | undefined, now: number): string | undefined {
   const { metadata, status } = { ...request };
   if (!(now - parseTimeMs(metadata?.creationTimestamp ?? '') >= issuanceTimeoutMs)) return undefined;

@@ -69,6 +69,7 @@ export function startCertificateController(options: CertificateOptions): Control
   return loop;
 }
 
+/** The timeout of the TLS handshake that finds out which certificate a member serves. */
 const handshakeTimeoutMs = 2_000;
 
 /**

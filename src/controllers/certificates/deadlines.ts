@@ -8,7 +8,7 @@ import type { ObservedCertificates } from './observed.ts';
 import { secretPropagationMs } from './propagation.ts';
 import { sidesInUse } from './wanted.ts';
 
-/** The deadline of one step. Times are milliseconds since the epoch. */
+/** By when applications must have reloaded `ca.crt` or `tls.crt` for one step of a CA rotation. Times are milliseconds since the epoch. */
 export interface ReloadDeadline {
   /** What applications must have reloaded. */
   readonly file: 'ca.crt' | 'tls.crt';
@@ -18,21 +18,24 @@ export interface ReloadDeadline {
   readonly holdLimit: number;
 }
 
-/** Whether the user holds this step now. */
+/** Whether the user's annotation holds this step of a CA rotation now. */
 export const isHeld = ({ cluster, now }: ObservedCertificates, deadline: ReloadDeadline | undefined): boolean =>
   deadline !== undefined &&
   isCARotationHeld(cluster) &&
   sidesInUse(cluster).includes('client') &&
   now < deadline.holdLimit;
 
-/** Before the next CA issues the certificate of the members. During a hold, the current CA goes on renewing all certificates. */
+/**
+ * By when applications must reload `ca.crt`: before the next CA issues the certificate of the members. During a hold, the current CA goes on renewing all
+ * certificates.
+ */
 export function switchDeadline(o: ObservedCertificates): ReloadDeadline | undefined {
   const { issuer, next } = o.authorities.client;
   if (issuer === undefined || next === undefined || isExternallyIssued(o, { name: 'server' })) return undefined;
   return { file: 'ca.crt', dueAt: createdAt(next) + distributionMs(o), holdLimit: lastSafeIssuance(o) };
 }
 
-/** Before members give up a certificate of a former CA, which nothing can renew. */
+/** By when applications must reload `ca.crt`: before members give up a certificate of a former CA, which nothing can renew. */
 export function reissueDeadline(o: ObservedCertificates): ReloadDeadline | undefined {
   const shown = o.leaves.server?.certificate;
   const isFormer = o.authorities.client.former.some(({ subject }) => subject === shown?.issuer);
@@ -45,7 +48,7 @@ export function reissueDeadline(o: ObservedCertificates): ReloadDeadline | undef
   };
 }
 
-/** Before members get a certificate from another CA of cert-manager or of the user. */
+/** By when applications must reload `ca.crt`: before members get a certificate from another CA of cert-manager or of the user. */
 export function copyDeadline({
   now,
   issued,
@@ -61,7 +64,10 @@ export function copyDeadline({
   };
 }
 
-/** Before members refuse the client certificates of a former CA. Until `formerUntil`, ordinary renewals replace those. */
+/**
+ * By when applications must reload `tls.crt`: before members refuse the client certificates of a former CA. Until `formerUntil`, ordinary renewals replace
+ * those.
+ */
 export function forgetDeadline(o: ObservedCertificates): ReloadDeadline | undefined {
   const { next, former } = o.authorities.client;
   if (next !== undefined || former.length === 0 || o.now < formerTrustEnd(o)) return undefined;

@@ -8,7 +8,7 @@ import { secretFieldText } from '../../pki/secret-data.ts';
 import { splitKey } from '../../values/object-key.ts';
 import { readOperatorCredentials } from './credentials.ts';
 
-/** How long a read is reused: it serves all members that are asked at the same time. */
+/** How long the operator's client certificate is cached: one read serves all members that are asked at the same time. */
 const cacheTtlMs = 10_000;
 
 /**
@@ -45,6 +45,7 @@ export function createIdentityCache(kube: Kube, now: () => number): FindIdentity
   };
 }
 
+/** Removes from the cache the operator's TLS client identities that were read at or before this time. */
 function evictOlderThan(known: Map<string, CachedIdentity>, before: number): void {
   for (const [name, { at }] of known) if (at <= before) known.delete(name);
 }

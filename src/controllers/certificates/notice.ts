@@ -16,7 +16,7 @@ import {
 import type { ObservedCertificates } from './observed.ts';
 import { certificateUsers, sidesInUse } from './wanted.ts';
 
-/** The notice of the nearest deadline. Undefined if no application has to reload. */
+/** The status notice about the nearest deadline of a CA rotation. Undefined if no application has to reload its certificates. */
 export function rotationNoticeOf(o: ObservedCertificates): RotationNotice | undefined {
   const timeOf = (each: ReloadDeadline): number => (isPostponed(o, each) ? each.holdLimit : each.dueAt);
   const [nearest] = [switchDeadline, reissueDeadline, copyDeadline, forgetDeadline]
@@ -26,16 +26,18 @@ export function rotationNoticeOf(o: ObservedCertificates): RotationNotice | unde
   return isPostponed(o, nearest) ? rotationHeldNotice(o, nearest) : reloadDueNotice(o, nearest);
 }
 
-/** Whether a hold gives applications more time than they have anyway. */
+/** Whether the user's hold of a CA rotation gives applications more time to reload than they have anyway. */
 const isPostponed = (o: ObservedCertificates, deadline: ReloadDeadline): boolean =>
   isHeld(o, deadline) && deadline.holdLimit > deadline.dueAt;
 
+/** The status notice that an annotation holds the CA rotation, with the command to continue it. */
 const rotationHeldNotice = (o: ObservedCertificates, { file, holdLimit }: ReloadDeadline): RotationNotice => ({
   reason: 'CARotationHeld',
   message: `Members still trust the old CA: an annotation holds the CA rotation, at most until ${rfc3339(holdLimit)}.`,
   action: `${reloadAdvice(o, file, 'Now')} Then continue: ${annotateCommand(o, '-')}.`,
 });
 
+/** The status notice that applications must reload `ca.crt` or `tls.crt` before the CA changes, or can lose access. */
 function reloadDueNotice(o: ObservedCertificates, { file, dueAt, holdLimit }: ReloadDeadline): RotationNotice {
   const time = rfc3339(dueAt);
   const hold = holdLimit > Math.max(dueAt, o.now) ? ` For more time: ${annotateCommand(o, '=true --overwrite')}.` : '';
@@ -46,7 +48,7 @@ function reloadDueNotice(o: ObservedCertificates, { file, dueAt, holdLimit }: Re
   };
 }
 
-/** Names the applications by the source of their files. The operator cannot see which of them have reloaded. */
+/** Advises which applications must reload in a CA rotation, by the source of their files. The operator cannot see which of them have reloaded. */
 function reloadAdvice({ cluster, users = [] }: ObservedCertificates, file: string, when: string): string {
   const names = tlsNames(cluster.metadata?.name ?? '');
   const sources = [
@@ -56,5 +58,6 @@ function reloadAdvice({ cluster, users = [] }: ObservedCertificates, file: strin
   return `${when}, restart applications that read ${file} only at their start: those of ${formatShortList(sources)}.`;
 }
 
+/** The kubectl command that sets or removes the annotation that holds a cluster's CA rotation. */
 const annotateCommand = ({ cluster: { metadata } }: ObservedCertificates, change: string): string =>
   `\`kubectl -n ${metadata?.namespace ?? ''} annotate ${etcdClusters.plural}.${group}/${metadata?.name ?? ''} ${annotations.holdCARotation}${change}\``;

@@ -153,7 +153,7 @@ async function readAll(
   return { observed: await withUserSecrets(sources, observed), stored, given: given.read };
 }
 
-/** Reads the objects that do not depend on each other, in parallel. */
+/** Reads those Kubernetes objects behind a cluster's certificates that do not depend on each other, in parallel. */
 function readObjects(sources: CertificateSources, cluster: EtcdCluster, at: Required<Name>) {
   const { kube, now, domain } = sources;
   const mine = { namespace: at.namespace, labels: { [labels.cluster]: at.name, [labels.clusterUID]: uidOf(cluster) } };
@@ -220,6 +220,7 @@ const deletedLeaves = (
     ),
   );
 
+/** The status message for an object of others that has a name which the cluster's certificates need. */
 const nameConflictMessage = (object: string): string =>
   `${object} has a name that the cluster needs, and belongs to others. After you delete it, the operator creates its own.`;
 
@@ -284,7 +285,7 @@ const tlsAnnotationsBySide = {
   client: { mode: annotations.clientTLS, authorities: annotations.clientAuthorities },
 } as const;
 
-/** The CAs of each member that uses certificates, as PEM. */
+/** The trusted CA bundle of each member that uses TLS, as PEM. */
 function bundlesOf(members: readonly KubeObject[], side: TlsSide): readonly string[] {
   const { mode, authorities } = tlsAnnotationsBySide[side];
   const notes = members.map(({ metadata }) => metadata?.annotations ?? {});

@@ -30,7 +30,7 @@ import {
   type DesiredLeafSecret,
 } from './wanted.ts';
 
-/** A step that gives a Secret its next certificate and key. */
+/** A planned step that gives a TLS Secret its next certificate and key. */
 export type NextPairStep =
   | { readonly kind: 'Issue'; readonly leaf: DesiredLeafSecret; readonly why: RenewalReason }
   /** Copies the certificate of another issuer. */
@@ -53,7 +53,7 @@ export type CertificateStep =
   | { readonly kind: 'Delete'; readonly leaf: DesiredLeafSecret }
   | { readonly kind: 'Publish'; readonly published: PublishedTrust; readonly problems: readonly string[] };
 
-/** The next steps, which do not depend on each other. Empty: nothing to do. */
+/** Plans the next steps for a cluster's CAs and certificates, which do not depend on each other. Empty: nothing to do. */
 export function planCertificates(o: ObservedCertificates): readonly CertificateStep[] {
   const sides = sidesInUse(o.cluster);
   if (o.taken.some((object) => !isUserCertificateSecret(o.cluster, object))) return publishIfChanged(o, o.published);
@@ -126,7 +126,7 @@ const isInClientBundle = (o: ObservedCertificates, side: TlsSide, next: Certific
   (side === 'peer' ||
     parseCertificateBundle(o.leaves.client?.bundle ?? '').some(({ digest }) => digest === next.digest));
 
-/** Whether either side still needs a former CA whose time is over. Both sides forget together, or members would restart once for each. */
+/** Whether peer or client TLS still needs a former CA whose time is over. Both sides forget together, or members would restart once for each. */
 const isAnyFormerInUse = (o: ObservedCertificates): boolean =>
   sidesInUse(o.cluster).some((side) => {
     const { former, formerUntil = 0 } = o.authorities[side];
@@ -232,7 +232,7 @@ function copyIfDue(o: ObservedCertificates, leaf: DesiredLeafSecret): NextPairSt
 const isKnownToClients = (o: ObservedCertificates, authorities: string): boolean =>
   haveClientsReloaded(o) && splitPEMCertificates(authorities).every((block) => o.leaves.client?.bundle.includes(block));
 
-/** The CAs beside a certificate, with which others check the members. */
+/** The `ca.crt` bundle in the Secret of a leaf certificate, with which others verify the members. */
 export function caBundleForLeaf(o: ObservedCertificates, { side }: DesiredLeafSecret): string {
   const own = o.authorities[side].bundle;
   if (side === 'peer') return own;
@@ -247,11 +247,14 @@ export function caBundleForLeaf(o: ObservedCertificates, { side }: DesiredLeafSe
   );
 }
 
-/** No member uses certificates of this side yet. */
+/** Whether the trust ConfigMap has no CA for this side (peer or client TLS), so that no member uses its certificates yet. */
 const isUnpublished = ({ published }: ObservedCertificates, side: TlsSide): boolean =>
   (published?.bundles[side] ?? '') === '';
 
-/** Whether a new side still lacks a certificate. If it were published, members would restart, and wait for a certificate that does not exist. */
+/**
+ * Whether a newly enabled side (peer or client TLS) still lacks a certificate. If it were published, members would restart, and wait for a certificate that
+ * does not exist.
+ */
 const isIncomplete = (o: ObservedCertificates, side: TlsSide): boolean =>
   isUnpublished(o, side) &&
   leavesInUse(o).some((leaf) => leaf.side === side && o.leaves[leaf.name]?.certificate === undefined);

@@ -9,7 +9,7 @@ import { deepEqual } from '../../values/same.ts';
 import { parseTimeMs } from '../../values/time.ts';
 import type { ObservedCertificates, UserSecretState } from './observed.ts';
 
-/** Kubelets and applications read changed Secrets within this time. */
+/** The time within which kubelets and applications are assumed to read a changed Secret. */
 export const secretPropagationMs = 600_000;
 
 /** The longest wait for the Secrets of EtcdUsers. A tenant can keep the operator from its Secret, and that must not keep a stolen CA trusted. */

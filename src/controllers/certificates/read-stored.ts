@@ -42,7 +42,7 @@ export async function readStoredCertificates(
   };
 }
 
-/** Secrets of users that the spec no longer lists. */
+/** Reads the client certificate Secrets of the etcd users that the spec no longer lists. */
 async function readFormerUserLeaves(
   cluster: EtcdCluster,
   trust: ConfigMap | undefined,

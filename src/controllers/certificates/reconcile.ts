@@ -21,15 +21,18 @@ import type { TlsSide } from './wanted.ts';
 /** The I/O that a reconcile of certificates uses: reads, writes, requeueing and Events. */
 export type CertificatePorts = ReconcilePorts<CertificateSources>;
 
-/** Time between idle reconciles. Certificates are renewed weeks before they expire, but a person can change or delete a Secret, and no watch tells. */
+/**
+ * Time between idle reconciles of certificates. Certificates are renewed weeks before they expire, but a person can change or delete a Secret, and no watch
+ * tells.
+ */
 const idleRequeueMs = 300_000;
-/** The same with a revocation list or a problem: a revoked client must not connect for long, and time ends some problems. */
+/** Time between reconciles of certificates with a revocation list or a problem: a revoked client must not connect for long, and time ends some problems. */
 const shortRequeueMs = 60_000;
-/** Poll interval while there is a problem: somebody corrects the Secret now. */
+/** Poll interval for the user's TLS Secrets while a certificate has a problem: somebody corrects the Secret now. */
 const problemPollMs = 10_000;
 /** Poll interval for Secrets that the spec names: somebody renews one, and waits for the result. */
 const userSecretPollMs = 30_000;
-/** Poll interval during a trial. A member that tries a bad certificate refuses clients for this long. */
+/** Poll interval during a certificate canary. A member that tries a bad certificate refuses clients for this long. */
 const trialPollMs = 1_000;
 
 /** Reconciles the cluster `namespace/name`. A throw makes the queue back off. Resolves to the Secrets to poll until the next full reconcile. */
@@ -107,7 +110,7 @@ const textBeforeQuota = /^.*?(?=exceeded quota)/;
 
 const trustConfigMapName = ({ namespace, name }: Required<Name>): Name => ({ namespace, name: tlsNames(name).trust });
 
-/** Plans and executes the next steps. Resolves to false if there was nothing to do. */
+/** Plans and executes the next steps for a cluster's certificates. Resolves to false if there was nothing to do. */
 async function actOnCertificates(ports: CertificatePorts, seen: ObservedWithKeys): Promise<boolean> {
   const { kube, mayWrite, onNews } = ports;
   const { cluster } = seen.observed;
@@ -133,7 +136,7 @@ function reportNewProblems({ onNews }: CertificatePorts, { cluster, problems, re
 /** The Warning Event for a problem with certificates. */
 const failureEvent = (message: string): EventContent => ({ type: 'Warning', reason: 'CertificatesFailed', message });
 
-/** The Event for a step of a trial. A trial that has failed is a problem, which has its own Event. */
+/** The Event for a step of a certificate canary. A canary that has failed is a problem, which has its own Event. */
 function trialEventOf(step: CertificateStep): EventContent | undefined {
   const issued = (message: string): EventContent => ({ type: 'Normal', reason: 'CertificateIssued', message });
   if (step.kind === 'BeginTrial') return issued(`${step.member} tries the new certificate for clients first.`);

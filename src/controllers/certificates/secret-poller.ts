@@ -20,7 +20,7 @@ interface Ports extends ReconcileSources {
   readonly pass: (key: string) => Promise<SecretPoll | undefined>;
 }
 
-/** Wraps the reconcile: while the polled Secrets are unchanged and none is due, it is skipped. */
+/** Wraps the reconcile of certificates: while the polled Secrets are unchanged and none is due, it is skipped. */
 export function createSecretPoller({ kube, now, later, pass }: Ports) {
   /** `running`: a reconcile has begun, and nothing has changed since. */
   const known = new Map<string, SecretPoll | 'running'>();

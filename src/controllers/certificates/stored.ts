@@ -18,7 +18,7 @@ import type { ObservedAuthority, ObservedLeaf, OwnerIdentity, PublishedTrust } f
 import type { CertManagerCertificate } from './cert-manager.ts';
 import type { LeafName, TlsSide } from './wanted.ts';
 
-/** The raw objects, with their keys, by what they are for. Absent where there is no Secret. */
+/** The raw Kubernetes objects of a cluster's CAs and certificates, with their private keys, by what they are for. Absent where there is no Secret. */
 export interface StoredCertificates {
   readonly authorities: Readonly<Partial<Record<TlsSide, Secret>>>;
   readonly leaves: Readonly<Partial<Record<LeafName, Secret>>>;
@@ -72,7 +72,7 @@ export function observeAuthority(secret: Secret | undefined, inUse: AuthoritiesI
 const isTrusted = (issuer: CertificateFacts | undefined, { trusted }: AuthoritiesInUse): boolean =>
   issuer === undefined || trusted.every((digests) => digests.includes(issuer.digest));
 
-/** The Secret still has the CA whose certificates are in use. */
+/** Whether the Secret of a CA still has the CA that issued the certificates in use. */
 function hasIssuer(data: SecretData, { bundle, issuer }: AuthoritiesInUse): boolean {
   const kept = parseCertificateBundle(caBundleOf(data)).map(({ digest }) => digest);
   return parseCertificateBundle(bundle).every(({ subject, digest }) => subject !== issuer || kept.includes(digest));
@@ -140,10 +140,11 @@ export function parsePublishedTrust({ metadata, data = {} }: ConfigMap): Publish
 export const parseCertificateProblems = ({ metadata }: ConfigMap): readonly string[] =>
   (metadata?.annotations?.[annotations.certificateProblems] ?? '').split('\n').filter((line) => line !== '');
 
-/** The refusal that Kubernetes gave the last reconcile. Empty if nothing was refused. */
+/** The refusal that Kubernetes gave the last reconcile of certificates. Empty if nothing was refused. */
 export const certificateRefusalOf = ({ metadata }: ConfigMap): string =>
   metadata?.annotations?.[annotations.certificateRefusal] ?? '';
 
+/** The `data` of the trust ConfigMap: the peer and client CA bundles that members trust. */
 export const trustConfigMapData = ({ bundles }: PublishedTrust): Record<string, string> => ({
   'peer-ca.crt': bundles.peer,
   'client-ca.crt': bundles.client,

@@ -25,7 +25,7 @@ export type OpenFreshConnection = (at: Endpoint, identity: ClientIdentity) => Pr
 /** The name of a Pod. */
 const nameOf = (pod: Pod): string => nameAndNamespaceOf(pod).name;
 
-/** The members that show clients a certificate. */
+/** The member Pods that serve clients over TLS. */
 export const podsWithClientTls = (all: readonly Pod[]): readonly Pod[] =>
   all.filter(({ metadata }) => (metadata?.annotations?.[annotations.clientTLS] ?? 'Off') !== 'Off');
 
@@ -52,7 +52,7 @@ export async function readTrial(
   return found.flat()[0];
 }
 
-/** The certificate from before a trial counts as that of the members until the trial is passed. */
+/** The leaf certificates, with the server certificate from before a canary: that counts as the members' until the canary has passed. */
 export function leavesBeforeTrial(
   leaves: StoredCertificates['leaves'],
   trial: StoredCertificates['trial'],
@@ -141,7 +141,7 @@ const hasCrashed = ({ metadata, status }: Pod): boolean =>
 /** Text entries for a Secret, such as a certificate and its key, or annotations. */
 type Pair = Readonly<Record<string, string>>;
 
-/** Gives the next certificate to one member only. */
+/** Starts a certificate canary: gives the next server certificate to one member only. */
 export async function beginTrial(kube: Kube, seen: CertificateState, member: string, pair: Pair): Promise<void> {
   const { cluster, now } = seen.observed;
   const { name } = nameAndNamespaceOf(cluster);
@@ -162,14 +162,14 @@ export async function beginTrial(kube: Kube, seen: CertificateState, member: str
   await triggerKubeletSync(kube, [pod], now);
 }
 
-/** Gives the certificate of the trial to all members. */
+/** Completes a successful certificate canary: gives its certificate to all members. */
 export async function passTrial(kube: Kube, seen: CertificateState): Promise<void> {
   const { cluster, domain } = seen.observed;
   await writeLeaf(kube, seen, serverLeaf({ cluster, domain }), tlsPairDataOf(seen.stored.trial?.secret));
   await removeTrial(kube, seen);
 }
 
-/** Rolls the trial back, and records a failure if there was one. */
+/** Rolls a certificate canary back, and records a failure if there was one. */
 export async function endTrial(
   kube: Kube,
   seen: CertificateState,

@@ -20,13 +20,13 @@ export type CertificateTrialStep<D> =
       readonly isLate?: true;
     };
 
-/** A kubelet renews files within this time, also if nothing tells it to. */
+/** The time within which a kubelet refreshes the files of a mounted Secret, also if nothing tells it to. */
 const kubeletSyncMs = 90_000;
 /** How long a canary member gets to serve the new certificate. */
 const trialTimeoutMs = 2 * kubeletSyncMs;
 const hourMs = 3_600_000;
 
-/** Puts a trial before the step that changes the members' certificate. `dueIn`: that step for an observation, or undefined if none is due. */
+/** Puts a canary on one member before the step that changes the members' certificate. `dueIn`: that step for an observation, or undefined if none is due. */
 export function withTrial<D>(
   o: ObservedCertificates,
   dueIn: (o: ObservedCertificates) => D | undefined,
@@ -55,7 +55,7 @@ function beginTrialIfNeeded<D>(o: ObservedCertificates, due: D): D | Certificate
 }
 
 /**
- * Whether all members get the next certificate without a trial. Members that are slow, restart or hibernate serve clients again with the certificate that they
+ * Whether all members get the next certificate without a canary. Members that are slow, restart or hibernate serve clients again with the certificate that they
  * have. So one of another issuer waits for them. The operator's own are all alike.
  */
 function needsNoTrial(o: ObservedCertificates, shown: CertificateFacts): boolean {
@@ -74,11 +74,11 @@ function isCurrentCertificateUseless({ members, owners, now }: ObservedCertifica
   return 2 * failing.filter(({ changedAt }) => Math.abs(now - changedAt) >= kubeletSyncMs).length > members.length;
 }
 
-/** Whether no time is left for trials that never begin, for example because a quota refuses their Secret. */
+/** Whether the server certificate expires too soon to wait for canaries that never begin, for example because a quota refuses their Secret. */
 const isAboutToExpire = ({ startsAt, endsAt }: CertificateFacts, now: number): boolean =>
   endsAt - now < Math.min(hourMs, (endsAt - startsAt) / 10);
 
-/** The member that tries the certificate. It rotates with time, so that one kubelet that hangs stops no renewal. */
+/** Chooses the canary member for a new server certificate. The choice rotates with time, so that one kubelet that hangs stops no renewal. */
 function chooseTrialMember({ members, now }: ObservedCertificates): MemberTlsProbe | undefined {
   const answering = members.filter(({ connection }) => connection.kind === 'Answered');
   const best = answering.some(({ canTryAlone }) => canTryAlone) ? answering.filter((m) => m.canTryAlone) : answering;
@@ -113,6 +113,6 @@ const isUrgent = (o: ObservedCertificates, shown: CertificateFacts | undefined):
 const nextCertificateId = ({ issued, authorities, cluster, domain }: ObservedCertificates): string =>
   issued?.files ?? hash([authorities.client.issuer?.digest, serverLeaf({ cluster, domain }).names]);
 
-/** The last failed trial, if it was of the certificate that is still the next one. */
+/** The last failed certificate canary, if it was of the certificate that is still the next one. */
 export const failedTrialOf = (o: ObservedCertificates): FailedCertificateTrial | undefined =>
   o.failedTrial?.of === nextCertificateId(o) ? o.failedTrial : undefined;

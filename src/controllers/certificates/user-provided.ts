@@ -40,7 +40,7 @@ type Reference = NonNullable<Client['revocationListSecret']>;
 /** Reads a Secret in the namespace of the cluster. */
 type ReadSecret = (name: string) => Promise<Secret | undefined>;
 
-/** What the user's Secrets are validated against. */
+/** What the user's TLS Secrets are validated against. */
 export interface TlsValidationContext {
   readonly cluster: EtcdCluster;
   readonly now: number;
@@ -85,6 +85,7 @@ export async function readUserProvidedTls(
   return Object.assign({}, issued, ...others, { problems, isAwaited, read: versions });
 }
 
+/** One status message for each field of `spec.tls.client` that has an invalid Secret name. */
 const invalidSecretNameProblems = ({ issuer, trustedCAs = [], revocationListSecret }: Client): readonly string[] =>
   Object.entries({
     'issuer.secretName': [issuer.secretName],
@@ -168,6 +169,7 @@ function expiryProblems({ data }: Secret, name: string, now: number): readonly s
   return [`The certificate in Secret ${name} expires at ${rfc3339(found.endsAt)}, and its issuer has not renewed it.`];
 }
 
+/** Reads and validates the additional CAs in the Secrets that `spec.tls.client.trustedCAs` names. */
 async function readTrustedCAs(
   wanted: readonly Reference[],
   read: ReadSecret,
@@ -202,10 +204,11 @@ function maxTrustedCABytes({ spec: { pod, inheritedMetadata } }: EtcdCluster): n
   return Math.max(0, (256 - 12) * kibibyte - Buffer.byteLength(ofUsers.join('')));
 }
 
+/** The status message for trusted CAs that are too large for the annotations of a Pod. */
 const tooManyCAsMessage = (bytes: number, room: number): string =>
   `The CAs of \`tls.client.trustedCAs\` have ${String(Math.ceil(bytes / kibibyte))} KiB, and a Pod has room for ${String(Math.floor(room / kibibyte))} KiB. List only the CAs that issue certificates for your clients.`;
 
-/** If the published CAs fit into no Pod, as the operator 0.1.0 allowed: those that a running member has, so that none restarts. */
+/** The trusted CAs to use if the published ones fit into no Pod, as the operator 0.1.0 allowed: those of a running member, so that none restarts. */
 function fallbackTrustedCAs(
   { published, pods, own }: TlsValidationContext,
   room: number,
@@ -215,6 +218,7 @@ function fallbackTrustedCAs(
   return { trustedCAs: joinPemBundles(...splitPEMCertificates(running).filter((block) => !own.includes(block))) };
 }
 
+/** Reads and validates the certificate revocation list (CRL) in the Secret that the spec names. */
 async function readRevocationListSecret({ name, key }: Reference, read: ReadSecret): Promise<UserProvidedTls> {
   const list = await readRevocationLists(secretFieldBytes((await read(name))?.data, key));
   return list === undefined

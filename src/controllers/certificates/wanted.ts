@@ -6,7 +6,7 @@ import type { Pod } from '../../kube/objects.ts';
 import { isServerName } from '../../crd/validate.ts';
 import { canonicalServerName, hostOfURL } from '../../values/server-name.ts';
 
-/** Each side has its own CA: of connections between members, and of connections with clients. */
+/** The two sides of TLS, each with its own CA: connections between members (peer), and connections with clients. */
 export const tlsSides = ['peer', 'client'] as const;
 /** Peer or client TLS. Each has its own CA. */
 export type TlsSide = (typeof tlsSides)[number];
@@ -14,7 +14,7 @@ export type TlsSide = (typeof tlsSides)[number];
 /** The names of the leaf certificates that do not depend on the users in the spec. */
 type FixedName = 'peer' | 'server' | 'operator' | 'client';
 
-/** `user-NAME`: for a user of etcd. */
+/** The name of one of a cluster's leaf certificates: a fixed one, or `user-NAME` for a user of etcd. */
 export type LeafName = FixedName | `user-${string}`;
 
 /** A leaf certificate that the cluster needs: its Secret, subject and names. */
@@ -69,7 +69,9 @@ export interface ServerNameInputs {
   readonly namesInUse?: readonly string[];
 }
 
-/** Those of a certificate's names that a member advertises. After a change of the spec, that goes on until the member restarts. */
+/**
+ * The names in the server certificate that a member still advertises in its client URLs. After a change of the spec, that goes on until the member restarts.
+ */
 export function stillAdvertised(pods: readonly Pod[], names: readonly string[] = []): readonly string[] {
   const hosts = pods
     .flatMap(({ spec }) => spec?.containers ?? [])
@@ -80,7 +82,7 @@ export function stillAdvertised(pods: readonly Pod[], names: readonly string[] =
   return names.filter((name) => hosts.includes(name));
 }
 
-/** The certificate that members show their clients. */
+/** Describes the server certificate that members show their clients: its Secret, subject and names. */
 export function serverLeaf({
   cluster: { metadata, spec },
   domain,
@@ -120,7 +122,7 @@ function serverNames(name: string, namespace: string, domain: string): readonly 
   ];
 }
 
-/** The sides that need certificates: as long as the spec asks for them, or a member still has them. */
+/** The sides (peer, client) that need TLS certificates: as long as the spec asks for them, or a member still has them. */
 export function sidesInUse({ spec: { tls }, status }: Pick<EtcdCluster, 'spec' | 'status'>): readonly TlsSide[] {
   const modes = { peer: [tls?.peer.mode, status?.tls?.peerMode], client: [tls?.client.mode, status?.tls?.clientMode] };
   return tlsSides.filter((side) => modes[side].some((mode) => mode !== undefined && mode !== 'Disabled'));

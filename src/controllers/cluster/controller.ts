@@ -128,7 +128,7 @@ export function startClusterController(options: ClusterControllerOptions): Clust
   };
 }
 
-/** The state that watch events update. */
+/** The state of the EtcdCluster controller that Kubernetes watch events update. */
 interface ListenerState {
   readonly memory: ClusterMemory;
   readonly precedence: ClusterPriorities;
@@ -305,6 +305,7 @@ function referencedClusterName({
     : ownerClusterName(metadata);
 }
 
+/** The name of the EtcdCluster that owns an object, by its owner reference or else its cluster label. */
 const ownerClusterName = (metadata: KubeObject['metadata']): string | undefined =>
   metadata?.ownerReferences?.find((each) => each.kind === etcdClusters.kind)?.name ??
   metadata?.labels?.[labels.cluster];

@@ -8,15 +8,16 @@ import type { ChangeListener } from './listener.ts';
 import { memberCallTimeoutMs, type MemberConnection } from './member-connection.ts';
 import type { SourceCluster } from './source.ts';
 
-/** The errors of a busy member, or of an election. */
+/** The etcd error codes that are worth a retry: those of a busy member, or of an election. */
 export const transientCodes: readonly EtcdCode[] = ['DeadlineExceeded', 'NoLeader', 'Unavailable'];
 
+/** The backoff between retries of a failed call to the watched etcd member. */
 const retryBackOff = { firstMs: 100, maxMs: 2_000 };
 
-/** How much later than another member the watched one can answer. All members apply a mass delete at about the same time. */
+/** How much later than another etcd member the watched one can answer before a failover. All members apply a mass delete at about the same time. */
 const failoverGraceMs = 1_000;
 
-/** The watched connection, and when to leave it. */
+/** The settings for retrying calls to a watched etcd member: its connection, and when to fail over to another member. */
 export interface RetrierOptions {
   readonly connection: MemberConnection;
   readonly source: Pick<SourceCluster, 'connect'>;

@@ -15,7 +15,7 @@ import type { SourceCluster } from './source.ts';
 import { WatchTail } from './tail.ts';
 import { noDigest } from './transactions.ts';
 
-/** The intervals of a change stream, in milliseconds. */
+/** How often a stream of etcd changes polls the cluster and takes a hash, in milliseconds. */
 export interface ChangeStreamIntervals {
   /** Between two polls, and between two linearizable reads. */
   readonly lookMs: number;
@@ -37,9 +37,14 @@ export interface ChangeStreamOptions {
   readonly stopping: AbortSignal;
 }
 
-/** These three double with each watch that ends before it has caught up: for a new one, etcd reads the whole backlog again and blocks writes meanwhile. */
+/**
+ * The backoff before a change stream reconnects. This and the next two double with each watch that ends before it has caught up: for a new one, etcd reads the
+ * whole backlog again and blocks writes meanwhile.
+ */
 const reconnectBackOff = { firstMs: 250, maxMs: 60_000 };
+/** How long calls to the watched member can fail before a change stream tries another. Doubles with each watch that ends before it catches up. */
 const failoverBackOff = { firstMs: 2_500, maxMs: 600_000 };
+/** How long a change stream waits for the first event of a new watch. Doubles with each watch that ends before it catches up. */
 const firstEventBackOff = { firstMs: 30_000, maxMs: 600_000 };
 
 /** Delivers all changes of an etcd cluster to a listener, from a watch and from polls, across reconnects. */

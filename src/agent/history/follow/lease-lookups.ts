@@ -18,7 +18,7 @@ export const fallbackTTLSeconds = 60n;
 /** The timeout of a call about leases. The calls of other polls notice earlier that a member hangs. */
 export const leaseCallTimeoutMs = 30_000;
 
-/** Adds to `ttls` those of these leases that it lacks. After an error, it has the ones that were answered. */
+/** Asks etcd for the granted TTLs of those leases that `ttls` lacks, and adds them. After an error, it has the ones that were answered. */
 export async function lookUpTTLs(
   connection: MemberConnection,
   leases: readonly bigint[],

@@ -2,15 +2,19 @@
 import { leaseCallTimeoutMs, lookUpTTLs, type KnownLease, type LeaseTable } from './lease-lookups.ts';
 import type { WatchTail } from './tail.ts';
 
-/** So many polls pass between two entries that list all leases. */
+/** How many lease polls pass between two history entries that list all leases. */
 const pollsPerLeaseList = 60;
 
-/** Limits the load on etcd when a new stream finds many leases. The base snapshot has nearly all of them. */
+/** The most lease TTLs to look up in one poll. Limits the load on etcd when a new stream finds many leases: the base snapshot has nearly all. */
 const maxLookupsPerPoll = 1_000;
 
+/** The initial record of a lease that a poll has listed, and whose TTL and grant are not recorded yet. */
 const listedLease: KnownLease = { lastPutRevision: 0n };
 
-/** Emits the grants and revocations that no transaction shows. The table changes only after an entry is out: the next connection goes on with it. */
+/**
+ * Polls etcd's leases, and emits the grants and revocations that no transaction shows. The table changes only after an entry is out: the next connection goes
+ * on with it.
+ */
 export class LeasePoller {
   readonly #tail: WatchTail;
   readonly #table: LeaseTable;

@@ -12,7 +12,7 @@ export interface StreamPosition {
   readonly time: number;
 }
 
-/** If the clock goes back by at most this, times stand still until it has caught up. After a larger step, they follow the clock. */
+/** The largest backward step of the clock for which recorded times stand still until it has caught up. After a larger step, they follow the clock. */
 export const maxClockStepMs = 5_000;
 
 /** Waits for so many milliseconds, with a timer or by blocking the process. */
@@ -36,7 +36,7 @@ export interface ChangeListener {
   onError(error: EtcdError | undefined): void;
 }
 
-/** The source cannot continue the stream from its position. */
+/** The source cluster cannot continue the stream of its changes from the last position. */
 export class DiscontinuityError extends Error {
   override readonly name = 'DiscontinuityError';
   readonly why: InterruptionCause;

@@ -21,15 +21,16 @@ import { WatchDecoder } from './watch-decoder.ts';
 /** The timeout of a call, longer than an election. After it, another member is tried. */
 export const memberCallTimeoutMs = 3_000;
 
-/** How many TTLs are asked for at the same time. */
+/** How many lease TTLs are asked for at the same time. */
 export const ttlLookupsPerRound = 512;
 
-/** As the beginning and the end of a range: all keys. */
+/** The key `\0`. As both the key and the range end of an etcd request, it selects all keys. */
 const allKeys = new Uint8Array([0]);
 
+/** The reused buffer in which gRPC requests to a member are encoded. */
 const requestWriter = new ByteWriter();
 
-/** An encoded response: the revision in its header, and a reader of the other fields. */
+/** An etcd gRPC response that is not decoded yet: the revision in its header, and a reader of the other fields. */
 export interface RawResponse {
   readonly revision: bigint;
   readonly reader: BinaryReader;

@@ -14,6 +14,7 @@ import type { WatchTail } from './tail.ts';
 /** How often users are read without AuthStatus, where no number tells a change. Reading all of them costs an entry in the raft log for each user and role. */
 const authPollWithoutStatusMs = 10_000;
 
+/** The timeout for reading etcd's users and roles. */
 const authReadTimeoutMs = 30_000;
 
 /** Polls etcd for what a watch does not carry: compactions, users and roles, and hashes. */

@@ -18,13 +18,13 @@ import {
   type Transaction,
 } from './transactions.ts';
 
-/** The watch is read ahead of the listener up to this much memory. Etcd cancels a watch that is behind at a compaction. */
+/** The most memory for transactions that a watch has read ahead of its listener. Etcd cancels a watch that is behind at a compaction. */
 const maxQueuedBytes = 4 * 2 ** 20;
 
-/** About the memory of a transaction, with its objects. */
+/** The estimated bytes of memory that a watched etcd transaction takes, with its objects. */
 const memoryBytesOf = ({ request, puts }: Transaction): number => 300 + 100 * puts.length + request.length;
 
-/** The connection of a watch, and where its entries go. */
+/** The settings for following an etcd watch: its connection, the known leases, and the listener that gets the changes. */
 export interface TailOptions {
   readonly connection: MemberConnection;
   readonly listener: ChangeListener;
@@ -35,7 +35,7 @@ export interface TailOptions {
   readonly ended: AbortSignal;
 }
 
-/** Turns the watch on one connection into entries, after verifying that it continues the known position. */
+/** Turns the etcd watch on one connection into history entries, after verifying that it continues the known position. */
 export class WatchTail {
   readonly connection: MemberConnection;
   position: StreamPosition;

@@ -16,7 +16,7 @@ export interface Transaction {
   readonly puts: readonly PutVersion[];
 }
 
-/** What the event of a put has, and its request lacks. The digest covers it. */
+/** The create revision and version of a key, which the watch event of a put has and its request lacks. The transaction digest covers them. */
 export type PutVersion = Pick<KeyValueView, 'createRevision' | 'version'>;
 
 /** The half of a transaction digest that stands for no events. */
@@ -26,8 +26,8 @@ const emptyHalfDigest = '0'.repeat(8);
 export const noDigest = `${emptyHalfDigest}${emptyHalfDigest}`;
 
 /**
- * Tells a transaction from another one with the same revision. The first half covers the values that the transaction has left, because a
- * compaction at its revision can drop the other events. The second half covers all events. Without `salt`, it confirms no guess of a value.
+ * A salted hash that tells an etcd transaction from another one with the same revision. The first half covers the values that the transaction has left, because
+ * a compaction at its revision can drop the other events. The second half covers all events. Without `salt`, it confirms no guess of a value.
  */
 export function transactionDigest(transaction: Transaction, salt: string): string {
   const half = (events: Iterable<WatchEvent>): string => {
@@ -43,7 +43,7 @@ export function transactionDigest(transaction: Transaction, salt: string): strin
   return `${left.length === 0 ? emptyHalfDigest : half(left)}${all}`;
 }
 
-/** Computes the digest at the first call, and then releases the transaction. A large one is released at once. */
+/** Returns a function that computes a transaction's digest at its first call, and then releases the transaction. A large one is released at once. */
 export function lazyDigest(transaction: Transaction, salt: string): () => string {
   let state = transaction.request.length < largeBufferBytes ? transaction : transactionDigest(transaction, salt);
   return () => (state = typeof state === 'string' ? state : transactionDigest(state, salt));
@@ -52,13 +52,14 @@ export function lazyDigest(transaction: Transaction, salt: string): () => string
 /** One event of a transaction, without its revision. */
 type WatchEvent = KeyMutation & Partial<PutVersion>;
 
+/** Yields the watch events of an etcd transaction: its puts and deletes, in order. */
 function* eventsOf({ request, puts }: Transaction): Generator<WatchEvent> {
   const versions = puts.values();
   for (const change of mutationsOf(request))
     yield change.put === undefined ? change : { ...change, ...versions.next().value };
 }
 
-/** The puts that no later operation has undone, sorted by key. */
+/** The puts of a transaction that no later operation has undone, sorted by key. */
 function finalPuts(transaction: Transaction): readonly WatchEvent[] {
   const byKey = new Map<string, WatchEvent>();
   for (const event of eventsOf(transaction)) {

@@ -18,10 +18,10 @@ import type { HeaderView, KeyValueView } from '../../../etcd/txn-bytes.ts';
 import { DiscontinuityError } from './listener.ts';
 import type { PutVersion, Transaction } from './transactions.ts';
 
-/** The most bytes of a tag with its varint or length. */
+/** The most bytes of a protobuf field's tag with its varint or length. */
 const maxFieldHeadBytes = 15;
 
-/** Room in the buffer for the read that completes a large event. */
+/** The extra room in the watch decoder's buffer, for the read that completes a large event. */
 const spareBytes = 2 * 2 ** 20;
 
 /** The fields of a WatchResponse before any is read. */
@@ -159,4 +159,5 @@ export class WatchDecoder {
   }
 }
 
+/** The error for a watch response of etcd that cannot be decoded. */
 const malformedError = (): EtcdError => new EtcdError('Refused', 'the member has sent a malformed watch response');

@@ -12,7 +12,7 @@ const activities = ['packing', 'writing', 'marking', 'following', 'fencing', 'li
 /** A kind of work of the recorder that can fail on its own, such as uploading or listing. */
 type Activity = (typeof activities)[number];
 
-/** The current error of each activity of the recorder. */
+/** Tracks the current error of each activity of the recorder, the continuous backup agent. */
 export class RecorderErrors {
   readonly #current = new Map<Activity, { readonly error: unknown; readonly since: number }>();
   readonly #retryDelayMs: number;
@@ -57,6 +57,7 @@ export class RecorderErrors {
   }
 }
 
+/** The length to which an error message in the recorder's report is cut. */
 const maxMessageLength = 200;
 
 /** For each activity of the recorder, the words that follow "The recorder cannot" in an error message. */

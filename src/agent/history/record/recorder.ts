@@ -32,6 +32,7 @@ export interface RecorderIntervals extends ChangeStreamIntervals {
   readonly againMs: number;
 }
 
+/** How often the continuous backup agent polls, hashes, logs, lists the store and retries by default. */
 export const defaultRecorderIntervals: RecorderIntervals = {
   lookMs: 1_000,
   firstHashMs: 60_000,
@@ -41,10 +42,10 @@ export const defaultRecorderIntervals: RecorderIntervals = {
   againMs: 2_000,
 };
 
-/** The memory for segments that wait for the store: hours of 200 writes a second, if they are as alike as those of Kubernetes. */
+/** The default memory limit for backup segments that await upload: hours of 200 writes a second, if they are as alike as those of Kubernetes. */
 export const defaultUploadQueueBytes = 16 * 2 ** 20;
 
-/** How long the last poll can take at shutdown. A member that hangs must not keep the store from getting what the recorder has. */
+/** How long the recorder's last poll of etcd can take at shutdown. A member that hangs must not keep the store from getting what the recorder has. */
 const finalPollTimeoutMs = 2_000;
 
 /** The dependencies and tuning of the continuous backup agent. */

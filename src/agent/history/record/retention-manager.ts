@@ -16,14 +16,15 @@ import { expiredHours } from './retention.ts';
 import { findResumePoint } from './resume.ts';
 import { formatTimeWithMs } from './state.ts';
 
-/** The most snapshot IDs to report. More would make each line of the log too long. */
+/** The most snapshot IDs in the recorder's report. More would make each line of the log too long. */
 const maxSnapshotIDs = 1_000;
 
+/** How many objects of an expired part of the continuous backup are deleted from the store at once. */
 const deleteConcurrency = 8;
 
 /**
- * An expired hour leaves the range of the status at once, and the store this much later. A restore can run in another Kubernetes cluster, with
- * credentials that only read, so it cannot tell the recorder what it needs.
+ * How long an expired hour of backup segments stays in the store after it has left the range in the status. A restore can run in another Kubernetes cluster,
+ * with credentials that only read, so it cannot tell the recorder what it needs.
  */
 export const deletionGraceMs = 3_600_000;
 

@@ -7,8 +7,9 @@ import { spanContains, intersectSpans, unionOfSpans, widenSpan } from '../spans.
 import { filterBases, type BaseSnapshot, type ContinuousRange } from '../continuous-ranges.ts';
 
 /**
- * The hours that retention can delete, in the order in which they were written, whatever their names say. While nothing can be restored, nothing goes: a base
- * possibly comes back. `isUsable`: the bases that the status counts. What the others need stays too, because another version of etcd or another key opens them.
+ * The hours of backup segments that retention can delete, in the order in which they were written, whatever their names say. While nothing can be restored,
+ * nothing goes: a base possibly comes back. `isUsable`: the bases that the status counts. What the others need stays too, because another version of etcd or
+ * another key opens them.
  */
 export function expiredHours(
   hours: readonly HourPartition[],
@@ -28,12 +29,12 @@ export function expiredHours(
     .sort((a, b) => a.part.begin - b.part.begin || numberOf(a) - numberOf(b));
 }
 
-/** A longer pause between two segments adds nothing to the age of the history, until a snapshot confirms it. */
+/** The longest pause between two backup segments that retention counts as elapsed time. A longer one counts only once a snapshot confirms it. */
 const maxPauseMs = 30 * 60_000;
 
 /**
- * The time from which ages count: that of the newest segment. But a clock that jumps ahead looks like a hibernation, so a long pause counts only once a
- * snapshot has begun after it: that has its time from the operator.
+ * The time from which retention measures ages: that of the newest segment. But a clock that jumps ahead looks like a hibernation, so a long pause counts only
+ * once a snapshot has begun after it: that has its time from the operator.
  */
 function confirmedTime(ranges: readonly ContinuousRange[]): number {
   const until = ranges.at(-1)?.until ?? 0;
@@ -48,7 +49,10 @@ function confirmedTime(ranges: readonly ContinuousRange[]): number {
   return confirmed.reduce((time, span) => time + span.until - span.from, from);
 }
 
-/** Whether an hour is older than the retention horizon. One that a wrong clock has named too late is as soon as a later segment is, by the last clock. */
+/**
+ * Whether an hour of backup segments is older than the retention horizon. An hour that a wrong clock has named too late counts as older once a later segment
+ * is, by the last clock.
+ */
 function isBeforeHorizon(hour: HourPartition, ranges: readonly ContinuousRange[], horizon: number): boolean {
   if (hour.hour < hourAt(horizon)) return true;
   const isOfHour = (run: SegmentRun): boolean => run.hour === hour.hour;
@@ -78,7 +82,7 @@ function neededRuns(ranges: readonly ContinuousRange[], horizon: number): readon
   ];
 }
 
-/** The runs from the base of the oldest point in time that is kept. */
+/** The runs of backup segments from the base snapshot of the oldest point in time that retention keeps. */
 function runsFromOldestBase({ bases, runs, periods }: ContinuousRange, horizon: number): readonly SegmentRun[] {
   const base = bases.findLast(({ from }) => from <= horizon) ?? bases[0];
   if (base === undefined) return runs;

@@ -7,7 +7,7 @@ import type { TimeSpan } from '../names.ts';
 /** A transaction is late if the recorder receives it so long after its last linearizable read. */
 export const lateTransactionThresholdMs = 5_000;
 
-/** A quiet cluster gets an empty segment so often, which says that the history is complete until then. */
+/** How often a cluster without writes gets an empty backup segment, which says that the history is complete until then. */
 const idleSegmentIntervalMs = 60_000;
 
 /** About the most bytes of memory for the entries of one segment. One transaction can have more. */

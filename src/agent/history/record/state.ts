@@ -92,7 +92,7 @@ function windowsInBoth(
   return intersectSpans(kept === undefined ? windows : recoveryWindows(kept), accepted);
 }
 
-/** After a downgrade: the times that only a newer minor version can restore. */
+/** The times of a continuous backup that only a newer etcd minor version can restore, after a downgrade. */
 function newerVersionsOf(
   ranges: readonly ContinuousRange[],
   own: string | undefined,

@@ -5,7 +5,7 @@ import type { SegmentBatch, SegmentChain } from '../chain.ts';
 import type { SegmentRun } from '../runs.ts';
 import type { RecorderErrors } from './recorder-errors.ts';
 
-/** Memory that a segment needs beside its bytes. */
+/** The memory that a queued backup segment needs beside its bytes. */
 const segmentOverheadBytes = 1_000;
 
 /** Uploads backup segments in order, with retries. Buffers them in memory, and applies backpressure when that is full. */

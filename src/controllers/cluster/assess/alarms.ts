@@ -10,13 +10,13 @@ type AlarmInputs = Pick<Observed, 'members'>;
 const alarmsOf = (o: AlarmInputs): readonly AlarmFacts[] =>
   o.members.flatMap((m) => reachableAnswerOf(m)?.alarms ?? []);
 
-/** The member that etcd names, or its ID if the operator does not know the member. */
+/** The name of the member that an etcd alarm is about, or its ID if the operator does not know the member. */
 function alarmedMemberNames(o: Observed, { memberID }: AlarmFacts): readonly string[] {
   if (memberID === undefined) return [];
   return [o.members.find((m) => m.listed?.id === memberID || m.latch.memberID === memberID)?.name ?? memberID];
 }
 
-/** Each alarm of this type once, as etcd lists it. Each one must be disarmed. */
+/** The raised etcd alarms of this type, each once, as etcd lists it. Each one must be disarmed. */
 export function raisedAlarms(o: Observed, type: AlarmFacts['type']): readonly AlarmFacts[] {
   const all = alarmsOf(o).filter((alarm) => alarm.type === type);
   return all.filter((alarm, index) => all.findIndex(({ memberID }) => memberID === alarm.memberID) === index);
@@ -25,7 +25,7 @@ export function raisedAlarms(o: Observed, type: AlarmFacts['type']): readonly Al
 export const isAlarmRaised = (o: AlarmInputs, type: AlarmFacts['type']): boolean =>
   alarmsOf(o).some((alarm) => alarm.type === type);
 
-/** For the status: `NOSPACE (shop-aaaaa)`. Several members can report the same alarm. */
+/** Formats etcd's alarms for the status: `NOSPACE (shop-aaaaa)`. Several members can report the same alarm. */
 export function formatAlarms(o: Observed): readonly string[] {
   return [
     ...new Set(

@@ -7,9 +7,11 @@ import { desiredClientService } from '../desired/services.ts';
 import type { Observed } from '../observed/observed.ts';
 import { clusterName } from './identity.ts';
 
+/** The cluster's observed Service for etcd clients, if it exists. */
 export const clientService = (o: Observed): Service | undefined =>
   o.services.find(({ metadata }) => metadata?.name === clientServiceName(clusterName(o).name));
 
+/** The node port that the cluster's client Service has, if any. */
 export const assignedNodePort = (o: Observed): number | undefined => clientService(o)?.spec?.ports?.[0]?.nodePort;
 
 /** Whether the spec advertises its node port, and the Service lacks it. That port can belong to another etcd. */
@@ -23,7 +25,10 @@ export function lacksAdvertisedNodePort(o: Observed): boolean {
   );
 }
 
-/** Whether the selector is missing, or has a value that no member has. That lasts only while the operator cannot correct it, as during a pause. */
+/**
+ * Whether the selector of the client Service is missing, or has a value that no member has. That lasts only while the operator cannot correct it, as during a
+ * pause.
+ */
 export function selectsOtherPods(o: Observed): boolean {
   const desired = { ...desiredClientService(clusterName(o), o.cluster.spec.service).spec?.selector };
   const pods = o.members.flatMap(({ pod }) => pod ?? []);

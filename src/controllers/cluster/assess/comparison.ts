@@ -34,7 +34,7 @@ export function startsUnchecked(o: Observed, m: ObservedMember): boolean {
   return others.length > 0 && others.filter(isRunning).length < minQuorumSize(voters) && !voters.some(hasOtherData);
 }
 
-/** So many voters are a quorum, also if etcd has removed the members already that the operator was about to remove. */
+/** The quorum size of these voters without those that the operator was about to remove: etcd has possibly removed them already. */
 const minQuorumSize = (voters: readonly ObservedMember[]): number =>
   quorumSize(voters.filter(({ latch }) => latch.removed === undefined).length);
 
@@ -47,12 +47,15 @@ const isRunning = ({ pod }: ObservedMember): boolean => pod?.container.state ===
 /** Whether the data of the member possibly differs from that of the others, by its latch or by etcd's corruption check at boot. */
 const hasOtherData = (m: ObservedMember): boolean => hasSuspectData(m.latch) || hasFailedBootCheck(m);
 
-/** The check at boot has found other data, and the operator has not noted that yet. The kubelet reports the last end also after a restart. */
+/**
+ * Whether etcd's corruption check at boot has found other data on this member, and the operator has not noted that yet. The kubelet reports the last end also
+ * after a restart.
+ */
 export const hasFailedBootCheck = ({ pod, latch }: ObservedMember): boolean =>
   pod?.container.end?.cause === 'DataDiffers' &&
   (latch.data === undefined || (latch.data === 'Same' && pod.container.state === 'exited'));
 
-/** The spec asks for the check at boot, and the ticket has none. Only a comparison writes the check back. */
+/** Whether the spec asks for etcd's corruption check at boot, and the member's ticket has none. Only a comparison writes the check back. */
 export const lacksBootCheck = (o: Observed, { ticket, latch }: ObservedMember): boolean =>
   ticket?.voided === true &&
   !hasInitialCorruptCheck(ticket.data) &&
@@ -94,10 +97,12 @@ export function reasonsToCompare(o: Observed): readonly string[] {
   return [...integrityDoubts(o), ...asked.map(({ operation, uid }) => `EtcdOperation ${uid ?? operation}`)];
 }
 
-/** Whether a hash takes so long that clients notice it. */
+/** Whether a HashKV call takes so long that clients notice it. */
 const isHashDisruptive = (o: Observed): boolean => largestDatabaseBytes(o) > 64 * 2 ** 20;
 
-/** Whether the comparison waits for the next observation, so that the status announces the pause first. `last`: the previous observation. */
+/**
+ * Whether the HashKV comparison of the voters waits for the next observation, so that the status announces the pause first. `last`: the previous observation.
+ */
 export const isComparisonUnannounced = (o: Observed, last: Observed | undefined): boolean =>
   isHashDisruptive(o) && integrityDoubts(o).length > 0 && (last === undefined || reasonsToCompare(last).length === 0);
 
@@ -108,11 +113,11 @@ export function canSkipLeaderHash(o: Observed): boolean {
   return isHashDisruptive(o) && isRoutine && leader !== undefined && !awaitsComparison(o, leader);
 }
 
-/** etcd does not start on the data of this member, and the operator has noted that. */
+/** Whether etcd's corruption check at boot keeps this member from starting, and the operator has noted that. */
 export const isStoppedByBootCheck = (m: ObservedMember): boolean =>
   m.latch.data === 'Differs' && exitedOnInconsistentData(m);
 
-/** Healthy voters with the same data. The largest group comes first. */
+/** Groups the healthy voters by the hash of their data. The largest group comes first. */
 export function groupsByData(o: Observed): readonly (readonly ObservedMember[])[] {
   const groups = new Map<string, readonly ObservedMember[]>();
   for (const m of healthyVoters(o)) {
@@ -130,10 +135,13 @@ export function votersWithRightData(o: Observed): readonly ObservedMember[] {
 
 // Which voters have other data than most voters. Different hashes say only that members differ: more than half of all voters decide.
 
-/** How long a difference must last to count. While etcd compacts a database without any key, hashes differ for a second. Damage stays. */
+/**
+ * How long a difference between the voters' hashes must last to count as corruption. While etcd compacts a database without any key, hashes differ for a
+ * second. Damage stays.
+ */
 const falseAlarmMs = 3_000;
 
-/** Without a majority a person must act, so the operator waits longer for a false alarm to end. */
+/** How long the voters' hashes must differ without a majority to count. A person must act then, so the operator waits longer for a false alarm to end. */
 const noMajorityGraceMs = 30_000;
 
 /** Whether the HashKV comparisons of the voters have had the same result for at least this long. */
@@ -170,9 +178,10 @@ export function isLeaderDataUnconfirmed(o: Observed): boolean {
   return leader === undefined || !votersWithRightData(o).includes(leader);
 }
 
-/** A new member copies this in a second or two. */
+/** The size up to which an etcd database counts as small: a new member copies it in a second or two. */
 const smallDatabaseBytes = 100 * 1024 * 1024;
 
+/** Whether the database of each healthy voter is so small that a new member copies it in a second or two. */
 export const isDatabaseSmall = (o: Observed): boolean =>
   healthyVoters(o).every((m) => (reachableAnswerOf(m)?.dbSize ?? 0) <= smallDatabaseBytes);
 

@@ -15,12 +15,12 @@ import type { Observed, Timer } from '../observed/observed.ts';
 import { reachableAnswerOf, healthyVoters, isHealthy, isVoter, leaderOf } from './members.ts';
 import { listedMemberID, misjudgedTimer, probesTimer, hasTimerLasted, unprovenTimer } from './timers.ts';
 
-/** A probe count that stands still for so long proves a connection. After a failed probe the next result comes within 5 s. */
+/** How long etcd's count of peer probes must stand still to prove a connection. After a failed probe the next result comes within 5 s. */
 const probeStableMs = 10_000;
 
 /**
- * After so long without proof, a reported connection counts as broken. While probes succeed, the number of results stands still for at least 15 s in each
- * half minute.
+ * After so long without proof by etcd's peer probes, a reported connection between members counts as broken. While probes succeed, the number of results stands
+ * still for at least 15 s in each half minute.
  */
 const unprovenMs = 45_000;
 
@@ -42,30 +42,27 @@ export function disconnectedWithout(o: Observed, without: ObservedMember): reado
   });
 }
 
-/** The member has just read through this leader, so both directions work. */
+/** Whether the voter has just done a linearizable read through this leader, so that both directions of their connection work. */
 function isLedBy(m: ObservedMember, leader: ObservedMember): boolean {
   const answer = reachableAnswerOf(m);
   return isVoter(m) && answer?.linearizable === true && answer.leader === listedMemberID(leader);
 }
 
-/**
- * No connection to the peer, or only a reported connection whose probes fail. Undefined: the member reports no
- * connections.
- */
+/** Whether the member has no connection to the peer, or only a reported connection whose probes fail. Undefined: the member reports no connections. */
 export function isDisconnected(o: Observed, m: ObservedMember, peer: ObservedMember): boolean | undefined {
   if (reachableAnswerOf(m)?.activePeers === undefined) return undefined;
   if (isProvenByProbes(o, m, peer)) return false;
   return !reportsConnection(m, peer) || hasTimerLasted(o, unprovenTimer(m, peer), unprovenMs);
 }
 
-/** A reported connection that the probes have neither proved nor disproved yet. They decide within two minutes. */
+/** Whether a member reports a connection to a peer that etcd's probes have neither proved nor disproved yet. They decide within two minutes. */
 export const isConnectionUndecided = (o: Observed, m: ObservedMember, peer: ObservedMember): boolean =>
   reportsConnection(m, peer) &&
   probeCountOf(m, peer) !== undefined &&
   !isProvenByProbes(o, m, peer) &&
   isDisconnected(o, m, peer) === false;
 
-/** The states of connections that the operator times. */
+/** The timers that measure how long connections between members have been in a doubtful state. */
 export const connectionTimers = (o: Observed): readonly Timer[] => [
   ...o.members.filter(isVoter).flatMap((m) => o.members.flatMap((peer) => peerProbeTimers(o, m, peer))),
   ...misjudgedVoterTimers(o),

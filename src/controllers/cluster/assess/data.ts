@@ -4,12 +4,12 @@ import type { Observed } from '../observed/observed.ts';
 import { isFormerMember } from './identity.ts';
 import { isInMemory } from './medium.ts';
 
-/** The disk is empty, though this member had data: its ticket is voided. */
+/** Whether the member's disk is empty, though it had data: its ticket is voided. */
 export const hasEmptiedDisk = (m: ObservedMember): boolean =>
   m.ticket?.voided === true && m.pod?.container.state === 'exited' && m.pod.container.end?.cause === 'EmptyDisk';
 
 /**
- * The kubelet starts etcd again and again on the empty disk. Meanwhile the member stays lost: otherwise each start would begin
+ * Whether the kubelet starts etcd again and again on a member's emptied disk. Meanwhile the member stays lost: otherwise each start would begin
  * `recovery.quorumLoss.after` again. With data, etcd becomes ready, also without quorum.
  */
 const restartsOnEmptyDisk = ({ cluster: { status } }: Observed, { name, pod }: ObservedMember): boolean =>
@@ -18,7 +18,7 @@ const restartsOnEmptyDisk = ({ cluster: { status } }: Observed, { name, pod }: O
   pod.container.end?.cause === 'EmptyDisk' &&
   !pod.containersReady;
 
-/** The check at boot found a difference to the data of another member. The check can't say which data is right. */
+/** Whether etcd exited because its corruption check at boot found other data than on another member. The check can't say which data is right. */
 export const exitedOnInconsistentData = (m: ObservedMember): boolean =>
   !m.answer.reachable && m.pod?.container.end?.cause === 'DataDiffers';
 
@@ -62,11 +62,11 @@ export function dataLossReason(o: Observed, m: ObservedMember): string | undefin
   return hasEmptiedDisk(m) || restartsOnEmptyDisk(o, m) ? 'its disk is empty' : diskLossReason(m);
 }
 
-/** The volume gets the data of a snapshot first. */
+/** Whether the member's volume still has to get the data of a snapshot before etcd can start. */
 export const awaitsRestore = ({ latch, restorePod }: ObservedMember): boolean =>
   latch.restored === 'No' || restorePod !== undefined;
 
-/** A member gets a Pod only on the PVC and the volume that it started on, and only while it is a member. */
+/** Whether the member can get a Pod: only after a restore is done, on the PVC and volume that it started on, and while it is a member. */
 export const mayHavePod = (o: Observed, m: ObservedMember): boolean => !awaitsRestore(m) && hasOwnVolume(o, m);
 
 /** Whether the member still has the PVC and volume that it started on, the PVC is not being deleted, and the member was not removed. */

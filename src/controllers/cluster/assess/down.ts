@@ -12,8 +12,8 @@ import { isDefragmenting, readAllowanceMs } from './space.ts';
 import { downTimer, hasTimerLasted, timerStartedAt, stuckTimer, unstartedTimer } from './timers.ts';
 
 /**
- * The Pod or its node is visibly down, and no healthy voter is connected to the member. The spec is not the cause. That
- * the operator cannot reach the member is not enough: perhaps only the operator is cut off.
+ * Whether a voter counts as failed: its Pod or node is visibly down, and no healthy voter is connected to it. The spec is not the cause. That the operator
+ * cannot reach the member is not enough: perhaps only the operator is cut off.
  */
 export const isDown = (o: Observed, m: ObservedMember): boolean =>
   isVoter(m) &&
@@ -38,7 +38,7 @@ export const mayBeDefragmentingAtStart = ({ now }: Observed, { answer, pod, tick
   now - (pod.createdAt ?? 0) < maxStartupDefragmentationMs &&
   defragmentsAtStart(ticket?.data ?? {});
 
-/** The container runs for the first time in this Pod, and is not ready yet. */
+/** Whether the etcd container runs for the first time in this Pod, and is not ready yet. */
 const isFirstProcess = ({ container, containersReady }: PodFacts): boolean =>
   container.state === 'running' && container.end === undefined && !containersReady;
 
@@ -53,11 +53,11 @@ export function mayBeLoadingDatabase(o: Observed, m: ObservedMember): boolean {
   return isStartingCleanly(pod) && Math.abs(o.now - startedAt) < passesAtStart * readAllowanceMs(o);
 }
 
-/** The container is not ready yet, and follows no crash. */
+/** Whether a member's etcd container is not ready yet, and follows no crash. */
 const isStartingCleanly = (pod: PodFacts): boolean =>
   !pod.deleting && !pod.containersReady && (pod.container.end === undefined || exitedCleanly(pod));
 
-/** How often a start goes over the database: a defragmentation reads and writes it, and the index and the corruption check read it. */
+/** How many passes over its database etcd makes when it starts: a defragmentation reads and writes it, and the index and the corruption check read it. */
 const passesAtStart = 4;
 
 /** Whether Kubernetes shows the member as down: its Pod is missing, terminating or not ready, or its node is dead. */
@@ -94,7 +94,7 @@ const exitedCleanly = ({ container }: PodFacts): boolean => container.end?.code 
 export const specFailsToStart = (o: Observed, m: ObservedMember): boolean =>
   specNeverRan(o, m) && hasTimerLasted(o, unstartedTimer(m), normalRestartMs);
 
-/** A voter that has got its new Pod or image in a rollout, and is not healthy yet. */
+/** Whether this voter has got its new Pod or image in a rollout, and is not healthy yet. */
 export const isAwaitedAfterRollout = (o: Observed, m: ObservedMember): boolean =>
   isVoter(m) && m.pod !== undefined && !isHealthy(m) && !isOutdated(o, m) && isRollingOut(o, m);
 
@@ -102,7 +102,7 @@ export const isAwaitedAfterRollout = (o: Observed, m: ObservedMember): boolean =
 const isRollingOut = (o: Observed, m: ObservedMember): boolean =>
   membersToUpdate(o).length > 0 || o.cluster.status?.rollout?.member === m.name;
 
-/** A voter that is not back after its rollout, but only for as long as a restart usually takes. */
+/** Whether a voter is not back after its rollout, but only for as long as a restart usually takes. */
 export const isRestarting = (o: Observed, m: ObservedMember): boolean =>
   isAwaitedAfterRollout(o, m) && (!hasTimerLasted(o, unstartedTimer(m), normalRestartMs) || mayBeLoadingDatabase(o, m));
 
@@ -134,7 +134,10 @@ export const crashesOnSpec = (o: Observed, m: ObservedMember): boolean =>
 /** The most log entries that a learner can lag and count as caught up. At a few thousand writes a second this is a tenth of a second. */
 export const caughtUpLagEntries = 300;
 
-/** For a large database, the raft snapshot of the leader takes minutes. Until its end, the learner has no data. */
+/**
+ * Whether a learner still receives its initial data. For a large database, the raft snapshot of the leader takes minutes. Until its end, the learner has no
+ * data.
+ */
 export const isReceivingSnapshot = ({ answer }: ObservedMember): boolean =>
   !answer.reachable && answer.copying === true;
 
@@ -161,15 +164,18 @@ function isNotCatchingUp(o: Observed, m: ObservedMember): boolean {
 export const isSilentLearner = (m: ObservedMember): boolean =>
   isLearner(m) && m.listed?.published === true && m.pod?.container.state === 'running' && !m.answer.reachable;
 
-/** The learner waits for its own announcement, and no longer than is usual. That can outlast the shortest `recovery.replaceAfter`. */
+/**
+ * Whether a learner still waits for etcd to publish its name and client URLs through raft (its announcement), and no longer than is usual. That can outlast the
+ * shortest `recovery.replaceAfter`.
+ */
 export const isAnnouncing = (o: Observed, m: ObservedMember): boolean =>
   !m.answer.reachable &&
   m.answer.announcing === true &&
   !hasTimerLasted(o, stuckTimer(m), announcementRetryMs(o) + startMarginMs);
 
-/** After this time etcd repeats an announcement: five seconds and two election timeouts. */
+/** After this time etcd repeats the publishing of a new member's name and client URLs: five seconds and two election timeouts. */
 export const announcementRetryMs = (o: Observed): number =>
   5_000 + 2 * (parseOptionalDurationMs(o.cluster.spec.etcd.electionTimeout) ?? 1_000);
 
-/** Added to the wait for an announcement. The timer also counts the start of the container. */
+/** The margin that is added to the wait for a learner to publish its name and client URLs. The timer also counts the start of the container. */
 const startMarginMs = 25_000;

@@ -10,23 +10,26 @@ import { presumedVoters } from './members.ts';
 import { liveDataBytes } from './space.ts';
 import { hasReplacePolicy, storageClassObstacle } from './volumes.ts';
 
-/** Growth begins at this fraction of the quota. The rest must last until all members have restarted with the next quota. */
+/** The fraction of the backend quota at which volumes begin to grow automatically. The rest must last until all members have restarted with the next quota. */
 const growthThreshold = 0.5;
 
-/** By the bytes in use, so free pages in the file never count. */
+/** Whether the data fills half of the backend quota. By the bytes in use, so free pages in the file never count. */
 export const isHalfFull = (o: Observed, quota = Infinity): boolean => liveDataBytes(o) >= growthThreshold * quota;
 
-/** By the quota that the volume can hold, also if the spec has another one. */
+/** Whether the volumes should grow towards `storage.maxSize`: the data fills half of the quota that a volume can hold, also if the spec has another. */
 export function needsGrowth(o: Observed): boolean {
   const { size, maxSize } = o.cluster.spec.storage;
   return maxSize !== undefined && isHalfFull(o, quotaForVolume(bytesOf(size)));
 }
 
-/** A larger volume would give no larger quota. */
+/** The volume size at which automatic growth stops: a larger volume would give no larger backend quota. */
 export const largestUsefulBytes = ({ etcd }: EtcdClusterSpec): number =>
   volumeForQuota(bytesOf(etcd.backendQuota) || maxQuotaBytes);
 
-/** Twice the size, or more if this much data would fill half of that quota. Undefined at the limit, and without `maxSize`. */
+/**
+ * The size to which volumes grow next: twice the present one, or more if this much data would fill half of that quota. Undefined at the limit, and without
+ * `maxSize`.
+ */
 export function nextVolumeSize(spec: EtcdClusterSpec, dataBytes = 0): string | undefined {
   const size = bytesOf(spec.storage.size);
   const wanted = Math.max(2 * size, volumeForQuota((1.1 * dataBytes) / growthThreshold));
@@ -49,7 +52,7 @@ export function backupSizeThatGrows(o: Observed): number | undefined {
   return Math.floor(growthThreshold * quotaForVolume(bytesOf(spec.storage.size)));
 }
 
-/** The next size, if the restore to this PVC has found the present one too small. */
+/** The next larger volume size, if the restore to this PVC has found the present one too small. */
 export function volumeSizeForBackup(
   { cluster: { spec } }: Observed,
   m: ObservedMember | undefined,

@@ -12,20 +12,23 @@ export const latchedClusterID = (o: Pick<Observed, 'cluster' | 'members'>): stri
   o.cluster.status?.clusterID ??
   o.members.find(({ latch }) => latch.clusterID !== undefined && !isOfReplacedCluster(o, latch))?.latch.clusterID;
 
-/** No member has started yet: of a new cluster, or of one whose data is being replaced. */
+/** Whether no member has started yet: of a new cluster, or of one whose data is being replaced. */
 export const isBeforeBootstrap = (o: Observed): boolean => latchedClusterID(o) === undefined && !o.membership.known;
 
-/** After a loss of quorum, or for a restore in place: the old members are being stopped, also if they still answer, and the new cluster has no ID yet. */
+/**
+ * Whether the cluster's data is being replaced, after a loss of quorum or for a restore in place: the old members are being stopped, also if they still answer,
+ * and the new cluster has no ID yet.
+ */
 export const isRecovering = (o: Observed): boolean =>
   latchedClusterID(o) === undefined && (o.cluster.status?.recoveries ?? []).length > 0;
 
-/** The PVC is possibly of an earlier etcd cluster, whose data was replaced. Without the status, only the note says so. */
+/** Whether the member's PVC is possibly of an earlier etcd cluster, whose data was replaced. Without the status, only the note says so. */
 const isOfReplacedCluster = ({ cluster }: Pick<Observed, 'cluster'>, latch: Latch): boolean =>
   isQuarantined(latch) || cluster.status?.recoveries?.some((each) => each.clusterID === latch.clusterID) === true;
 
 /**
- * A first member has possibly started. From then on, names, number and version of the first members stay, and so do their
- * PVCs: the members can have data that the operator has not seen.
+ * Whether a bootstrap member has possibly started. From then on, names, number and version of the first members stay, and so do their PVCs: the members can
+ * have data that the operator has not seen.
  */
 export const areFirstMembersFinal = (o: Pick<Observed, 'cluster' | 'members'>): boolean =>
   latchedClusterID(o) !== undefined ||
@@ -40,15 +43,15 @@ export function latchedVersion({ cluster, members }: Observed): string | undefin
   return found?.latch.version ?? cluster.status?.bootstrap?.version;
 }
 
-/** Whether the latch records that the member has run. */
+/** Whether the member has run, according to its latch: the state that the operator records on its PVC. */
 export const hasStarted = (m: ObservedMember): boolean => m.latch.started !== undefined;
 
-/** From now on this member can never start on an empty disk. */
+/** Whether the member is recorded as started and its ticket (startup ConfigMap) is voided, so that it can never start on an empty disk. */
 export const isLatched = (m: ObservedMember): boolean => hasStarted(m) && m.ticket?.voided === true;
 
 /**
- * etcd has known this member. If the PVC with the notes is deleted or replaced, the voided ticket proves that. For a
- * member that never ran, the note about its removal does.
+ * Whether this member was ever in etcd's membership list. If the PVC with the notes is deleted or replaced, the voided ticket proves that. For a member that
+ * never ran, the note about its removal does.
  */
 export const wasKnown = (m: ObservedMember): boolean =>
   hasStarted(m) ||
@@ -72,9 +75,6 @@ export const isNewMember = (o: Observed, m: ObservedMember): boolean =>
 export const isRemoved = (o: Pick<Observed, 'membership'>, m: ObservedMember): boolean =>
   o.membership.known && m.listed === undefined && wasKnown(m);
 
-/**
- * Removed, also where there is no membership list: the operator deletes the ticket only after etcd has removed the
- * member.
- */
+/** Whether the member was removed from etcd, also where there is no membership list: the operator deletes the ticket only after etcd has removed the member. */
 export const isFormerMember = (o: Pick<Observed, 'membership'>, m: ObservedMember): boolean =>
   isRemoved(o, m) || (m.listed === undefined && m.latch.removed !== undefined && m.ticket === undefined);

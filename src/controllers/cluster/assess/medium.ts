@@ -24,16 +24,14 @@ export const mediumOf = (o: MediumInputs, m: ObservedMember): Medium =>
 /** Whether the member keeps its data in memory, and not on a PVC. */
 export const isInMemory = (o: MediumInputs, m: ObservedMember): boolean => mediumOf(o, m) === 'Memory';
 
-/** For members from an earlier operator, which noted no medium: its clusters had only one. */
+/** The storage medium (disk or memory) to assume for members from an earlier operator, which noted no medium: its clusters had only one. */
 const fallbackMedium = (o: MediumInputs): Medium => (hasClaims(o) ? 'Disk' : o.cluster.spec.storage.medium);
 
-/** The cluster has PVCs, or is going to have some. Those of former members count. */
+/** Whether the cluster has PVCs, or is going to have some. Those of former members count. */
 export const hasClaims = (o: MediumInputs): boolean =>
   o.cluster.spec.storage.medium === 'Disk' || o.members.some(({ claim }) => claim !== undefined);
 
-/**
- * The media that the members really have. The spec can differ after a takeover of PVCs, or after an edit in two steps.
- */
+/** The storage media (disk, memory) that the members really have. The spec can differ after a takeover of PVCs, or after an edit in two steps. */
 export function mediaOf(o: MediumInputs): readonly Medium[] {
   const staying = o.members.filter((m) => m.latch.removed === undefined);
   const isOnDisk = staying.some((m) => m.claim !== undefined);
@@ -41,7 +39,7 @@ export function mediaOf(o: MediumInputs): readonly Medium[] {
   return [...(isOnDisk ? ['Disk' as const] : []), ...(isKept ? ['Memory' as const] : [])];
 }
 
-/** The medium of new members. Memory replaces volumes only with `updatePolicy: Replace`. */
+/** The storage medium (disk or memory) of new members. Memory replaces volumes only with `updatePolicy: Replace`. */
 export function mediumOfNewMembers(o: MediumInputs): Medium {
   const { medium, updatePolicy } = o.cluster.spec.storage;
   return areFirstMembersFinal(o) && updatePolicy !== 'Replace' && mediaOf(o).includes('Disk') ? 'Disk' : medium;

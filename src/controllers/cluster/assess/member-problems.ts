@@ -38,6 +38,7 @@ function notServingMessage(m: ObservedMember, answer: ReachableMemberAnswer): st
   return answer.linearizableError ?? 'it knows no leader';
 }
 
+/** Lists for a status message why each of these members does not run or serve, as `name: problem`. */
 export const formatMemberProblems = (members: readonly ObservedMember[]): string =>
   members.map((m) => `${m.name}: ${memberProblem(m)}`).join('; ');
 
@@ -74,12 +75,17 @@ export function detailedMemberProblem(o: Observed, m: ObservedMember): string {
   return notes.length === 0 ? primaryProblem(m) : `${primaryProblem(m)} (${notes.join('; ')})`;
 }
 
+/** Lists for a status message the problem of each member, with those of its PVC, disk and node. */
 export const formatDetailedMemberProblems = (o: Observed, members: readonly ObservedMember[]): string =>
   members.map((m) => `${m.name}: ${detailedMemberProblem(o, m)}`).join('; ');
 
+/** Whether the member's etcd has exited on a full disk. */
 export const isDiskFull = (m: ObservedMember): boolean => diskProblem(m) !== undefined;
 
-/** For plans: `a is not healthy: …` with its problem. Of several members only the names, because `status.members` has the problems. */
+/**
+ * Says for a plan's message which members are not in a state, such as `a is not healthy: …` with its problem. Of several members only the names, because
+ * `status.members` has the problems.
+ */
 export function formatMembersNotInState(
   state: 'healthy' | 'ready',
   o: Observed,
@@ -90,7 +96,7 @@ export function formatMembersNotInState(
   return `${first.name} is not ${state}: ${detailedMemberProblem(o, first)}`;
 }
 
-/** While the kubelet restarts a member whose data differs, its last exit says more than "no answer". */
+/** The main problem of a member, for the status. While the kubelet restarts a member whose data differs, its last exit says more than "no answer". */
 const primaryProblem = (m: ObservedMember): string =>
   exitedOnInconsistentData(m) ? (m.pod?.container.message ?? '') : memberProblem(m);
 
@@ -115,13 +121,13 @@ export function nodeProblem(o: Observed, { pod }: ObservedMember): string | unde
   return node.gone ? `its node ${pod.node} is deleted` : `its node ${pod.node} is not ready`;
 }
 
-/** `the deleted Pod of a (on node b)`. */
+/** Names the deleted Pods of these members for a message: `the deleted Pod of a (on node b)`. */
 export function formatDeletedPods(o: Observed, members: readonly ObservedMember[]): string {
   const where = members.map((m) => `${m.name}${formatNodeSuffix(o, m)}`);
   return `the deleted ${members.length === 1 ? 'Pod' : 'Pods'} of ${formatShortList(where)}`;
 }
 
-/** ` (on node b)`, or the problem of that node in parentheses. Empty without a node. */
+/** Names a member's node at the end of a message: ` (on node b)`, or the problem of that node in parentheses. Empty without a node. */
 export function formatNodeSuffix(o: Observed, m: ObservedMember): string {
   if (m.pod?.node === undefined) return '';
   return ` (${nodeProblem(o, m) ?? `on node ${m.pod.node}`})`;

@@ -46,11 +46,11 @@ export function presumedVoters(o: Observed): readonly ObservedMember[] {
  */
 const isLabeledLearner = ({ pod, answer, latch: { removed } }: ObservedMember): boolean =>
   pod?.role === 'learner' && !isVoterRemoval(removed) && !(answer.reachable && !answer.isLearner);
-/** The Pod is ready to start, and only its ticket is missing. */
+/** Whether the member's Pod is ready to start, and lacks only its ticket, the ConfigMap without which etcd does not start. */
 export const awaitsTicket = (m: ObservedMember): boolean =>
   m.pod?.container.state === 'awaitsTicket' && !m.pod.deleting;
 
-/** Only the ticket is missing. Without its Service, no other member could connect to this one. */
+/** Whether a member has its Pod and Service, and lacks only its ticket (startup ConfigMap). Without its Service, no other member could connect to this one. */
 export const isReadyToStart = (m: ObservedMember): boolean => awaitsTicket(m) && m.service !== undefined;
 
 /**
@@ -64,14 +64,14 @@ export function isHealthy(m: ObservedMember): boolean {
   return answer.isLearner && !isVoter(m) ? answer.leader !== undefined : answer.linearizable;
 }
 
-/** The member has finished its start, and the operator can connect to it, but it answers too late. */
+/** Whether the member has finished its start, and the operator can connect to it, but it answers too late. */
 export const isSlow = ({ answer, pod }: ObservedMember): boolean =>
   answer.slow === true &&
   pod?.deleting === false &&
   pod.staleProbes !== true &&
   (pod.containersReady || pod.failsReadiness === true);
 
-/** `a, b, c and 2 more`. */
+/** Lists the names of members for a message, such as `a, b, c and 2 more`. */
 export const formatMemberNames = (members: readonly Pick<ObservedMember, 'name'>[]): string =>
   formatShortList(members.map(({ name }) => name));
 
@@ -100,7 +100,7 @@ export function canTransferLeadership({ earlier }: Observed, from: ObservedMembe
   return moved === undefined || moved.from !== from.listed?.id || moved.times < maxLeadershipTransfers;
 }
 
-/** Why `leaderOf` is undefined, for a sentence. */
+/** Says why the operator sees no etcd leader, as a part of a sentence. */
 export function noLeaderMessage(o: Observed): string {
   const leader = healthyVoters(o).map(reachableAnswerOf)[0]?.leader;
   if (leader === undefined) return 'the cluster has no leader now';

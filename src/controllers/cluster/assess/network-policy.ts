@@ -15,7 +15,7 @@ export const wantsNetworkPolicy = ({ cluster }: Observed): boolean => cluster.sp
 export const isPolicyRefused = ({ refused }: Observed): boolean =>
   refused?.plan === 'ApplyingNetworkPolicy' || refused?.plan === 'RemovingNetworkPolicy';
 
-/** The cluster has never had a member or a feeder, so a wait for the policy delays no repair. */
+/** Whether the cluster has never had a member or a feeder, so that a wait for the NetworkPolicy delays no repair. */
 export function isBeforeFirstPod({ cluster, members }: Observed): boolean {
   const { clusterID, bootstrap, standby } = { ...cluster.status };
   return members.length === 0 && [clusterID, bootstrap, standby?.feeder].every((each) => each === undefined);
@@ -27,7 +27,7 @@ export function isBeforeFirstPod({ cluster, members }: Observed): boolean {
  */
 export const wantedPolicy = (o: Observed): NetworkPolicy => policyForTenants(o, namespacesOfTenants(o));
 
-/** How the live policy differs from the wanted one. `Tenants`: only in namespaces that a wildcard of a delegation matches. */
+/** How the live NetworkPolicy differs from the wanted one. `Tenants`: only in namespaces that a wildcard of a delegation matches. */
 export function policyDifference(o: Observed): 'None' | 'Tenants' | 'Other' {
   const live = o.networkPolicy?.live;
   if (live === undefined) return 'Other';
@@ -35,7 +35,7 @@ export function policyDifference(o: Observed): 'None' | 'Tenants' | 'Other' {
   return isSamePolicy(live, policyForTenants(o, namespacesInLastRule(live))) ? 'Tenants' : 'Other';
 }
 
-/** The desired policy, with those candidate namespaces that match a wildcard of a delegation. */
+/** The desired NetworkPolicy, with those candidate namespaces that match a wildcard of a delegation. */
 function policyForTenants(o: Observed, candidates: readonly string[]): NetworkPolicy {
   const { spec } = o.cluster;
   const isDelegated = (namespace: string): boolean => delegatedPrefixes(o.cluster, namespace).length > 0;
@@ -57,7 +57,7 @@ function policyForTenants(o: Observed, candidates: readonly string[]): NetworkPo
 const isNamespaceName = (name: string): boolean =>
   name.length <= 63 && new RegExp(`^${patterns.namespace}$`).test(name);
 
-/** Whether the live policy matches the desired one. The rules must be equal: an added rule, source or port opens more. */
+/** Whether the live NetworkPolicy matches the desired one. The rules must be equal: an added rule, source or port opens more. */
 function isSamePolicy(live: NetworkPolicy, { metadata = {}, spec }: NetworkPolicy): boolean {
   const { podSelector, policyTypes, ingress, egress } = { ...live.spec };
   const { name: _, namespace: __, ...wanted } = metadata;

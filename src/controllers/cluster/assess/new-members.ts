@@ -64,11 +64,11 @@ export const isNewMemberOverdue = (o: Observed, m: ObservedMember): boolean =>
 export const isUnschedulable = (o: Observed, { pod }: ObservedMember): boolean =>
   pod?.unschedulableSince !== undefined && o.now - pod.unschedulableSince >= 30_000;
 
-/** Its Pod gets no node, or the kubelet reports an error. Only a person or an autoscaler can change that. */
+/** Whether a new member cannot start: its Pod gets no node, or the kubelet reports an error. Only a person or an autoscaler can change that. */
 export const isBlocked = (o: Observed, m: ObservedMember): boolean =>
   isUnschedulable(o, m) || m.pod?.container.blocked === true;
 
-/** The PVC is being deleted, or has lost its volume. */
+/** Whether a new member's PVC is being deleted, or has lost its volume. */
 const losesVolume = ({ claim }: ObservedMember): boolean =>
   claim?.deleting === true || claim?.phase === 'Lost' || claim?.volumeGone === true;
 

@@ -33,7 +33,7 @@ export const isOutdated = (o: OutdatedInputs, m: ObservedMember): boolean => mem
 /** Whether version, image or Pod of the member differ from the spec, at the next version of the upgrade path. */
 export const isBehindSpec = (o: OutdatedInputs, m: ObservedMember): boolean => memoizedIsBehindSpec(o)(m);
 
-/** Memoized, because most rules ask this for every member. */
+/** The cache behind `isOutdated`: whether a member has to change for the spec, or restart. Most rules ask this for every member. */
 const memoizedIsOutdated = memoizeByObject((o: OutdatedInputs) =>
   memoizeByObject((m: ObservedMember) => isBehindSpec(o, m) || mustRestart(o, m)),
 );
@@ -43,8 +43,8 @@ const memoizedIsBehindSpec = memoizeByObject((o: OutdatedInputs) =>
 );
 
 /**
- * The member has another version than this, or its Pod has another spec. Always false for versions that this operator
- * does not know: it could not create the Pod.
+ * Whether the member has another etcd version than this, or its Pod has another spec. Always false for versions that this operator does not know: it could not
+ * create the Pod.
  */
 export function differsFromSpecAt(o: OutdatedInputs, m: ObservedMember, version: string | undefined): boolean {
   if (version === undefined || minorOf(version) === undefined) return false;
@@ -58,7 +58,7 @@ const needsPodForSpec = (o: OutdatedInputs, m: ObservedMember, version: string):
 /** Whether a restart of the member is due, on request or to defragment, and does not have to wait for a downgrade. */
 const mustRestart = (o: OutdatedInputs, m: ObservedMember): boolean => isRestartDue(o, m) && !waitsForDowngrade(o, m);
 
-/** A new Pod has to wait: the data is in memory, and no replacement can join during a downgrade. */
+/** Whether a member's new Pod has to wait: the data is in memory, and no replacement can join during a downgrade. */
 const waitsForDowngrade = (o: OutdatedInputs, m: ObservedMember): boolean => isInMemory(o, m) && isDowngrading(o);
 
 /** The member has a change to make that waits until the downgrade is over, because it needs a new Pod. */
@@ -84,7 +84,7 @@ const podHashOf = (o: OutdatedInputs, m: ObservedMember, spec: EtcdClusterSpec, 
 export const nextPodHash = (o: OutdatedInputs, m: ObservedMember): string =>
   podHashOf(o, m, specForMember(o, m), m.latch.version ?? '');
 
-/** The Pod was made with these resources, and otherwise with the current spec. Nothing else asks for a restart. */
+/** Whether a member's Pod was made with these CPU and memory resources, and otherwise with the current spec. Nothing else asks for a restart. */
 export function lacksOnlyResources(o: OutdatedInputs, m: ObservedMember, resources: Resources): boolean {
   const { version } = m.latch;
   if (version === undefined || version !== nextVersionOf(o, m)) return false;
@@ -92,7 +92,7 @@ export function lacksOnlyResources(o: OutdatedInputs, m: ObservedMember, resourc
   return podHashOf(o, m, { ...specForMember(o, m), resources }, version) === m.pod?.podHash;
 }
 
-/** The file system needs a new Pod to grow, and gets one anyway, for example for a larger quota. */
+/** Whether the file system of a member's volume needs a new Pod to grow, and gets one anyway, for example for a larger quota. */
 export const growsWithRestart = (o: OutdatedInputs, m: ObservedMember): boolean =>
   awaitsNewPod(m) && (hasOtherHash(o, m, nextVersionOf(o, m) ?? '') || isRestartDue(o, m));
 

@@ -183,7 +183,7 @@ function oomRiskReason(o: Observed, m: ObservedMember, { lowersMemory, amounts }
 const wasKilledAfterResize = ({ pod }: ObservedMember): boolean =>
   pod?.resources?.resized !== undefined && pod.container.end?.code === 137 && !hasOldGoLimit(pod);
 
-/** Whether the container has run since before its memory limit changed. Go reads GOMEMLIMIT once, when etcd starts. */
+/** Whether etcd has an outdated GOMEMLIMIT: its container has run since before its memory limit changed. Go reads GOMEMLIMIT once, when etcd starts. */
 export const hasOldGoLimit = (pod: ObservedMember['pod']): boolean =>
   pod?.resources?.resized !== undefined && pod.resources.resized.container === pod.containerID;
 
@@ -197,13 +197,13 @@ function resizeGivenUpReason({ now }: Observed, { open, unfinished }: ResourceFa
     : `the resize did not end in 2 minutes${formatKubeletReason(unfinished)}`;
 }
 
-/** ` (Deferred: Node didn't have enough resource)`, or nothing. */
+/** The kubelet's reason for a pending in-place resize, for a message: ` (Deferred: Node didn't have enough resource)`, or nothing. */
 export function formatKubeletReason(unfinished: ResourceFacts['unfinished']): string {
   const parts = [unfinished?.reason ?? '', unfinished?.message ?? ''].filter((each) => each !== '');
   return parts.length === 0 ? '' : ` (${parts.join(': ')})`;
 }
 
-/** For so long, the condition of the Pod can be the answer to an earlier resize. */
+/** How long after an in-place resize the condition of the Pod can still be the answer to an earlier one. */
 const staleConditionMs = 10_000;
 /** How long the kubelet gets for an in-place resize, before the member gets a new Pod instead. */
 const resizeTimeoutMs = 120_000;

@@ -61,7 +61,7 @@ export const formatRestartReason = (o: RestartInputs, members: readonly Observed
     ? `${formatRestartRequester(o)} for a restart of ${formatMemberNames(members)}.`
     : `With a restart, ${formatMemberNames(members)} can give unused space back to the disk.`;
 
-/** `EtcdOperation a asks`. */
+/** Names who requests the restart of members, to begin a sentence: `EtcdOperation a asks`, or `spec.auth asks`. */
 export function formatRestartRequester({ restart }: Pick<Observed, 'restart'>): string {
   const names = restart?.operations ?? [];
   if (names.length === 0) return 'spec.auth asks';

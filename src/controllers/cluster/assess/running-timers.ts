@@ -23,7 +23,10 @@ import {
 import { volumeTimers } from './volumes.ts';
 import { isPaused } from './wanted.ts';
 
-/** The timers whose state this observation sees. Without quorum or while paused none that replaces a member: then a member can be down because all members are. */
+/**
+ * The timers that run in this observation, each for a state such as a voter being down. Without quorum or while paused none that replaces a member: then a
+ * member can be down because all members are.
+ */
 export function runningTimers(o: Observed): readonly Timer[] {
   if (!o.membership.known)
     return [...o.members.flatMap(volumeTimers), ...o.members.filter(isReadyButRefusing).map(refusingTimer)];
@@ -43,6 +46,7 @@ export function runningTimers(o: Observed): readonly Timer[] {
   ];
 }
 
+/** Whether Kubernetes reports a member's containers as ready, while the operator's connections to it are refused. */
 const isReadyButRefusing = ({ pod, answer }: ObservedMember): boolean =>
   pod?.containersReady === true && !answer.reachable && answer.refused === true;
 
@@ -66,7 +70,7 @@ export function serializeTimers(
   return note.length > maxNoteLength ? undefined : note;
 }
 
-/** The observations in a note, as if this process had made them now. */
+/** Parses the timers that the previous operator process has handed over, into observations as if this process had made them now. */
 export function parseTimerNote(note: string | undefined, now: number): ReadonlyMap<string, EarlierObservation> {
   const clusters = Object.entries(parseJsonAs(note, isTimerDurations) ?? {});
   return new Map(
@@ -80,7 +84,7 @@ export function parseTimerNote(note: string | undefined, now: number): ReadonlyM
  */
 const maxObservationAgeMs = 15_000;
 
-/** Kubernetes accepts 256 KiB. */
+/** The longest note with which the operator hands its timers over to the next process. Kubernetes accepts 256 KiB. */
 const maxNoteLength = 200_000;
 
 /** Whether a timer runs that can lead to the replacement of a member: a voter is down, or a learner is stuck. */
@@ -95,6 +99,6 @@ const toDurations = ({ now, since }: EarlierObservation): TimerDurations[string]
 const toStartTimes = (timers: TimerDurations[string], now: number): Timers =>
   Object.fromEntries(Object.entries(timers).map(([timer, seconds]) => [timer, now - seconds * 1000]));
 
-/** Validates a parsed note. Another version of the operator has possibly written something else. */
+/** Type guard for the timer durations in a parsed handover note. Another version of the operator has possibly written something else. */
 const isTimerDurations = (value: object): value is TimerDurations =>
   Object.values(value).every((timers) => Object.values(Object(timers)).every((seconds) => typeof seconds === 'number'));

@@ -10,6 +10,7 @@ import type { Observed } from '../observed/observed.ts';
 import { reachableAnswerOf, isHealthy, isVoter, type ReachableMemberAnswer } from './members.ts';
 import { databaseReadAllowanceMs } from '../../../etcd/read-allowance.ts';
 
+/** Whether the member does not answer because it is being defragmented. */
 export const isDefragmenting = ({ answer }: ObservedMember): boolean =>
   !answer.reachable && answer.defragmenting === true;
 
@@ -20,13 +21,13 @@ function quotaFractionsOf(m: ObservedMember): { readonly file: number; readonly 
   return { file: dbSize / quota, used: dbSizeInUse / quota };
 }
 
-/** Below this fraction of the quota, writes go on for a while. */
+/** The fraction of the backend quota below which a database has headroom: writes go on for a while. */
 const headroomThreshold = 0.9;
 
 /** Whether the database file of the member is below 90 % of the backend quota. False if that is unknown. */
 export const hasQuotaHeadroom = (m: ObservedMember): boolean => (quotaFractionsOf(m)?.file ?? 1) < headroomThreshold;
 
-/** A defragmented file would have no room either. The file is always a little larger than what it holds. */
+/** Whether a member's database would have no room below its quota even after a defragmentation. The file is always a little larger than what it holds. */
 export const isFullAfterDefragmentation = (o: SpaceInputs, m: ObservedMember): boolean =>
   liveDataBytes(o) > (headroomThreshold - 0.02) * (reachableAnswerOf(m)?.quota ?? Number.NEGATIVE_INFINITY);
 
@@ -58,7 +59,7 @@ function reclaimableBytes(m: ObservedMember): number | undefined {
   return answer && answer.dbSize - answer.dbSizeInUse;
 }
 
-/** The file is nearly full, or more than half of it is empty. And enough time has passed since its last start or defragmentation. */
+/** Whether a member's database file is nearly full or more than half empty, and enough time has passed since its last start or defragmentation. */
 export function isWorthDefragmenting(o: Pick<Observed, 'cluster' | 'now'>, m: ObservedMember): boolean {
   const { file, used } = quotaFractionsOf(m) ?? { file: 0, used: 0 };
   const restMs = isNearlyFull(m) ? hourMs : 7 * 24 * hourMs;
@@ -75,7 +76,7 @@ const hourMs = 3_600_000;
 const lastDefragmentationChanceAt = ({ pod, latch }: ObservedMember): number =>
   Math.max(pod?.createdAt ?? 0, latch.defragmented === undefined ? 0 : parseTimeMs(latch.defragmented));
 
-/** What the spec would have to ask for, so that the data fills two thirds of the quota. */
+/** The storage size and backend quota that the spec would have to ask for, so that the data fills two thirds of the quota. */
 export interface NeededSpace {
   readonly storageSize: string;
   /** Absent where the quota follows from the size of the volume. */
@@ -113,14 +114,17 @@ export function formatSpaceAdvice({ cluster: { spec } }: Observed, { storageSize
 /** The minimum time between updates of the sizes in the status. */
 export const sizeUpdateIntervalMs = 60_000;
 
-/** Keeps the number in the status until it is wrong by 5 %, and a minute has passed. After a defragmentation, the new size counts at once. */
+/**
+ * The database size for the status: keeps the old number until it is wrong by 5 %, and a minute has passed. After a defragmentation, the new size counts at
+ * once.
+ */
 export function throttledSize(o: Observed, before: string | undefined, next: string): string {
   const isDue = o.now - (o.earlier?.numbersAt ?? 0) >= sizeUpdateIntervalMs;
   const isFreed = before !== undefined && 2 * (wholeQuantity(next) ?? 0) < (wholeQuantity(before) ?? 0);
   return before === undefined || isDue || isFreed ? roughSize(before, next) : before;
 }
 
-/** Keeps the number in the status until it is wrong by 5 %. */
+/** The size to report in the status: keeps the old number until it is wrong by 5 %. */
 export function roughSize(before: string | undefined, next: string): string {
   if (before === undefined) return next;
   const old = wholeQuantity(before) ?? 0;
@@ -128,5 +132,6 @@ export function roughSize(before: string | undefined, next: string): string {
   return isWithinFivePercent(old, now) ? before : next;
 }
 
+/** Whether a new size differs from the old one by less than 5 %. */
 export const isWithinFivePercent = (old: number, now: number): boolean =>
   now === old || Math.abs(now - old) < 0.05 * old;

@@ -16,6 +16,7 @@ export function hasTimerLasted(o: Observed, timer: Timer, ms: number): boolean {
 export const hasTimerOfKind = ({ earlier }: Pick<Observed, 'earlier'>, kind: TimerKind): boolean =>
   Object.keys(earlier?.since ?? {}).some((timer) => isTimerOfKind(timer, kind));
 
+/** Whether the key of a timer is for this kind of state, such as a voter being down. */
 export const isTimerOfKind = (timer: string, kind: TimerKind): boolean => timer.startsWith(`${kind} `);
 
 /** The key of the timer that runs while voters answer different membership lists. */

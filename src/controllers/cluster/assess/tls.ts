@@ -12,14 +12,14 @@ import { isFormerMember } from './identity.ts';
 /** The fields of an observation that decide the next TLS modes of a member. */
 type TLSInputs = Pick<Observed, 'cluster' | 'members' | 'membership' | 'certificates' | 'auth'>;
 
-/** What the members change to. With authentication, members keep https: the certificate of the operator is its user. */
+/** The peer and client TLS modes that the members change to. With authentication, members keep https: the certificate of the operator is its user. */
 export function targetTLS(o: Pick<TLSInputs, 'cluster' | 'members' | 'auth'>): MemberTLS {
   const wanted = wantedTLS(o.cluster.spec);
   const isNeeded = isAuthOn(o) && o.members.some((m) => currentTLS(m).client !== 'Off');
   return wanted.client === 'Off' && isNeeded ? { ...wanted, client: 'Allow' } : wanted;
 }
 
-/** The certificates exist that a member with these settings needs. */
+/** Whether the certificates exist that a member with these TLS modes needs. */
 export const hasCertificates = (
   { certificates }: Pick<TLSInputs, 'certificates'>,
   { peer, client }: MemberTLS,
@@ -78,7 +78,7 @@ function nextCompatibleTLS(o: TLSInputs, others: readonly ObservedMember[], m?: 
   };
 }
 
-/** The mode nearest to the wanted one that is at most one step from each of the others. */
+/** The TLS mode nearest to the wanted one that is at most one step from each of the others. */
 function nearestCompatibleMode<M>(modes: readonly M[], wanted: M, others: readonly M[]): M {
   const steps = others.map((mode) => modes.indexOf(mode));
   const highest = Math.min(...steps) + 1;

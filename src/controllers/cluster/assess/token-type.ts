@@ -6,11 +6,14 @@ import { parseLastGoodSpec } from '../observed/last-good-spec.ts';
 import type { Observed } from '../observed/observed.ts';
 import { areFirstMembersFinal } from './identity.ts';
 
+/** Whether an entry of `etcd.extraArgs` is the flag `auth-token`. */
 const isAuthToken = ([name]: readonly [string, string]): boolean => normalizeArgumentName(name) === 'auth-token';
 
+/** The value of etcd's flag `auth-token` in the spec, or the default `simple`. */
 export const authTokenOf = ({ etcd }: Pick<EtcdClusterSpec, 'etcd'>): string =>
   Object.entries(etcd.extraArgs ?? {}).findLast(isAuthToken)?.[1] ?? 'simple';
 
+/** The token type (`simple` or `jwt`) in a value of etcd's flag `auth-token`, without its options. */
 const typeOf = (authToken: string): string => authToken.replace(/,.*/s, '');
 
 /** The `auth-token` of the members, if the spec asks for another type. A rollout that an earlier release has begun goes on. */
@@ -20,7 +23,10 @@ export function pinnedAuthToken(o: Observed): string | undefined {
   return canTypesMix(o) && running.every((each) => typeOf(each) !== wanted) ? running[0] : undefined;
 }
 
-/** Not if the only member restarts. Nor if the Pods cannot start, as with a wrong key: an edit must correct that. */
+/**
+ * Whether a rollout could run members with different auth token types together. Not if the only member restarts. Nor if the Pods cannot start, as with a wrong
+ * key: an edit must correct that.
+ */
 function canTypesMix(o: Observed): boolean {
   const { size, rollout } = o.cluster.spec;
   const restartsAlone = size === 1 && o.members.length === 1 && rollout.onlyMember === 'Restart';
@@ -28,11 +34,13 @@ function canTypesMix(o: Observed): boolean {
   return areFirstMembersFinal(o) && !restartsAlone && !isBackToLastGood;
 }
 
+/** Whether the spec has the same auth token type as the last spec with which all members ran. */
 function hasLastGoodType(o: Observed): boolean {
   const { etcd } = parseLastGoodSpec(o);
   return etcd !== undefined && typeOf(authTokenOf({ etcd })) === typeOf(authTokenOf(o.cluster.spec));
 }
 
+/** The spec problems of etcd's flag `auth-token`: its type is a variable, or changes while members run. */
 export function tokenTypeProblems(o: Observed): readonly string[] {
   // The kubelet expands it, so an edit of `pod.env` would change the type unseen.
   if (typeOf(authTokenOf(o.cluster.spec)).includes('$('))

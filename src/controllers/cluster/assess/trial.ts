@@ -20,7 +20,7 @@ import { specProblems } from './wanted.ts';
 /** `status.trial`: the canary member that gets a changed spec first, and the hash of that spec. */
 type Trial = NonNullable<EtcdClusterStatus['trial']>;
 
-/** The trial in progress. Undefined: no member tries the spec, or the spec is known to work. */
+/** The canary rollout of a changed spec that is in progress. Undefined: no member tries the spec, or the spec is known to work. */
 export const trialOf: (o: Observed) => Trial | undefined = memoizeByObject((o) => {
   const { clusterID, trial } = o.cluster.status ?? {};
   // Other data replaces that of the whole cluster, so the spec is not why the member left.
@@ -32,14 +32,17 @@ export const trialOf: (o: Observed) => Trial | undefined = memoizeByObject((o) =
 /** Whether the member is healthy, and not about to restart. Also if the restart was refused, or if a part of the change comes later. */
 const isBack = (m: ObservedMember): boolean => isHealthy(m) && m.pod?.deleting === false && m.pod.changing !== true;
 
-/** The member lost its node or its volume, or the cluster became smaller. That says nothing about the spec. */
+/**
+ * Whether a canary member is down for another cause than the new spec: it lost its node or its volume, or the cluster became smaller. That says nothing about
+ * the spec.
+ */
 const hasOtherCause = (o: Observed, m: ObservedMember): boolean =>
   isOnDeadNode(o, m) || listedDataLossReason(o, m) !== undefined || m.latch.removed === 'Scaled';
 
-/** A healthy voter runs with the current spec. */
+/** Whether a healthy voter runs with the current spec, which proves that the spec works. */
 const isSpecProven = (o: Observed): boolean => o.members.some((m) => isVoter(m) && isHealthy(m) && !isOutdated(o, m));
 
-/** The trial after this member gets the spec. A member that did not work before proves nothing. */
+/** The canary state (`status.trial`) after this member gets the changed spec. A member that did not work before proves nothing. */
 export function nextTrial(o: Observed, restarting: string | undefined): Trial | undefined {
   const member = o.members.find((m) => m.name === restarting && isHealthy(m) && isBehindSpec(o, m));
   const isFirst = member !== undefined && !isSpecProven(o);

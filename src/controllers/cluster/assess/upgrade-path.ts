@@ -18,7 +18,7 @@ export interface UpgradePath {
   readonly path: readonly string[];
 }
 
-/** The versions that are left on the way to the spec. Undefined: every voter has the wanted version, or no path leads there. */
+/** The etcd versions that are left on the way to the spec. Undefined: every voter has the wanted version, or no path leads there. */
 export const upgradePath = memoizeByObject(({ cluster: { spec }, members }: UpgradeInputs): UpgradePath | undefined => {
   const voters = members.filter(isVoter);
   const versions = [...new Set(voters.flatMap(versionsOf))].sort(compareVersionStrings);
@@ -27,18 +27,20 @@ export const upgradePath = memoizeByObject(({ cluster: { spec }, members }: Upgr
   return memoizedUpgradePath(spec, [noted.at(-1) ?? versions.at(-1), ...versions].join(' '));
 });
 
-/** The path that members follow now. A change of the version writes to etcd, which refuses that while a database is full. */
+/** The path of etcd versions that members follow now. A change of the version writes to etcd, which refuses that while a database is full. */
 export const activeUpgradePath = (o: UpgradeInputs): UpgradePath | undefined =>
   isAlarmRaised(o, 'NOSPACE') ? undefined : upgradePath(o);
 
 /**
- * The noted version, and the version that runs. They differ until the kubelet has changed the image, or if an operator
- * stopped in between.
+ * A member's recorded etcd version, and the version that it runs. They differ until the kubelet has changed the image, or if an operator stopped in between.
  */
 export const versionsOf = ({ latch, answer }: ObservedMember): readonly string[] =>
   [latch.version, answer.reachable ? answer.version : undefined].filter((version) => version !== undefined);
 
-/** `versions`: the target where the spec has no version, and then those of all voters, the oldest first. */
+/**
+ * The cache behind `upgradePath`: the etcd versions left on the way to the spec. `versions`: the target where the spec has no version, and then those of all
+ * voters, the oldest first.
+ */
 const memoizedUpgradePath = memoizeByObjectAndKey(
   (spec: EtcdClusterSpec, versions: string): UpgradePath | undefined => {
     const [noted = '', from = '', ...others] = versions.split(' ');
@@ -47,7 +49,7 @@ const memoizedUpgradePath = memoizeByObjectAndKey(
   },
 );
 
-/** A downgrade in etcd, or some members go back from a newer version. No empty member can join then. */
+/** Whether an etcd downgrade is in progress, or some members go back from a newer minor version. No empty member can join then. */
 export function isDowngrading(o: UpgradeInputs): boolean {
   const to = upgradePath(o)?.path[0];
   return (
@@ -71,6 +73,7 @@ export const downgradeTo = (o: Observed): string | undefined =>
 
 // Which members have written a raft snapshot since the cluster version is what it is.
 
+/** The etcd cluster version that this member reports. Undefined if it does not answer. */
 export const clusterVersionOf = (m: ObservedMember): string | undefined => reachableAnswerOf(m)?.clusterVersion;
 
 /** Whether the member has written a raft snapshot since the operator first saw it with this cluster version. */

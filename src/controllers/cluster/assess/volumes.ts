@@ -27,7 +27,7 @@ export function specForMember(o: OperatorLoginInputs, m: ObservedMember | undefi
   return size === undefined || size >= specStorageBytes(spec) ? spec : withVolumeSize(spec, size);
 }
 
-/** With neither Pod nor PVC, the member is a new one. */
+/** Whether the member has a Pod or a PVC. With neither, it is a new one. */
 const hasPodOrClaim = (m: ObservedMember | undefined): m is ObservedMember =>
   m?.pod !== undefined || m?.claim !== undefined;
 
@@ -51,10 +51,11 @@ const withVolumeSize = memoizeByObjectAndKey((spec: EtcdClusterSpec, size: numbe
   return { ...spec, storage: { ...storage, size: String(size) }, etcd: { ...etcd, ...quota } };
 });
 
-/** The size that the next Pod finds: the kubelet grows the file system before it starts a new Pod. */
+/** The volume size that a member's next Pod finds: the kubelet grows the file system before it starts a new Pod. */
 const nextSize = ({ capacity, requested = 0, growth }: ClaimFacts): number | undefined =>
   capacity === undefined || growth?.fileSystemSince === undefined ? capacity : Math.max(capacity, requested);
 
+/** `spec.storage.size` in bytes. Zero if it is invalid. */
 const specStorageBytes = ({ storage }: EtcdClusterSpec): number => wholeQuantity(storage.size) ?? 0;
 
 /** Whether the volume is smaller than the spec asks for. False for a PVC that is not bound yet: its volume gets the requested size, or more. */
@@ -65,7 +66,7 @@ export const isVolumeTooSmall = (spec: EtcdClusterSpec, { phase, capacity }: Cla
 export const isSizeRequested = (spec: EtcdClusterSpec, { requested = 0 }: ClaimFacts): boolean =>
   requested >= specStorageBytes(spec);
 
-/** The file system still has to grow, and the Pod is older than that. Some drivers need a new Pod for it. */
+/** Whether the file system of a member's expanded volume still has to grow, and its Pod is older than the expansion. Some drivers need a new Pod for it. */
 export const awaitsNewPod = ({ claim, pod }: ObservedMember): boolean =>
   claim?.growth?.fileSystemSince !== undefined && (pod?.createdAt ?? 0) <= claim.growth.fileSystemSince;
 
@@ -75,7 +76,7 @@ export const awaitsNewPod = ({ claim, pod }: ObservedMember): boolean =>
  */
 const onlineResizeTimeoutMs = 180_000;
 
-/** Perhaps the file system grows without a new Pod: no volume of this StorageClass has waited in vain. */
+/** Whether to wait for the kubelet to grow a volume's file system without a new Pod: no volume of this StorageClass has waited in vain. */
 export const awaitsKubelet = (o: Observed, m: ObservedMember): boolean =>
   awaitsNewPod(m) && !o.members.some((each) => isOfSameClass(each, m) && hasOnlineResizeTimedOut(o, each));
 
@@ -87,7 +88,7 @@ const hasOnlineResizeTimedOut = (o: Observed, m: ObservedMember): boolean =>
 const isOfSameClass = (a: ObservedMember, b: ObservedMember): boolean =>
   a.claim?.storageClassName === b.claim?.storageClassName;
 
-/** The volume can grow, and nothing has requested it yet. */
+/** Whether the member's PVC is too small and can be expanded, and the expansion is not requested yet. */
 export function canGrow(o: Observed, m: ObservedMember): boolean {
   const { claim } = m;
   if (claim === undefined || !isVolumeTooSmall(o.cluster.spec, claim) || isSizeRequested(o.cluster.spec, claim))
@@ -101,6 +102,7 @@ export function volumeTimers(m: ObservedMember): readonly Timer[] {
   return [...(capacity < requested ? [growingTimer(m)] : []), ...(awaitsNewPod(m) ? [fileSystemTimer(m)] : [])];
 }
 
+/** An observed member that has a PVC. */
 export type MemberWithClaim = ObservedMember & { readonly claim: ClaimFacts };
 
 /** Why this volume never becomes what the spec asks for. A part of a sentence, like all reasons in this file. */
@@ -143,6 +145,7 @@ const isExpansionStuck = (o: Observed, m: MemberWithClaim): boolean =>
 /** After this time a PVC expansion counts as stuck. A driver that works needs less time. */
 const expansionTimeoutMs = 600_000;
 
+/** Names a StorageClass for a message: `StorageClass fast`, or `no StorageClass`. */
 const formatStorageClass = (className: string): string =>
   className === '' ? 'no StorageClass' : `StorageClass ${className}`;
 
@@ -156,7 +159,7 @@ export function volumeShortfall(o: Observed, m: ObservedMember): string | undefi
   return why && `${m.name}: ${why}`;
 }
 
-/** Why another member on another volume replaces this one. */
+/** Why this member has to be replaced by a new one on another volume. */
 export const storageReplacementReason = (o: Observed, m: ObservedMember): string | undefined =>
   hasReplacePolicy(o.cluster.spec)
     ? (mediumMismatchReason(o, m) ?? volumeMismatchReason(o, m) ?? misplacementReason(o, m))
@@ -178,7 +181,7 @@ function knownNodeLabels(spec: EtcdClusterSpec, node: NodeFacts | undefined): No
   return node.labels ?? (nodeLabelsInSpec(spec).length === 0 ? {} : undefined);
 }
 
-/** `its volume must grow from 8Gi to 16Gi`. */
+/** Describes the expansion that a member's volume needs, for a message: `its volume must grow from 8Gi to 16Gi`. */
 export const formatNeededExpansion = (
   { cluster: { spec } }: Pick<Observed, 'cluster'>,
   { capacity = 0 }: ClaimFacts,
@@ -211,7 +214,10 @@ export const nodeLabelsInSpec = ({ pod }: EtcdClusterSpec): readonly string[] =>
     .flatMap((each) => each?.key ?? []),
 ];
 
-/** The API server validates an affinity only when it creates the Pod. Until then the fields can have any type. */
+/**
+ * A field of the spec's affinity that can be null or missing. The API server validates an affinity only when it creates the Pod. Until then the fields can have
+ * any type.
+ */
 type Unvalidated<T> = T | null | undefined;
 
 /** The node selector terms of the required node affinity in the spec. Undefined if it has none. */
@@ -224,7 +230,7 @@ function requiredTerms(pod: EtcdClusterSpec['pod']): readonly Unvalidated<Term>[
 const asRequirementList = (all: Unvalidated<readonly Requirement[]>): readonly Unvalidated<Requirement>[] =>
   Array.isArray(all) ? all : [];
 
-/** All requirements of a term must hold. A term without requirements matches no node. */
+/** Whether a node's labels meet all requirements of a node selector term. A term without requirements matches no node. */
 function matchesTerm(term: Unvalidated<Term>, node: string, has: Labels): boolean {
   const labels = asRequirementList(term?.matchExpressions);
   const fields = asRequirementList(term?.matchFields);
@@ -235,7 +241,7 @@ function matchesTerm(term: Unvalidated<Term>, node: string, has: Labels): boolea
   );
 }
 
-/** An unknown operator counts as met, so that no member moves because of it. */
+/** Whether a node's labels meet one requirement of a node selector term. An unknown operator counts as met, so that no member moves because of it. */
 function matchesRequirement(requirement: Unvalidated<Requirement>, value: string | undefined): boolean {
   const { operator = '', values } = requirement ?? {};
   const test = selectorOperators[operator];
@@ -252,7 +258,7 @@ const selectorOperators: Readonly<Record<string, (values: readonly string[], val
   Lt: ([most], value) => isAbove(most, value),
 };
 
-/** Compares whole numbers. A label that is not a whole number is neither above nor below. */
+/** Compares two whole numbers for the node selector operators `Gt` and `Lt`. A label that is not a whole number is neither above nor below. */
 function isAbove(a: string | undefined, b: string | undefined): boolean {
   const [above, below] = [a, b].map((each) => (wholeNumber.test(each ?? '') ? BigInt(each ?? '') : undefined));
   return above !== undefined && below !== undefined && above > below;

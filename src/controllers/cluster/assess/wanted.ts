@@ -25,14 +25,14 @@ export const specProblems: (o: Observed) => readonly string[] = memoizeByObject(
   return [...problems, ...tokenTypeProblems(o)];
 });
 
-/** The versions of the voters. Before there are voters, the version that bootstrap chose. */
+/** The recorded etcd versions of the voters. Before there are voters, the version that bootstrap chose. */
 function latchedVersions(o: Observed): readonly string[] {
   const voters = presumedVoters(o).map(({ latch }) => latch.version);
   const versions = voters.length > 0 ? voters : [latchedVersion(o)];
   return [...new Set(versions)].filter((version) => version !== undefined);
 }
 
-/** Validates the spec. `latched`: versions and media. A part is empty if it is unknown. */
+/** The cache behind `specProblems`: validates the spec of an EtcdCluster. `latched`: versions and media. A part is empty if it is unknown. */
 const memoizedSpecProblems = memoizeByObjectAndKey((spec: EtcdClusterSpec, latched: string) => {
   const [versions = '', media = ''] = latched.split(' ');
   return validateSpec(spec, {
@@ -42,9 +42,8 @@ const memoizedSpecProblems = memoizeByObjectAndKey((spec: EtcdClusterSpec, latch
 });
 
 /**
- * The size in the spec, or in the last valid spec, which the status keeps. If no spec was ever valid, it is the number
- * of voters at the first observation. Later counts would grow with each replacement. Undefined: the number of voters is
- * unknown. Size 0 waits for the end of a switch.
+ * The number of members in the spec, or in the last valid spec, which the status keeps. If no spec was ever valid, it is the number of voters at the first
+ * observation. Later counts would grow with each replacement. Undefined: the number of voters is unknown. Size 0 waits for the end of a switch.
  */
 export function effectiveSize(o: Observed): number | undefined {
   const { size } = o.cluster.spec;
@@ -59,7 +58,7 @@ export const wantedSize: (o: Observed) => number = memoizeByObject((o) => effect
 /** Whether reconciliation of the cluster is paused, by `spec.paused` or by the annotation. */
 export const isPaused = ({ cluster }: Observed): boolean => cluster.spec.paused || isPausedByAnnotation(cluster);
 
-/** No member is to run. An invalid spec neither stops nor starts a cluster. */
+/** Whether the cluster has size 0, so that no member is to run. An invalid spec neither stops nor starts a cluster. */
 export const isHibernated = (o: Observed): boolean => effectiveSize(o) === 0;
 
 export const isClusterBeingDeleted = (o: Observed): boolean => o.cluster.metadata?.deletionTimestamp !== undefined;
@@ -80,15 +79,15 @@ export type WindowInputs = Pick<Observed, 'cluster' | 'now' | 'restart'>;
 export const windowClosedNow = ({ cluster: { spec }, now, restart }: WindowInputs): WindowsClosed | undefined =>
   restart?.ignoresWindows === true ? undefined : windowsClosedAt(spec.maintenance?.windows ?? [], now);
 
-/** Tasks of this type, from the moment that the controller of operations has accepted them. */
+/** The EtcdOperations of this type, from the moment that the controller of operations has accepted them. */
 export const acceptedTasks = (
   { tasks = [] }: Pick<Observed, 'tasks'>,
   type: OperationType,
 ): readonly OpenOperationTask[] => tasks.filter(({ accepted, spec }) => accepted === true && spec.type === type);
 
 /**
- * Accepted tasks that are at least a second old. For tasks whose work is noted only by its time. Kubernetes and the notes have whole seconds, and the
- * clock of the API server can be ahead. So the work waits for the next second: a note of the same second is possibly that of a deleted operation.
+ * The accepted EtcdOperations that are at least a second old. For tasks whose work is noted only by its time. Kubernetes and the notes have whole seconds, and
+ * the clock of the API server can be ahead. So the work waits for the next second: a note of the same second is possibly that of a deleted operation.
  */
 export const tasksOfEarlierSeconds = (
   o: Pick<Observed, 'tasks' | 'now'>,

@@ -6,15 +6,17 @@ import type { Observed } from '../observed/observed.ts';
 import { healthyVoters } from './members.ts';
 import { readAllowanceMs } from './space.ts';
 
-/** Time for EndpointSlices and proxies to follow a closed gate. The time of the gate is in whole seconds. */
+/** Time for EndpointSlices and proxies to follow a member's closed readiness gate. The time of the gate is in whole seconds. */
 const propagationMs = 3_000;
 /** The longest wait for the kubelet to mark the Pod as not ready. A silent kubelet must not keep a database full. */
 const kubeletTimeoutMs = 15_000;
 /** A member whose defragmentation has not begun after this time gets clients again. */
 const withdrawalExpiryMs = 60_000;
 
+/** Whether the client Service sends clients to the member: its Pod is ready, in quorum and not terminating. */
 const isInService = ({ pod }: ObservedMember): boolean => pod?.inQuorum === true && pod.ready && !pod.deleting;
 
+/** When the member was last defragmented, in milliseconds since the epoch. Zero if it never was. */
 const defragmentedAt = ({ latch }: ObservedMember): number =>
   latch.defragmented === undefined ? 0 : parseTimeMs(latch.defragmented);
 
@@ -22,17 +24,17 @@ const defragmentedAt = ({ latch }: ObservedMember): number =>
 export const doesAnotherServe = (o: Observed, m: ObservedMember): boolean =>
   healthyVoters(o).some((other) => other !== m && isInService(other));
 
-/** Whether the member was withdrawn less than `ms` ago, and not defragmented since. */
+/** Whether the member was taken out of the client Service less than `ms` ago, and not defragmented since. */
 function isWithdrawnWithin({ now }: Observed, m: ObservedMember, ms: number): boolean {
   const since = m.pod?.withdrawnAt;
   return since !== undefined && defragmentedAt(m) <= since && Math.abs(now - since) < ms;
 }
 
-/** Whether the gate of a healthy member stays closed, because its defragmentation is about to begin. */
+/** Whether the readiness gate of a healthy member stays closed, because its defragmentation is about to begin. */
 export const staysWithdrawn = (o: Observed, m: ObservedMember): boolean =>
   isWithdrawnWithin(o, m, withdrawalExpiryMs) && doesAnotherServe(o, m);
 
-/** Whether the gate is closed, but the Service possibly still sends new clients to the member. */
+/** Whether the member's readiness gate is closed, but the client Service possibly still sends new clients to it. */
 export const isBeingWithdrawn = (o: Observed, m: ObservedMember): boolean =>
   isWithdrawnWithin(o, m, m.pod?.ready === true ? kubeletTimeoutMs : propagationMs);
 

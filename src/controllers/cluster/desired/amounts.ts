@@ -13,7 +13,7 @@ export type ResourceAmounts = Readonly<Record<string, string>>;
 /** The key of the memory limit in flattened container resources (`ResourceAmounts`). */
 export const memoryLimitField = 'limits.memory';
 
-/** The only fields that Kubernetes resizes in place. */
+/** The only resource requests and limits that Kubernetes resizes in place. */
 export const resizableFields: readonly string[] = ['requests.cpu', 'requests.memory', 'limits.cpu', memoryLimitField];
 
 /** Flattens requests and limits. As in Kubernetes, a limit without a request is also the request. */
@@ -37,7 +37,7 @@ export function unflattenResources(amounts: ResourceAmounts): Resources {
   return Object.keys(limits).length === 0 ? { requests } : { requests, limits };
 }
 
-/** The fields whose quantities differ. Another unit is no difference. */
+/** The resource requests and limits whose quantities differ. Another unit is no difference. */
 export const differingFields = (a: ResourceAmounts, b: ResourceAmounts): readonly string[] =>
   Object.keys({ ...a, ...b }).filter((field) => parseQuantity(a[field] ?? '') !== parseQuantity(b[field] ?? ''));
 

@@ -10,13 +10,13 @@ import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { clientURL, clientURLOfService, peerURL, type ClusterName } from './names.ts';
 import { noTLS, tlsOptions, usesTLS, type PodTLS } from './tls.ts';
 
-/** The mount path of the volume. */
+/** Where the etcd container mounts its data volume. */
 export const volumePath = '/var/lib/etcd';
 
 /** The data directory of etcd. Not the root of the volume: a new file system has a folder lost+found there, and etcd needs a folder without other files. */
 export const dataPath = `${volumePath}/data`;
 
-/** What the arguments of one member are derived from. */
+/** What the etcd flags and variables of one member are derived from. */
 export interface MemberInput {
   readonly cluster: ClusterName;
   readonly spec: EtcdClusterSpec;
@@ -71,7 +71,7 @@ const memoizedVariables = (leadsTo37: boolean) =>
     }).variables;
   });
 
-/** Settings that are part of the ticket, because their names differ between minor versions. */
+/** The etcd settings that a member gets as variables from its ticket (startup ConfigMap), because their names differ between minor versions. */
 export const versionVariables = memoizedVariables(false);
 
 /** The version-dependent etcd variables of a ticket, for members that are on their way to 3.7. */
@@ -109,10 +109,11 @@ export function quotaOf({ etcd, storage }: Pick<EtcdClusterSpec, 'etcd' | 'stora
 export const isDefragmentedByPolicy = ({ maintenance }: EtcdClusterSpec): boolean =>
   maintenance?.defragment?.policy !== 'Never';
 
-/** A defragmentation pays if at least so many bytes come back: members are silent meanwhile. */
+/** The fewest bytes that a defragmentation must free to be worth it: members do not answer meanwhile. */
 export const minReclaimBytes = (spec: EtcdClusterSpec): number =>
   parseOptionalBytes(spec.maintenance?.defragment?.minReclaim) ?? Math.max((quotaOf(spec) ?? 0) / 10, 100 * 1024 ** 2);
 
+/** Parses a Kubernetes quantity to bytes, if there is one. */
 const parseOptionalBytes = (quantity: string | undefined): number | undefined =>
   quantity === undefined ? undefined : wholeQuantity(quantity);
 

@@ -75,7 +75,7 @@ export function desiredImage({ spec, settings, version }: Omit<ContainerInput, '
   return `${repository}:v${version}${digest === undefined ? '' : `@${digest}`}`;
 }
 
-/** The digest belongs to the version in the spec. */
+/** Whether the image digest in the spec applies to this etcd version: it belongs to the version in the spec. */
 const digestAppliesTo = (spec: EtcdClusterSpec, version: string): boolean => (spec.version ?? version) === version;
 
 /**
@@ -108,8 +108,8 @@ function goMemLimitForMemoryStorage({
 }
 
 /**
- * No probe needs a leader: an election must not kill a member or remove it from a Service. The readiness gate shows whether a member is in
- * quorum. The readiness probe finds a member that hangs while the operator is down.
+ * The startup, liveness and readiness probes of the etcd container. No probe needs a leader: an election must not kill a member or remove it from a Service.
+ * The readiness gate shows whether a member is in quorum. The readiness probe finds a member that hangs while the operator is down.
  */
 function probes(version: string): Pick<Raw<V1Container>, 'startupProbe' | 'livenessProbe' | 'readinessProbe'> {
   const { liveness, readiness } = probesFor(version);

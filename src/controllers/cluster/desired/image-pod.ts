@@ -91,7 +91,7 @@ export const withNodeName = ({ spec = { containers: [] }, ...pod }: Pod, nodeNam
   spec: { ...spec, nodeName },
 });
 
-/** Changes with everything that the image Pod is made from, except the images. */
+/** The hash of all that the Pod which pre-pulls etcd images is made from, except the images. */
 export const imagePodHash = (spec: EtcdClusterSpec, settings: OperatorSettings, versions: readonly string[]): string =>
   podHashesOf(spec, settings, versions.at(-1) ?? '').pod + metadataHash(spec);
 
@@ -112,6 +112,7 @@ export function withoutRequests(pod: Pod): Pod {
   return { ...pod, spec };
 }
 
+/** The same container with each of its resource requests and limits set to 0. */
 const withZeroResources = (container: Raw<V1Container>): Raw<V1Container> => ({
   ...container,
   resources: withoutUndefined({
@@ -127,8 +128,8 @@ function zeroAmounts(amounts: Readonly<Record<string, string>> | undefined): Rec
 }
 
 /**
- * The container for the last version, with the name and probes of a member's. Kubernetes allows probes only here, and policies require them only here. The
- * container ends before the first probe. AppArmor annotations name this container.
+ * The main container of the Pod that pre-pulls etcd images: that for the last version, with the name and probes of a member's. Kubernetes allows probes only
+ * here, and policies require them only here. The container ends before the first probe. AppArmor annotations name this container.
  */
 function mainContainer(input: ImagePodInput, version: string): Raw<V1Container> {
   const { startupProbe, livenessProbe, readinessProbe } = desiredContainer({ ...input, version });

@@ -36,8 +36,10 @@ export const networkPolicyName = (cluster: string): string => `${cluster}-member
 export const feederName = (cluster: string): string => `${cluster}-feeder`;
 /** The name of the Pod that pulls and checks the next etcd images of a member. */
 export const imagePodName = (member: string): string => `${member}-image`;
+/** The name of the Pod that restores data to this member's volume. */
 export const restorePodName = (member: string): string => `${member}-restore`;
 
+/** The labels that mark a Kubernetes object as belonging to this EtcdCluster. */
 export const clusterLabels = (cluster: ClusterName): Record<string, string> => ({
   [labels.name]: 'etcd',
   [labels.managedBy]: 'etcd-operator',
@@ -45,6 +47,7 @@ export const clusterLabels = (cluster: ClusterName): Record<string, string> => (
   [labels.clusterUID]: cluster.uid,
 });
 
+/** The labels of a member's Kubernetes objects: those of its cluster, and its name. */
 export const memberLabels = (cluster: ClusterName, member: string): Record<string, string> => ({
   ...clusterLabels(cluster),
   [labels.member]: member,
@@ -61,6 +64,7 @@ type Scheme = 'http:' | 'https:';
 export const peerURL = (cluster: ClusterName, member: string, scheme: Scheme = 'http:'): string =>
   `${scheme}//${member}.${cluster.namespace}.svc.${cluster.domain}:${String(peerPort)}`;
 
+/** The URL at which one etcd member serves clients. */
 export const clientURL = (cluster: ClusterName, member: string, scheme: Scheme = 'http:'): string =>
   `${scheme}//${memberHost(cluster, member)}:${String(clientPort)}`;
 

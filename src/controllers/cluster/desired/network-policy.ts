@@ -11,7 +11,7 @@ import { votePorts } from './standby/feeder.ts';
 import { clusterLabels, networkPolicyName, type ClusterName } from './names.ts';
 import { ownedObjectMetadata } from './user-fields.ts';
 
-/** Selects the replicas of this installation. */
+/** The namespace and labels that select the operator's own Pods in a NetworkPolicy. */
 export interface OperatorPods {
   readonly namespace: string;
   readonly labels: Readonly<Record<string, string>>;
@@ -59,7 +59,7 @@ export function desiredNetworkPolicy(input: NetworkPolicyInput): NetworkPolicy {
   };
 }
 
-/** The namespaces in the last rule of a stored policy. If the policy has tenants, these are they. */
+/** The namespaces in the last rule of a stored NetworkPolicy. If the policy has tenants, these are they. */
 export function namespacesInLastRule({ spec }: NetworkPolicy): readonly string[] {
   const rules: readonly IngressRule[] = spec?.ingress ?? [];
   return rules.at(-1)?.from?.[0]?.namespaceSelector?.matchExpressions?.[0]?.values ?? [];
@@ -74,7 +74,10 @@ const allowIngress = (from: Peer[], ports: readonly number[]): IngressRule[] =>
 
 const managedByLabel = { [labels.managedBy]: 'etcd-operator' };
 
-/** Members, the feeder, and the Pods that restore data or check images. All other agents listen only on loopback. */
+/**
+ * Selects the Pods that a cluster's NetworkPolicy protects: members, the feeder, and the Pods that restore data or check images. All other agents listen only
+ * on loopback.
+ */
 const ownPodSelector = ({ name }: ClusterName): Selector => ({
   matchLabels: { ...managedByLabel, [labels.cluster]: name },
 });
@@ -111,7 +114,9 @@ const labelInSelector = (key: string, values: readonly string[]): Selector => ({
   matchExpressions: [{ key, operator: 'In', values: [...values] }],
 });
 
-/** A peer as the API server stores it. The API server drops empty lists and maps. With them, the stored policy would never equal the desired one. */
+/**
+ * A NetworkPolicy peer as the API server stores it. The API server drops empty lists and maps. With them, the stored policy would never equal the desired one.
+ */
 const normalizePeer = ({ podSelector, namespaceSelector, ipBlock }: PolicyPeer): Peer =>
   withoutUndefined<Peer>({
     podSelector: podSelector && normalizeSelector(podSelector),

@@ -36,13 +36,13 @@ import { agentSpecOf, memberPodSpec } from './pod.ts';
 import { wantedTLS } from './tls.ts';
 import { ownerReferences } from './user-fields.ts';
 
-/** The names of the containers that run one after another, in their order. */
+/** The names of a restore Pod's containers that run one after another, in their order. */
 export const restoreContainerNames = ['fetch', 'copy', 'save', 'prepare', 'replay', 'restore', 'finish'] as const;
 
 /** The name of the etcd sidecar, which runs on the cloned data of an old member, or on the snapshot that a history is replayed into. */
 export const sidecarEtcdName = 'etcd';
 
-/** The only container of a Pod that reads how far the data of an old member goes. */
+/** The name of the only container of the Pod that reads the last raft log entry of an old member. */
 export const logReaderContainerName = 'read';
 
 /** Where a snapshot is stored, and the ServiceAccount that can read it. */
@@ -60,7 +60,7 @@ interface SnapshotRestoreInput {
   readonly terms?: RestoreTerms;
 }
 
-/** What follows from the occasion of a restore, and not from its spec. */
+/** The options of a restore that follow from its occasion, and not from its spec: whether less data is accepted, the request time, and `fromBackup`. */
 export type RestoreTerms = Pick<ReplayOptions, 'orLess' | 'askedTime' | 'fromBackup'>;
 
 /** The inputs of a restore Pod that takes its data from the PVC of a member that survived a loss of quorum. */
@@ -152,12 +152,13 @@ export const placeholderProgram: AgentProgram = { image: '', command: [], pullSe
 /** Replaces the location of the snapshot in the hash of a restore Pod, so that a newer snapshot does not change it. */
 const placeholderLocation: SnapshotLocation = { destination: { type: 'VolumeClaim' } };
 
-/** The Pod gets the node that the member would get, because the volume is often bound to that node. */
+/** A member's Pod spec without its containers, so that a restore Pod gets the node that the member would get: the volume is often bound to it. */
 export function placedAsMember(input: RestoreContainerInput): Omit<Raw<V1PodSpec>, 'containers'> {
   const { readinessGates: _, hostname: __, subdomain: ___, containers: ____, ...placed } = memberPodSpec(input);
   return { ...placed, volumes: (placed.volumes ?? []).filter((each) => !isAddedVolume(each)), restartPolicy: 'Never' };
 }
 
+/** The spec of the Pod that restores a snapshot, or a surviving member's data, to the PVC of a new member. */
 function restorePodSpec(input: RestorePodInput): Raw<V1PodSpec> {
   const { volumes = [], ...placed } = placedAsMember(input);
   const source = 'survivor' in input ? survivorDataSource(input) : snapshotDataSource(input);
@@ -283,7 +284,7 @@ export function withFullRequests(pod: Pod): Pod | undefined {
   return { ...pod, spec: { ...pod.spec, initContainers, containers } };
 }
 
-/** The last container: an agent that puts the restored data directory in its place. */
+/** The last container of a restore Pod: an agent that puts the restored data directory in its place. */
 function finishContainer(input: RestorePodInput): Raw<V1Container> {
   const volume = { folder: restoreFolderOf(input), dataDir: dataPath };
   const auth = input.needsAuth === true ? 'Require' : (input.restore?.auth ?? 'Keep');
@@ -316,7 +317,7 @@ export interface RestoreContainerInput extends ContainerInput {
   readonly program: AgentProgram;
 }
 
-/** The volume of the member that gets the data. */
+/** The mount of the new member's data volume in the containers of a restore Pod. */
 export const dataVolumeMount: V1VolumeMount = { name: dataVolumeName, mountPath: volumePath };
 
 /** The working folder of this restore, on the volume of the member. */
@@ -331,7 +332,7 @@ export const restoreAgentContainer = (
   mounts: readonly V1VolumeMount[],
 ): Raw<V1Container> => agentContainerOf({ name, program, spec, task, mounts });
 
-/** A program of the etcd image. With the resources of the member, so that the member finds room on the same node. */
+/** A container of a restore Pod that runs a program of the etcd image. With the resources of the member, so that the member finds room on the same node. */
 export function etcdContainerOf(
   input: RestoreContainerInput,
   name: string,
@@ -361,19 +362,22 @@ const etcdSidecar = (input: RestoreContainerInput, command: Omit<RestoreCommand,
 // How a new member gets the data of an old one, after the cluster has lost its quorum: an agent copies the data, etcd starts alone on the copy,
 // and an agent saves a snapshot of it. The old volume is mounted read-only.
 
-/** The data directory of the old member. */
+/** The path of a surviving member's data directory, in the Pod that recovers from a loss of quorum. */
 const survivorDataPath = dataPath.replace(volumePath, survivorFolder);
 
 /** The read-only mount of a surviving member's volume, in the Pod that recovers from a loss of quorum. */
 const survivorMount: Raw<V1VolumeMount> = { name: 'survivor', mountPath: survivorFolder, readOnly: true };
 
-/** The PVC of the old member. Not read-only for the node: a file system that was not unmounted cannot be mounted then. */
+/**
+ * The Pod volume for the PVC of a member that survived a loss of quorum. Not read-only for the node: a file system that was not unmounted cannot be mounted
+ * then.
+ */
 const survivorVolume = (member: string): Raw<V1Volume> => ({
   name: survivorMount.name,
   persistentVolumeClaim: { claimName: member },
 });
 
-/** The folder that the etcd sidecar runs on. */
+/** The folder on which the temporary etcd sidecar of a restore Pod runs. */
 const sidecarFolderOf = ({ token }: Pick<RestoreContainerInput, 'token'>): string => `${volumePath}/copy-${token}`;
 
 /** The containers that turn the data of a surviving member into a snapshot: copy it, start etcd alone on it, and save. */

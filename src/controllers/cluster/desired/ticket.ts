@@ -24,7 +24,7 @@ export interface NewTicketInput extends TicketInput {
   readonly token: string;
 }
 
-/** For the first members: they create the cluster together. */
+/** Builds the ticket (startup ConfigMap) of one of the first members, which create the cluster together. */
 export function bootstrapTicket({ cluster, member, members, token, options }: NewTicketInput): ConfigMap {
   return ticketConfigMap(cluster, member, { state: 'new', members, token, options });
 }
@@ -36,7 +36,7 @@ export interface JoinTicketInput extends TicketInput {
   readonly token: string;
 }
 
-/** For a member that joins a cluster. */
+/** Builds the ticket (startup ConfigMap) of a member that joins an existing cluster. */
 export function joinTicket({ cluster, member, members, token, options }: JoinTicketInput): ConfigMap {
   // etcd requires a name for each member, but compares only URLs. So any unique name works.
   const list = members.map(({ name, peerURL }, index) => ({
@@ -46,13 +46,13 @@ export function joinTicket({ cluster, member, members, token, options }: JoinTic
   return ticketConfigMap(cluster, member, { state: 'existing', members: list, token, options });
 }
 
-/** For a member that has run. With its data etcd ignores this ticket. With an empty disk etcd does not start. */
+/** Builds the ticket (startup ConfigMap) of a member that has run. With its data etcd ignores this ticket. With an empty disk etcd does not start. */
 export function desiredVoidedTicket({ cluster, member, options }: TicketInput): ConfigMap {
   const own = { name: member, peerURL: peerURL(cluster, member) };
   return ticketConfigMap(cluster, member, voided(own, { token: voidedToken, options }));
 }
 
-/** The same ticket with other settings, for a member that has not started yet. */
+/** The same ticket (startup ConfigMap) with other etcd settings, for a member that has not started yet. */
 export function ticketWithOptions(
   { cluster, member, options }: TicketInput,
   data: NonNullable<ConfigMap['data']>,
@@ -61,7 +61,7 @@ export function ticketWithOptions(
   return { ...desiredVoidedTicket({ cluster, member, options }), data: { ...Object.fromEntries(first), ...options } };
 }
 
-/** True if no member can start on an empty disk with this ticket. */
+/** Whether a ticket (startup ConfigMap) is voided: no member can start on an empty disk with it. */
 export function isVoided({ cluster, member }: TicketOwner, ticket: Pick<ConfigMap, 'data'>): boolean {
   const { data } = desiredVoidedTicket({ cluster, member, options: {} });
   return Object.values(ticketKeys).every((key) => ticket.data?.[key] === data?.[key]);

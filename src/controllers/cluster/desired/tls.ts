@@ -12,7 +12,7 @@ import { hash } from '../../../values/hash.ts';
 import { joinKey } from '../../../values/object-key.ts';
 import { clientServiceName, peersServiceName, type ClusterName } from './names.ts';
 
-/** CAs as PEM: of peers, and of clients. */
+/** The CA bundles that a member trusts, as PEM: that for peers, and that for clients. */
 export interface Authorities {
   readonly peer: string;
   readonly client: string;
@@ -27,6 +27,7 @@ export interface PodTLS extends MemberTLS {
 /** The TLS modes of a member that uses plain http for peers and clients. */
 export const noTLS: MemberTLS = { peer: 'Off', client: 'Off' };
 
+/** Whether a member uses TLS for peers or for clients. */
 export const usesTLS = ({ peer, client }: MemberTLS): boolean => peer !== 'Off' || client !== 'Off';
 
 /** The TLS modes that the spec asks for, after all intermediate steps. */
@@ -49,7 +50,7 @@ export const notedTLS = ({
   client: clientModes.find((mode) => mode === clientTLS) ?? 'Off',
 });
 
-/** The fields of a latch that record these TLS modes. */
+/** The fields of a member's latch (its state on the PVC) that record these TLS modes. */
 export const latchOfTLS = ({ peer, client }: MemberTLS) => ({ peerTLS: peer, clientTLS: client });
 
 /** The hash of the CAs that a member uses. A CA that the member does not need is no reason for a restart. */

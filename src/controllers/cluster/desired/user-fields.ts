@@ -21,7 +21,7 @@ export interface UserFields {
   readonly fields: Readonly<Record<string, unknown>>;
 }
 
-/** Names that the spec set earlier, and no longer sets. */
+/** The names of the labels, annotations and fields that the spec set on an object earlier, and no longer sets. */
 export type RemovedFields = Readonly<Record<keyof UserFields, readonly string[]>>;
 
 /**
@@ -38,7 +38,7 @@ export const userFields = (
   fields,
 });
 
-/** Adds what the spec sets on all objects. A label or annotation of the object itself wins. */
+/** Adds the labels and annotations that the spec sets on all objects. A label or annotation of the object itself wins. */
 export function withInherited({ inheritedMetadata = {} }: ClusterName, own: UserFields = userFields()): UserFields {
   const { labels, annotations: notes } = userFields(inheritedMetadata.labels, inheritedMetadata.annotations);
   return { ...own, labels: { ...labels, ...own.labels }, annotations: { ...notes, ...own.annotations } };
@@ -177,7 +177,9 @@ function objectMatches(live: unknown, desired: Fields, path: Path): boolean {
   return Object.entries(desired).every(([key, value]) => fieldMatches(live[key], value, [...path, key]));
 }
 
-/** Finds items by their key, because others can add items. Without a key, the order counts. */
+/**
+ * Whether a list in a live Kubernetes object has all desired items. Finds items by their key, because others can add items. Without a key, the order counts.
+ */
 function listMatches(live: readonly unknown[], desired: readonly unknown[], path: Path): boolean {
   if (!desired.every(isObject)) {
     return live.length === desired.length && desired.every((item, index) => fieldMatches(live[index], item, path));
@@ -205,7 +207,9 @@ const quantityFields = ['requests', 'limits', 'sizeLimit'];
 /** A JSON object with unknown values. */
 type Fields = Readonly<Record<string, unknown>>;
 
+/** Whether a JSON value is null or undefined. */
 const isAbsent = (value: unknown): value is undefined | null => value === undefined || value === null;
+/** Whether a JSON value is an object, and neither null nor an array. */
 const isObject = (value: unknown): value is Fields =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 /** Whether the value has a type that a Kubernetes quantity can have: string or number. */

@@ -13,14 +13,14 @@ export type AccountChange = AuthChange | { readonly password: PasswordGeneration
 /** The current and the former password of an account, and how often it was replaced. */
 export type RotationState = Omit<GrantedState, 'generation'>;
 
-/** The changes to the users of an account, and the rotation state that they lead to. */
+/** The changes to the etcd users of an EtcdUser's account, and the password rotation state that they lead to. */
 export interface CredentialPlan {
   readonly changes: readonly AccountChange[];
   /** After the changes. Undefined: the account has no credentials that are known to work. */
   readonly rotation?: RotationState;
 }
 
-/** What decides which credentials an account can get now. */
+/** What decides which credentials the account of an EtcdUser can get now. */
 export interface CredentialContext {
   readonly now: number;
   /** The account can get new users. */
@@ -108,7 +108,7 @@ function wantedRotationState(
 const isPasswordInSecret = ({ password }: RotationState, etcdUser: EtcdUserFacts | undefined): boolean =>
   etcdUser?.username !== undefined && etcdUser.username === password?.username;
 
-/** Drops the former password after the overlap. That hour begins when the Secret has the new user. */
+/** Drops the former password of an EtcdUser after the overlap of a rotation. That hour begins when the Secret has the new user. */
 function applyOverlap(last: GrantedState, etcdUser: EtcdUserFacts | undefined, now: number): RotationState {
   const { generation: _, ...rotation } = last;
   if (rotation.former === undefined || !isPasswordInSecret(rotation, etcdUser)) return rotation;

@@ -27,7 +27,7 @@ export function permissionsAllowed(
   );
 }
 
-/** What the account has, as far as it is still allowed. */
+/** The etcd permissions that an EtcdUser's account has now, as far as they are still allowed. */
 export function permissionsKept(o: AccountInputs, account: KnownAccount): readonly PermissionEntry[] {
   const allowed = permissionsAllowed(o, account);
   const found = permissionsFound(account);
@@ -38,7 +38,7 @@ export function permissionsKept(o: AccountInputs, account: KnownAccount): readon
   ]);
 }
 
-/** Whether the other permissions together allow all that this one does. */
+/** Whether the other etcd permissions together allow all that this one does. */
 const isCovered = (permission: PermissionEntry, others: readonly PermissionEntry[]): boolean =>
   (permission.access === 'ReadWrite' ? ['Read', 'Write'] : [permission.access]).every((access) =>
     isRangeCovered(

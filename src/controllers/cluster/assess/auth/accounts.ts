@@ -13,7 +13,7 @@ import { memoizeByObject } from '../../../../values/memo.ts';
 import type { EtcdUserFacts } from '../../observed/auth/grants.ts';
 import type { Observed } from '../../observed/observed.ts';
 
-/** The fields of an observation that decisions about accounts use. */
+/** The fields of an observation that decisions about the etcd accounts of EtcdUsers use. */
 export type AccountInputs = Pick<Observed, 'cluster' | 'members' | 'auth' | 'grants' | 'now' | 'earlier'>;
 
 /** The account of an EtcdUser, with what etcd, the notes and the EtcdUser say about it. */
@@ -30,7 +30,7 @@ export interface KnownAccount extends UserAccount {
   readonly found: readonly AuthEntry[] | undefined;
 }
 
-/** The accounts whose role exists in etcd. */
+/** The accounts of EtcdUsers whose role exists in etcd. */
 export const accountsInEtcd = ({ auth }: Pick<Observed, 'auth'>): readonly UserAccount[] =>
   (auth?.entries ?? []).flatMap((entry) => (entry.kind === 'Role' ? (parseAccountRole(entry.role) ?? []) : []));
 
@@ -42,7 +42,7 @@ const accountRequestedBy = ({ namespace, uid, access: { login, user } }: EtcdUse
   user,
 });
 
-/** All known accounts, in the order of their rights to a name: what etcd has, what is noted as free, and then the older EtcdUser. */
+/** All known accounts of EtcdUsers, in the order of their rights to a name: what etcd has, what is noted as free, and then the older EtcdUser. */
 export const accountsOf: (o: AccountInputs) => readonly KnownAccount[] = memoizeByObject((o) => {
   if (o.grants === undefined) return [];
   const { users, listed, skipped = [], notes, found } = o.grants;
@@ -71,7 +71,7 @@ export const accountsOf: (o: AccountInputs) => readonly KnownAccount[] = memoize
   );
 });
 
-/** The requested accounts that fit into the limits. An EtcdUser that already has an account keeps it. */
+/** The accounts that EtcdUsers request and that fit into the limits. An EtcdUser that already has an account keeps it. */
 function admittedAccounts(users: readonly EtcdUserFacts[], before: readonly UserAccount[]): readonly UserAccount[] {
   const placed = new Map(before.map((account) => [account.uid, account]));
   const all = [...placed.values()];
@@ -96,6 +96,7 @@ export function namesOfAccounts(o: Pick<Observed, 'auth' | 'grants'>): ReadonlyS
   );
 }
 
+/** The roles that etcd has granted to this user of an EtcdUser's account. */
 export const rolesOfUser = ({ found = [] }: KnownAccount, user: string): readonly string[] =>
   found.flatMap((entry) => (entry.kind === 'UserRole' && entry.user === user ? entry.role : []));
 

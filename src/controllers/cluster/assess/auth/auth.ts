@@ -41,7 +41,10 @@ const includesEntry = (entries: readonly AuthEntry[], entry: AuthEntry): boolean
 export const isAuthOn = ({ auth, cluster }: Pick<Observed, 'auth' | 'cluster'>): boolean =>
   auth === undefined ? cluster.status?.auth?.enabled === true : includesEntry(auth.entries, enabledEntry);
 
-/** The auth notes that hold for this etcd cluster. Those of another cluster ID are reset: the data of a snapshot can have older users and passwords. */
+/**
+ * The operator's record of the users, roles and passwords that it has set in this etcd cluster (auth notes). Those of another cluster ID are reset: the data of
+ * a snapshot can have older users and passwords.
+ */
 export function currentAuthNotes(o: AuthStateInputs): AuthNotes {
   const clusterID = latchedClusterID(o) ?? '';
   const trimmed = trimmedUsersOf(o.authNotes);
@@ -58,8 +61,8 @@ export function currentAuthNotes(o: AuthStateInputs): AuthNotes {
 }
 
 /**
- * The entries that the operator had added to the previous etcd cluster. After a restore in place or a loss of quorum, the new etcd cluster has users of
- * the old one, also some that the spec had removed.
+ * The users, roles and permissions that the operator had added to the previous etcd cluster. After a restore in place or a loss of quorum, the new etcd cluster
+ * has users of the old one, also some that the spec had removed.
  */
 function inheritedEntries({ cluster, authNotes }: AuthStateInputs, clusterID: string): readonly AuthEntry[] {
   const last = cluster.status?.recoveries?.at(-1);
@@ -96,7 +99,7 @@ export interface AuthChanges {
   readonly passwords: readonly PasswordChange[];
 }
 
-/** What to do about users and roles. Whether authentication is on is a question of its own. */
+/** Plans the changes that bring etcd's users, roles and passwords to `spec.auth`. Whether authentication is on is a question of its own. */
 export function planAuthChanges(o: Observed): AuthChanges {
   const { auth } = o.cluster.spec;
   const found = o.auth?.entries ?? [];
@@ -152,7 +155,7 @@ function passwordChanges(o: Observed, added: readonly AuthEntry[]): readonly Pas
   });
 }
 
-/** The notes once these changes are made. */
+/** The operator's record of the users, roles and passwords that it has set, as it is once these changes are made. */
 export function authNotesAfter(o: AuthStateInputs, { added, removed, passwords }: AuthChanges): AuthNotes {
   const notes = currentAuthNotes(o);
   const isKept = (entry: AuthEntry) =>
@@ -193,6 +196,7 @@ export const shouldDisableAuth = (o: AuthStateInputs): boolean =>
   !wantsAuth(o) &&
   (o.cluster.spec.auth !== undefined || includesEntry(currentAuthNotes(o).made, enabledEntry));
 
+/** The etcd users of `spec.auth` whose password is in a Secret, each with that Secret. */
 export const usersWithPasswordSecret = ({ cluster: { spec } }: Pick<Observed, 'cluster'>): readonly UserWithSecret[] =>
   (spec.auth === undefined ? [] : specUsersOf(spec.auth)).flatMap(({ user, secret }) =>
     secret === undefined ? [] : [{ user, secret }],
@@ -217,13 +221,15 @@ export function awaitsAuth(o: AuthStateInputs): boolean {
   return wantsAuth(o) && !isAuthOn(o) && !isOpen && !lacksTLS;
 }
 
-/** The spec has users, or the operator has added some earlier. */
+/** Whether the operator manages etcd users: the spec has `auth`, or the operator has added some earlier. */
 export const hasUsers = (o: AuthStateInputs): boolean =>
   o.cluster.spec.auth !== undefined || currentAuthNotes(o).made.length > 0;
 
 // The users and roles that the spec asks for, and the ConfigMap with the notes about them.
 
+/** `spec.auth` of an EtcdCluster: its etcd users and roles. */
 type AuthSpec = NonNullable<EtcdClusterSpec['auth']>;
+/** An etcd role in `spec.auth.roles`. */
 type RoleSpec = NonNullable<AuthSpec['roles']>[number];
 
 /** The user root and its role. etcd turns authentication on only with this user. Where members ask for certificates, the operator is this user. */

@@ -22,7 +22,7 @@ import { latchedClusterID } from '../identity.ts';
 import { isHealthy, isVoter } from '../members.ts';
 import { currentTLS } from '../tls.ts';
 
-/** The changes to one account in etcd, and its note before and after them. */
+/** The changes to one EtcdUser's account in etcd, and its note before and after them. */
 export interface AccountWork {
   readonly account: KnownAccount;
   readonly changes: readonly AccountChange[];
@@ -41,7 +41,7 @@ export function voterForAuthCalls({
   return serving.find(({ isSecure }) => isSecure) ?? serving[0];
 }
 
-/** The targets of the steps that concern no single account. */
+/** The targets of those background steps for EtcdUsers that concern no single account. */
 export const sharedStepTargets = { notes: 'notes', seed: 'seed' } as const;
 
 /** How long a refused background step waits before its retry. */
@@ -51,7 +51,7 @@ const refusedStepBackoffMs = 30_000;
 export const isStepBackingOff = ({ earlier, now }: AccountInputs, target: string): boolean =>
   earlier?.refusedAside?.some((each) => each.target === target && now - each.at < refusedStepBackoffMs) === true;
 
-/** The work for each known account, in the order of their rights to a name. */
+/** Plans the etcd changes for the account of each EtcdUser, in the order of their rights to a name. */
 export const planAccountWork: (o: AccountInputs) => readonly AccountWork[] = memoizeByObject((o) => {
   const accounts = accountsOf(o);
   const holders = new Map<string, KnownAccount>();
@@ -69,7 +69,7 @@ export const planAccountWork: (o: AccountInputs) => readonly AccountWork[] = mem
   });
 });
 
-/** An account before this one has this name. */
+/** An etcd user name that an EtcdUser's account wants and an earlier account holds. */
 interface NameConflict {
   readonly name: string;
   readonly isLeaving: boolean;
@@ -101,7 +101,7 @@ function isAccountObsolete(o: AccountInputs, account: KnownAccount): boolean {
   return (isEmpty ? permissionsAllowed(o, account) : permissionsKept(o, account)).length === 0;
 }
 
-/** The EtcdUser is gone, unknown or refused, so the account gets nothing new. */
+/** Whether the EtcdUser of an account is gone, unknown or refused, so that the account gets nothing new. */
 const isWithoutValidRequest = ({ etcdUser }: KnownAccount): boolean =>
   typeof etcdUser === 'string' || etcdUser.access.refusal !== undefined;
 
@@ -114,7 +114,7 @@ function takenName({ cluster }: AccountInputs, account: KnownAccount): string | 
   return names.find((name) => [...ofSpec, ...conflictingUsersOf(account)].includes(name));
 }
 
-/** The account has a note, which records no name conflict. */
+/** Whether the operator has recorded an EtcdUser's account in its notes, without a name conflict. */
 const isNoted = ({ note }: KnownAccount): boolean => note !== undefined && note.taken === undefined;
 
 /** The changes that delete the users and the role of an account from etcd. */
@@ -123,7 +123,7 @@ const removalChanges = (account: KnownAccount): readonly AccountChange[] => [
   ...(isRoleFound(account) ? [{ entry: { kind: 'Role', role: account.role }, isWanted: false } as const] : []),
 ];
 
-/** What the state of the cluster allows for all accounts. */
+/** What the state of the cluster allows for the accounts of all EtcdUsers, such as adding users and setting passwords. */
 interface GrantContext {
   /** Authentication is on. Without authentication, each certificate opens everything. */
   readonly isOn: boolean;
@@ -156,7 +156,7 @@ const usableSeedUID = (seed: GrantFacts['seed']): string | undefined =>
 const canReceiveGrants = (o: AccountInputs, account: KnownAccount): boolean =>
   isNoted(account) && !isWithoutValidRequest(account) && !isUserTerminating(o, account);
 
-/** The work for an account that stays: its role, permissions and users. */
+/** Plans the etcd changes for an EtcdUser's account that stays: its role, permissions and users. */
 function planAccountUpkeep(o: AccountInputs, account: KnownAccount, context: GrantContext): AccountWork {
   const { given, last } = notedCredentialsOf(account, context);
   const isGranting = context.isOn && canReceiveGrants(o, account);
@@ -180,7 +180,7 @@ function roleChanges(o: AccountInputs, account: KnownAccount, isWhole: boolean):
   return [...(isRoleFound(account) ? [] : [role]), ...permissionChanges(account, permissionsAllowed(o, account))];
 }
 
-/** The fields of a note: `given` while authentication is on and something is given, else `earlier`. */
+/** The fields that record an account's credentials in its note: `given` while authentication is on and something is given, else `earlier`. */
 const grantStateFields = (
   { isOn }: GrantContext,
   last: GrantedState | undefined,
@@ -199,20 +199,23 @@ const revokeOtherRoles = (account: KnownAccount): readonly AccountChange[] =>
       .map((role) => ({ entry: { kind: 'UserRole', user, role }, isWanted: false }) as const),
   );
 
-/** `given`: as noted for this etcd cluster. `last`: as noted last, for any. */
+/** The recorded credential state of an EtcdUser's account. `given`: as noted for this etcd cluster. `last`: as noted last, for any. */
 const notedCredentialsOf = ({ note }: KnownAccount, { areNotesTrue }: GrantContext) => ({
   given: areNotesTrue ? note?.given : undefined,
   last: note?.given ?? note?.earlier,
 });
 
-/** The note as it is, for this etcd cluster. An account gets its first note when etcd has said that its names are free. */
+/**
+ * The existing note (record) of an EtcdUser's account, carried over to this etcd cluster. An account gets its first note when etcd has said that its names are
+ * free.
+ */
 function carriedOverNote(account: KnownAccount, context: GrantContext): Grant | undefined {
   if (account.note === undefined || account.note.taken !== undefined) return account.note;
   const { given, last } = notedCredentialsOf(account, context);
   return buildGrantNote(account, grantStateFields(context, last, given));
 }
 
-/** The note of an account with this state. Undefined if only etcd knows the account. */
+/** Builds the note that records an EtcdUser's account with this state. Undefined if only etcd knows the account. */
 function buildGrantNote(account: KnownAccount, state: Partial<Grant>): Grant | undefined {
   const { uid, namespace, user, login, note } = account;
   const name = etcdUserOf(account)?.name ?? note?.name;

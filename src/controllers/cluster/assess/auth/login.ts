@@ -18,7 +18,7 @@ const wantsNoCertificates = ({ cluster: { spec } }: Pick<OperatorLoginInputs, 'c
 export const wantsPasswordAuth = (o: Pick<OperatorLoginInputs, 'cluster'>): boolean =>
   wantsAuth(o) && wantsNoCertificates(o) && wantedTLS(o.cluster.spec).client !== 'Off';
 
-/** The operator has created its user, or has begun to. */
+/** Whether the operator has created its own etcd user, or has begun to. */
 export const hasOperatorUser = ({ authNotes }: OperatorLoginInputs): boolean => authNotes?.operator !== undefined;
 
 /** Whether the operator logs in with its own password. Otherwise somebody has turned authentication on by hand, and only a certificate lets the operator in. */
@@ -46,11 +46,16 @@ export const needsOperatorPassword = (o: OperatorLoginInputs): boolean =>
 export const isOperatorNameTaken = ({ cluster }: OperatorLoginInputs): boolean =>
   cluster.spec.auth?.users?.some(({ name }) => name === operatorUser) === true;
 
-/** The spec asks for no certificates, but the next Pod of this member has to. A member that runs without them stays so: its clients have none. */
+/**
+ * Whether the member's next Pod must require client certificates, although the spec does not. A member that runs without them stays so: its clients have none.
+ */
 export const mustAskForCertificate = (o: OperatorLoginInputs, m: ObservedMember | undefined): boolean =>
   !isStandbyMember(m) && (awaitsUsers(o) || awaitsPassword(o, m));
 
-/** Such a member never falls back to client certificates. Clients must get in right after the takeover. The operator then gets in with the password of root. */
+/**
+ * Whether the member belongs to a standby that still follows its source. Such a member never falls back to client certificates. Clients must get in right after
+ * the takeover. The operator then gets in with the password of root.
+ */
 const isStandbyMember = (m: ObservedMember | undefined): boolean => m?.latch.standby === 'Follows';
 
 /** Whether the member needs client certificates until etcd has the operator's password. */
@@ -87,13 +92,13 @@ const keepsOldPassword = (o: OperatorLoginInputs): boolean =>
 const hasEarlierUsers = (o: OperatorLoginInputs): boolean =>
   isRestored(o) || o.authNotes?.made.some(({ kind }) => kind === 'Enabled') === true;
 
-/** The Pod asks for certificates only to let the operator in, while clients use other members without any. */
+/** Whether a member's Pod requires client certificates only to let the operator in, while clients use other members without any. */
 export const isForOperatorOnly = (o: OperatorLoginInputs, { pod }: ObservedMember): boolean =>
   pod?.letsOperatorIn === true &&
   wantsPasswordAuth(o) &&
   !awaitsUsers(o) &&
   (isOperatorPasswordSet(o) || (o.members.some(runsWithoutClientCertAuth) && !isBetween34And35(o)));
 
-/** The member would know the operator by a password, and accepts none. */
+/** Whether the operator cannot log in at this member: the member would know it only by a password, and accepts none. */
 export const locksOutOperator = (o: OperatorLoginInputs, m: ObservedMember): boolean =>
   m.answer.asksForUser === true && runsWithoutClientCertAuth(m) && usesOperatorPassword(o);

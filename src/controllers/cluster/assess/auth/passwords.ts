@@ -61,8 +61,8 @@ export const trimmedUsersOf = (notes: AuthNotes | undefined): readonly string[] 
 export const isPasswordTrimmed = (notes: AuthNotes, user: string): boolean => trimmedUsersOf(notes).includes(user);
 
 /**
- * Whether trimming continues: the Secret has no password, or one with a line break. With a password that has no line break, the application no longer
- * depends on the difference.
+ * Whether a user's password is still set without its final line break: the Secret has no password, or one with a line break. With a password that has no line
+ * break, the application no longer depends on the difference.
  */
 export const staysTrimmed = (o: PasswordInputs, { secret }: UserWithSecret): boolean =>
   (o.auth?.passwords[nameOfPassword(secret)] ?? '') === '' || observedPasswordFlaws(o, secret).includes('LineBreak');
@@ -70,7 +70,7 @@ export const staysTrimmed = (o: PasswordInputs, { secret }: UserWithSecret): boo
 /** The fields of an observation that show which passwords etcd has refused, and when. */
 type RefusalInputs = Pick<Observed, 'auth' | 'earlier' | 'now'>;
 
-/** etcd has refused this version of the Secret. */
+/** The record that etcd has refused the password in the current version of this user's Secret. Undefined if it has not. */
 export const passwordRefusalOf = (
   { auth, earlier }: RefusalInputs,
   { user, secret }: UserWithSecret,

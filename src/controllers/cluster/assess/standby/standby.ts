@@ -25,10 +25,10 @@ export const isStandbyCluster = ({ standby }: StandbyInputs): boolean =>
 export const isSwitching = ({ standby }: StandbyInputs): boolean =>
   standby !== undefined && ['Fencing', 'TakingBack', 'TakingOver'].includes(standby.phase);
 
-/** The members are to follow the source, and no Switch is at work. */
+/** Whether the members of a standby are to replicate the source, with no Switch (cutover) in progress. */
 export const shouldReplicate = (o: Observed): boolean => isStandbyCluster(o) && !isSwitching(o) && !isHibernated(o);
 
-/** The snapshot that the feeder has now. */
+/** The base snapshot of the source that the feeder, a standby's replication agent, has now. */
 export function baseOfFeeder({ standby }: StandbyInputs): StandbyBase | undefined {
   const { base } = standby?.state ?? {};
   return base !== undefined && 'id' in base ? base : undefined;
@@ -45,7 +45,7 @@ export const standbyMembers = (o: Observed): readonly ObservedMember[] =>
 export const hasBase = ({ claim, latch }: ObservedMember): boolean =>
   claim !== undefined && latch.restored !== undefined && latch.restored !== 'No';
 
-/** The base that the PVCs of the standby were created for. */
+/** The base snapshot that the PVCs of the standby were created for. */
 export const standbyBaseOf = (o: Observed): ReplicationNote | undefined =>
   standbyMembers(o).flatMap((m) => parseReplicationNote(m.latch) ?? [])[0];
 
@@ -55,7 +55,7 @@ export function allMembersHaveBase(o: Observed): boolean {
   return names.length > 0 && standbyMembers(o).filter(hasBase).length === names.length;
 }
 
-/** What the feeder says about these very members. */
+/** The feeder's report on replication, if it is about the base snapshot of the standby's current members. */
 export function replicationStateOf(o: Observed) {
   const { copy } = o.standby?.state ?? {};
   return copy !== undefined && copy.base === standbyBaseOf(o)?.base ? copy : undefined;
@@ -84,6 +84,7 @@ export function replicationLagMs(o: Observed): number | undefined {
 export const replicatedRevision = (o: Observed): number | undefined =>
   toOptionalNumber(replicationStateOf(o)?.revision) ?? o.cluster.status?.standby?.revision;
 
+/** Converts a string of digits to a number. Undefined stays undefined. */
 const toOptionalNumber = (digits: string | undefined): number | undefined =>
   digits === undefined ? undefined : Number(digits);
 
@@ -146,7 +147,7 @@ export function describeStandbyForFeeder(o: Observed): StandbyTarget {
   };
 }
 
-/** What spares a new feeder another hash of the source's leader. */
+/** The last hash comparison with the source's leader, from the status. It spares a new feeder another hash of that leader. */
 function earlierLeaderCheck({ cluster }: Observed): Pick<StandbyTarget, 'compared' | 'leaderCheck'> {
   const { leaderCheck, comparedRevision, comparedTime: time } = cluster.status?.standby ?? {};
   if (leaderCheck === undefined || comparedRevision === undefined || time === undefined) return {};

@@ -7,7 +7,7 @@ import type { SourcePod } from '../../observed/standby/source-objects.ts';
 /** The fields of an observation that show the progress of a Switch (cutover). */
 type SwitchInputs = Pick<Observed, 'cluster'>;
 
-/** The note of a switch that has begun, and is neither complete nor rolled back. */
+/** The record of a Switch (cutover) that has begun, and is neither complete nor rolled back. */
 export function openSwitch({ cluster: { status } }: SwitchInputs): SwitchStatus | undefined {
   return status?.switch?.completionTime === undefined ? status?.switch : undefined;
 }

@@ -52,8 +52,8 @@ export const feederLabels = ({ name }: ClusterName): Record<string, string> => (
 });
 
 /**
- * The variants of the feeder Pod. The name has the number, because a Pod on a dead node keeps its name. No container restarts, so no two processes have
- * the same number.
+ * Builds the Pod of the feeder (replication agent), with its fallback variants. The name has the feeder's sequence number, because a Pod on a dead node keeps
+ * its name. No container restarts, so no two processes have the same number.
  */
 export function feederPods(input: FeederInput): PodVariants {
   const { cluster, spec, endpoints, program, number, secretUID } = input;
