@@ -4,8 +4,10 @@ import { BlockList, isIPv6 } from 'node:net';
 import type { V1IPBlock, V1LabelSelector, V1NetworkPolicyPeer, V1NetworkPolicyPort } from '@kubernetes/client-node';
 import type { KubeObject, NetworkPolicy, Raw } from '../../src/kube/objects.ts';
 
+/** Kubernetes labels, by key. */
 type Labels = Readonly<Record<string, string>>;
 
+/** A TCP connection to a Pod's port, to check against NetworkPolicies. */
 export interface Connection {
   /** A Pod, or an address outside of the Pod network. */
   readonly from: KubeObject | string;
@@ -15,6 +17,7 @@ export interface Connection {
   readonly namespaceLabels?: Labels;
 }
 
+/** One ingress rule of a NetworkPolicy: the peers and ports that it admits. */
 interface IngressRule {
   readonly from?: readonly Raw<V1NetworkPolicyPeer>[];
   readonly ports?: readonly Raw<V1NetworkPolicyPort>[];
@@ -32,23 +35,25 @@ export const isolatingPolicies = (
       selects(policy.spec?.podSelector ?? {}, metadata?.labels),
   );
 
-/** A Pod without a policy admits everything. Otherwise one rule of any policy is enough. */
+/** Whether the NetworkPolicies admit a connection. A Pod without a policy admits everything; otherwise one rule of any policy is enough. */
 export function admits(policies: readonly NetworkPolicy[], connection: Connection): boolean {
   const found = isolatingPolicies(policies, connection.to);
   const rules = found.flatMap(({ spec }): readonly IngressRule[] => spec?.ingress ?? []);
   return found.length === 0 || rules.some((rule) => ruleAdmits(rule, connection));
 }
 
-/** An empty list matches everything. */
+/** Whether one ingress rule of a NetworkPolicy admits a connection. An empty list of ports or peers matches everything. */
 const ruleAdmits = ({ from = [], ports = [] }: IngressRule, connection: Connection): boolean =>
   (ports.length === 0 || ports.some((port) => hasPort(port, connection.port))) &&
   (from.length === 0 || from.some((peer) => isPeer(peer, connection)));
 
+/** Whether a NetworkPolicy's port or port range includes this TCP port. Throws for a named port. */
 function hasPort({ protocol = 'TCP', port, endPort }: Raw<V1NetworkPolicyPort>, number: number): boolean {
   if (typeof port === 'string') throw new Error(`named ports are not supported: ${port}`);
   return protocol === 'TCP' && (port === undefined || (port <= number && number <= (endPort ?? port)));
 }
 
+/** Whether a NetworkPolicy peer (selectors or IP block) matches the source of a connection. */
 function isPeer(
   { podSelector, namespaceSelector, ipBlock }: Raw<V1NetworkPolicyPeer>,
   connection: Connection,
@@ -64,6 +69,7 @@ function isPeer(
   return isInNamespace && selects(podSelector ?? {}, labels);
 }
 
+/** Whether a Kubernetes label selector matches these labels. */
 function selects({ matchLabels = {}, matchExpressions = [] }: Raw<V1LabelSelector>, labels: Labels = {}): boolean {
   const meets = ({ key, operator, values = [] }: (typeof matchExpressions)[number]): boolean => {
     const value = labels[key];
@@ -74,9 +80,11 @@ function selects({ matchLabels = {}, matchExpressions = [] }: Raw<V1LabelSelecto
   return Object.entries(matchLabels).every(([key, value]) => labels[key] === value) && matchExpressions.every(meets);
 }
 
+/** Whether an IP address is in a NetworkPolicy's `ipBlock`, and in none of its exceptions. */
 const isInBlock = ({ cidr, except = [] }: Raw<V1IPBlock>, address: string): boolean =>
   isInRange(cidr, address) && !except.some((range) => isInRange(range, address));
 
+/** Whether an IPv4 or IPv6 address is in a CIDR range. */
 export function isInRange(cidr: string, address: string): boolean {
   const [network = '', bits] = cidr.split('/');
   const family = (each: string) => (isIPv6(each) ? 'ipv6' : 'ipv4');

@@ -5,6 +5,7 @@ import { listAll, nextTick } from './loop/lifecycle.ts';
 import { TestEnv } from './loop/loop.ts';
 import { releasedLines } from './released.ts';
 
+/** One recorded method call on the test environment or one of its fakes, from a fixture of an earlier release. */
 interface RecordedCall {
   readonly now: number;
   readonly to: 'ground' | 'kube' | 'others' | 'kubelet' | 'etcd' | 'feeders';
@@ -12,17 +13,18 @@ interface RecordedCall {
   readonly args: readonly unknown[];
 }
 
-/** JSON has no type for the IDs of etcd. */
+/** A reviver for `JSON.parse` that turns `{ bigint: "1" }` into a bigint: JSON has no type for the IDs of etcd. */
 const withBigints = (_: string, value: { bigint?: string } | null): unknown =>
   value?.bigint === undefined ? value : BigInt(value.bigint);
 
+/** A copy of the test environment in which an earlier release of the operator stopped in the middle of an EtcdOperation. */
 export interface InterruptedOperation {
   readonly env: TestEnv;
   /** The last call of the old operator, in words. */
   readonly after: string;
 }
 
-/** A copy of the cluster after each call of the old operator, from the creation of the operation on. */
+/** Replays an EtcdOperation that an earlier release recorded. Returns a copy of the test environment after each call, from the operation's creation on. */
 export async function interruptedOperations(name: string): Promise<readonly InterruptedOperation[]> {
   const env = new TestEnv();
   env.kubelet.nodes = 4;

@@ -7,6 +7,7 @@ import { rulesBlockedBy } from '../../src/controllers/cluster/plan.ts';
 import { stepTargetOf } from '../../src/controllers/cluster/steps/step.ts';
 import { commandsIn, lintMessages, membersIn, textOf } from './wording.ts';
 
+/** A reconcile rule's verdict without its messages: kind, reason, and its steps or the rules that it blocks. */
 interface VerdictSummary {
   readonly kind: 'act' | 'wait' | 'stalled';
   readonly reason: string;
@@ -16,7 +17,7 @@ interface VerdictSummary {
   readonly holds?: readonly string[];
 }
 
-/** Values in an answer, which no rewording changes. Each is checked only where a case has it. */
+/** Expected values in a rule's verdict that no rewording changes: member names, commands and wait time. Each is checked only where a case has it. */
 interface VerdictValues {
   /** All members that the words name. */
   readonly names?: readonly string[];
@@ -28,6 +29,7 @@ interface VerdictValues {
   readonly waitsMs?: number;
 }
 
+/** One row of a table-driven test of a reconcile rule: an observation, and the expected verdict. */
 export interface RuleCase extends VerdictValues {
   readonly given: Observed;
   /** Absent if the rule has nothing to do. */
@@ -36,6 +38,7 @@ export interface RuleCase extends VerdictValues {
   readonly printed?: true;
 }
 
+/** Defines one Jest test for each case, which checks the rule's verdict and lints its messages. */
 export function testRuleTable(rule: Rule, cases: Readonly<Record<string, RuleCase>>): void {
   test.each(Object.entries(cases))('%s', (_, { given, expected, printed, ...values }) => {
     expect(summarizeVerdict(rule, given)).toEqual(expected);
@@ -45,6 +48,7 @@ export function testRuleTable(rule: Rule, cases: Readonly<Record<string, RuleCas
   });
 }
 
+/** Runs a rule, and extracts the member names, commands, expected mentions and wait time from its verdict. */
 function valuesOf(rule: Rule, o: Observed, { mentions = [] }: VerdictValues) {
   const verdict = rule.decide(o);
   const until = verdict?.kind === 'act' ? undefined : verdict?.until;

@@ -1,16 +1,18 @@
 // Samples the cases of slow tests, deterministically. WORLDS=few runs few of them, as `npm run check` and `npm test` do. WORLDS=many runs a large selection,
 // as Jest does without the variable. WORLDS=all runs all.
 
+/** How many cases the slow tests run, from the environment variable WORLDS: `few`, `many` or `all`. */
 const sampleMode = process.env['WORLDS'];
+/** Whether the slow tests run every case instead of a sample (WORLDS=all). */
 export const runsAllCases = sampleMode === 'all';
 
-/** About one in `many` items, or all with WORLDS=all. */
+/** Yields a deterministic sample of about one in `many` test cases, or all with WORLDS=all. */
 export function* sampleOneIn<T>(many: number, items: Iterable<T>): Generator<T> {
   const draw = seededRandom(many);
   for (const item of items) if (runsAllCases || draw() < 1 / many) yield item;
 }
 
-/** All items, or with WORLDS=few the first and about one in eight of the others. */
+/** Yields all test cases, or with WORLDS=few the first and about one in eight of the others. */
 export function* sampleOf<T>(items: Iterable<T>): Generator<T> {
   const draw = seededRandom(8);
   let isFirst = true;

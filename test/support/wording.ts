@@ -3,10 +3,10 @@
 /** The status cuts texts off at this length. */
 const maxMessageLength = 200;
 
-/** Words for developers, from docs/architecture.md. After a hyphen, such a word is a part of the name of an object. */
+/** Matches developer terms from docs/architecture.md that status messages must not use. After a hyphen, such a word is part of an object's name. */
 const internalTerms = /(?<!-)\b(claims?|successors?|newcomers?|tickets?|voided|latch(es|ed)?)\b/i;
 
-/** One line for each fault. A command counts as one word, because the field `action` has more room. */
+/** Checks a status text for length and internal terms, and returns a line for each fault. A command counts as one word: the field `action` has more room. */
 export function lintText(text: string): readonly string[] {
   const prose = text.replaceAll(/`[^`]+`/g, 'COMMAND');
   const [word] = internalTerms.exec(prose) ?? [];
@@ -16,26 +16,29 @@ export function lintText(text: string): readonly string[] {
   ];
 }
 
-/** Of a verdict, a plan or a status. */
+/** The texts for users in a verdict, a plan or a status: `message`, `next` and `action`. */
 interface Messages {
   readonly message?: string | undefined;
   readonly next?: string | undefined;
   readonly action?: string | undefined;
 }
 
-/** Lints the three texts. Only `action` has room for a long command. */
+/** Lints the `message`, `next` and `action` of a verdict, plan or status. Only `action` has room for a long command. */
 export const lintMessages = ({ message = '', next = '', action = '' }: Messages = {}): readonly string[] =>
   [message.replaceAll('`', '"'), next.replaceAll('`', '"'), action].flatMap(lintText);
 
+/** Joins the `message`, `next` and `action` of a verdict, plan or status, one on each line. */
 export const textOf = ({ message, next, action }: Messages = {}): string =>
   [message, next, action].filter((text) => text !== undefined).join('\n');
 
+/** Matches a backquoted shell command in a status message. */
 const command = /`((?:kubectl|etcdctl|echo|helm) [^`]+)`/g;
 
+/** The backquoted shell commands in the messages of a verdict, plan or status. */
 export const commandsIn = (messages?: Messages): readonly string[] =>
   [...textOf(messages).matchAll(command)].map(([, text = '']) => text);
 
-/** The member names mentioned outside of commands, sorted. */
+/** The member names that status messages mention outside of commands, sorted. */
 export function membersIn(messages?: Messages): readonly string[] {
   const prose = textOf(messages).replaceAll(command, '');
   return [...new Set(prose.match(/\bshop-[a-z0-9]{5}\b(?!-)/g))].sort();

@@ -1,4 +1,4 @@
-// Runs an agent as the operator's image does: the same bundle, and the same Node settings.
+// Runs an agent as the operator's image does: the same bundle, and the same Node.js settings.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
@@ -8,6 +8,7 @@ import { taskVariable, type AgentAnswer, type AgentTask } from '../../src/agent/
 import { pidOf } from '../../test/support/environments/freeze.ts';
 import { operatorSettings } from '../build/operator-image.ts';
 
+/** Where a benchmark runs an agent outside of a Pod: the folder of the bundle, the root of its mounts, and its loopback address. */
 export interface AgentEnvironment {
   /** Has the bundle. */
   readonly app: string;
@@ -17,6 +18,7 @@ export interface AgentEnvironment {
   readonly host?: string;
 }
 
+/** Spawns the bundled agent on a task, with the Node.js settings of the operator's image, and tracks its peak memory. */
 export function startAgent({ app, root, host }: AgentEnvironment, task: AgentTask) {
   const [, ...flags] = operatorSettings.entrypoint.slice(0, -1);
   const args = [...flags, join(app, 'agent.js'), join(root, 'answer'), root, ...(host === undefined ? [] : [host])];
@@ -42,7 +44,7 @@ export async function runAgent(
   return { ms, cpuSeconds: (await cpuSeconds(process.pid, 'ended children')) - cpuBefore, mb: await peakMB };
 }
 
-/** Writes each key as a file, as the kubelet does with a Secret. */
+/** Writes each key of a Secret as a file in a folder, as the kubelet does. */
 export async function mountSecret(root: string, folder: string, keys: Readonly<Record<string, string>>): Promise<void> {
   await mkdir(join(root, folder), { recursive: true });
   for (const [key, value] of Object.entries(keys)) await writeFile(join(root, folder, key), value);
@@ -62,7 +64,7 @@ export async function peakMemoryMB(pid: number): Promise<number> {
   }
 }
 
-/** The CPU time of all threads of a process. Linux counts in hundredths of a second. */
+/** Reads the CPU seconds of all threads of a process, or of its ended children, from /proc. Linux counts in hundredths of a second. */
 export async function cpuSeconds(pid: number, of: 'itself' | 'ended children' = 'itself'): Promise<number> {
   const fields = (await readFile(`/proc/${pid}/stat`, 'utf8')).replace(/^.*\) /s, '').split(' ');
   const [user, system] = fields.slice(of === 'itself' ? 11 : 13);

@@ -22,11 +22,13 @@ import { measureStandby } from './standby.ts';
 import type { LocalEnv } from './trial.ts';
 import { measureUsers } from './users.ts';
 
+/** The path of docs/benchmarks.md, into which a full run writes its figures. */
 const pageFile = join(checkout, 'docs/benchmarks.md');
 
-/** With fewer runs, figures are only printed: a quick try must not replace better ones. */
+/** The fewest runs for which docs/benchmarks.md is rewritten. With fewer, figures are only printed: a quick try must not replace better ones. */
 const minRunsToWritePage = 3;
 
+/** A function that prints one line of a benchmark's progress or results. */
 type Report = (line: string) => void;
 
 /** Runs the chosen benchmarks. If one fails, the others run, the page stays as it is, and the function throws at the end. */
@@ -55,12 +57,13 @@ export async function runBenchmarks(options: BenchOptions, report: Report): Prom
   report(`written to ${pageFile}`);
 }
 
-/** Runs, or the minutes of `standby`. */
+/** How many times a benchmark runs; for `standby`, how many minutes. */
 function runCountOf(name: Benchmark, { runs, minutes = 60 }: BenchOptions): number {
   if (name === 'standby') return minutes;
   return runs ?? (name === 'create' ? 7 : minRunsToWritePage);
 }
 
+/** Runs one benchmark by name, other than `fleet` and `lifecycle`, and resolves to its figures. */
 async function runBenchmark(
   name: Exclude<Benchmark, 'fleet' | 'lifecycle'>,
   env: GetEnv,
@@ -113,9 +116,10 @@ export async function measureEach<T extends string>(
   if (failed.length > 0) throw new Error(`not measured:\n${failed.join('\n')}`);
 }
 
+/** A function that resolves to the benchmarks' local Kubernetes cluster, and starts it on first use. */
 type GetEnv = () => Promise<LocalEnv>;
 
-/** One local cluster for all benchmarks that need one. */
+/** Provides one local Kubernetes cluster for all benchmarks that need one: started on first use, and stopped on disposal. */
 function lazyLocalEnv(report: Report): { get: GetEnv } & AsyncDisposable {
   let started: ReturnType<typeof startLocalEnv> | undefined;
   return {

@@ -17,6 +17,7 @@ import {
 } from './manifests.ts';
 import type { ProbeAction } from './probing.ts';
 
+/** What the benchmark's baseline script works with in place of the operator: API client, namespace, and the member Pods before the change. */
 interface ScriptContext {
   readonly api: Api;
   readonly namespace: string;
@@ -24,7 +25,7 @@ interface ScriptContext {
   readonly before: readonly MemberPod[];
 }
 
-/** Performs the act without the operator. Resolves when the script has nothing left to do. `chosen`: the members that it affects. */
+/** Performs a benchmark action by script, without the operator, as the baseline. Resolves when nothing is left to do. `chosen`: the affected members. */
 export async function runByHand(script: ScriptContext, act: ProbeAction, chosen: readonly string[]): Promise<void> {
   const { api, namespace, before } = script;
   const names = await leaderLast(before);
@@ -54,6 +55,7 @@ export async function runByHand(script: ScriptContext, act: ProbeAction, chosen:
   }
 }
 
+/** The member names without those in `some`. */
 const namesExcept = (names: readonly string[], some: readonly string[]): readonly string[] =>
   names.filter((name) => !some.includes(name));
 
@@ -61,7 +63,7 @@ const namesExcept = (names: readonly string[], some: readonly string[]): readonl
 const newNames = (count: number): readonly string[] =>
   Array.from({ length: Math.max(0, count) }, () => `etcd-${randomUUID().slice(0, 5)}`);
 
-/** The first members, with what the whole cluster needs. */
+/** Creates the baseline etcd cluster without the operator: client Service, PodDisruptionBudget and first members. */
 async function createCluster(script: ScriptContext, pod: ManualPodOptions): Promise<void> {
   const { api, namespace } = script;
   await Promise.all([
@@ -71,6 +73,7 @@ async function createCluster(script: ScriptContext, pod: ManualPodOptions): Prom
   ]);
 }
 
+/** Creates a Service, a PVC and a Pod for each named member of the baseline cluster. */
 async function makeMembers(
   { api, namespace }: ScriptContext,
   names: readonly string[],
@@ -84,7 +87,7 @@ async function makeMembers(
   await Promise.all(objects);
 }
 
-/** All new members join as learners at the same time, just before they start. Each becomes a voter as soon as etcd accepts that. */
+/** Adds members to the baseline cluster: all join as learners just before they start, and each is promoted as soon as etcd accepts that. */
 async function addMembers(script: ScriptContext, added: readonly string[], others: readonly string[]): Promise<void> {
   const { api, namespace } = script;
   await makeMembers(script, added, { state: 'existing', members: [...others, ...added] });
@@ -112,11 +115,13 @@ async function addLearner(address: string, url: string): Promise<string> {
   return added.member.ID;
 }
 
+/** Promotes an etcd learner to a voter, unless it is one already. */
 async function promote(address: string, ID: string): Promise<void> {
   const listed = (await listMembers(address)).find((one) => one.ID === ID);
   if (listed?.isLearner === true) await callGateway(address, 'cluster/member/promote', { ID });
 }
 
+/** Removes each named member from the baseline cluster's etcd, and then deletes its Pod. */
 async function removeMembers(script: ScriptContext, names: readonly string[]): Promise<void> {
   const { api, namespace, before } = script;
   const stays = before.find(({ metadata }) => !names.includes(metadata.name));
@@ -139,6 +144,7 @@ async function replacePod(script: ScriptContext, name: string, args: readonly st
   await retryUntilSuccess(`a new Pod ${name}`, () => api.create(podKind, pod));
 }
 
+/** The IP address of a member's Pod. Throws if it has none yet. */
 async function addressOf({ api, namespace }: ScriptContext, name: string): Promise<string> {
   const { status } = await api.get(podKind, { namespace, name });
   if (status?.podIP === undefined) throw new Error(`${name} has no address`);

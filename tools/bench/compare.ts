@@ -6,21 +6,25 @@ import type { Actor } from './probing.ts';
 import { measureCreation, measureStep, type Measured, type RecordMeasured, type Step } from './steps.ts';
 import { atRest, inNamespace, withWriter, type ComparedTrial, type LocalEnv } from './trial.ts';
 
+/** The steps of the benchmark `scale`: from 3 members to 5, and back. */
 const scaleSteps: readonly Step[] = [
   { title: '3 to 5 members', act: { kind: 'resize', size: 5 } },
   { title: '5 to 3 members', act: { kind: 'resize', size: 3 } },
 ];
 
+/** The steps of the benchmark `repair`: the leader's Pod is deleted, and a follower loses its volume. */
 const faultSteps: readonly Step[] = [
   { title: 'Pod of the leader deleted', act: { kind: 'deletePod', who: 'leader' } },
   { title: 'volume of a follower lost', act: { kind: 'loseVolume', who: 'follower' } },
 ];
 
+/** The step of the benchmark `change`: a changed etcd argument, which needs a rolling restart. */
 const rolloutStep: Step = { title: 'another argument of etcd', act: { kind: 'newArgument' } };
 
-/** What happens in one run. */
+/** A function that performs one run of a comparison benchmark, by the operator or by hand, and records its timings. */
 type Run = (run: ComparedTrial, note: RecordMeasured) => Promise<void>;
 
+/** For each benchmark that compares the operator with a script, the function that performs one run. */
 const runnersByBenchmark = {
   create: async (run, note) => note(await measureCreation(run)),
   repair: runOfSteps([], faultSteps),
@@ -29,7 +33,7 @@ const runnersByBenchmark = {
   scale: runOfSteps([], scaleSteps),
 } as const satisfies Readonly<Record<string, Run>>;
 
-/** A run that creates a cluster, and measures first the `quiet` steps and then those under writes. */
+/** Builds a benchmark run that creates a cluster, and measures first the `quiet` steps and then those under writes. */
 function runOfSteps(quiet: readonly Step[], underWrites: readonly Step[]): Run {
   return async (run, note) => {
     await measureCreation(run);
@@ -43,12 +47,14 @@ function runOfSteps(quiet: readonly Step[], underWrites: readonly Step[]): Run {
 /** A write gap of this length is rare, so the logs are saved. */
 const unusualGapMs = 3_000;
 
+/** Which operator-versus-script benchmark to run, how often, and where to print its progress. */
 interface CompareOptions {
   readonly name: keyof typeof runnersByBenchmark;
   readonly times: number;
   readonly report: (line: string) => void;
 }
 
+/** Runs a benchmark several times, by a script and by the operator in turn, and resolves to the table rows that compare them. */
 export async function compare(
   env: LocalEnv,
   { name, times, report }: CompareOptions,
@@ -75,7 +81,7 @@ export async function compare(
   return rowsOf(all);
 }
 
-/** Rows in the order of their first figure. */
+/** Groups timings by title into table rows that compare operator and script, in the order of their first timing. */
 export function rowsOf(all: readonly (Measured & { readonly by: Actor })[]): readonly ComparisonRow[] {
   return [...Map.groupBy(all, ({ title }) => title)].map(([title, same]) => ({
     title,
@@ -84,6 +90,7 @@ export function rowsOf(all: readonly (Measured & { readonly by: Actor })[]): rea
   }));
 }
 
+/** Formats a benchmark step's duration, and its longest write gap if it has one. */
 function formatMeasured({ ms, gapMs }: Measured): string {
   const seconds = `${(ms / 1000).toFixed(1)} s`;
   return gapMs === undefined ? seconds : `${seconds}, longest gap ${gapMs.toFixed(0)} ms`;

@@ -6,6 +6,7 @@ import { clusterName, memberPod } from './manifests.ts';
 import { measureCreation, type RecordMeasured } from './steps.ts';
 import { atRest, gapSince, withWriter, type ComparedTrial } from './trial.ts';
 
+/** One run of the benchmark `drain`: drains each node in turn under writes, and records the times and the longest write gap. */
 export async function drainNodes(run: ComparedTrial, note: RecordMeasured): Promise<void> {
   await measureCreation(run);
   await atRest(run);
@@ -22,7 +23,7 @@ export async function drainNodes(run: ComparedTrial, note: RecordMeasured): Prom
   note({ title: 'all three nodes drained, under writes', ms, gapMs: await gapSince(busy, from) });
 }
 
-/** Without the operator, a person has to create the Pod again. The Pod waits until its node is uncordoned. */
+/** Drains a node and recreates its member Pods, as a person must without the operator. Such a Pod waits until its node is uncordoned. */
 async function drainByHand(run: ComparedTrial, node: string): Promise<void> {
   const { api, namespace } = run;
   const found = await memberPods(run, clusterName);

@@ -9,9 +9,13 @@ import type { BenchOptions } from './options.ts';
 import type { Measurement } from './page.ts';
 import type { LocalEnv } from './trial.ts';
 
+/** The path of the script that simulates and measures the fleet inside the local cluster. */
 const program = fileURLToPath(new URL('fleet/process.ts', import.meta.url));
 
-/** Runs the fleet process and returns its figures. The clusters stay, without a member that answers: nothing is measured after them. */
+/**
+ * The benchmark `fleet`: runs the process that simulates hundreds of etcd clusters, and returns its figures.
+ * The clusters stay, without a member that answers: nothing is measured after them.
+ */
 export async function measureFleet(
   { local }: LocalEnv,
   { clusters = 300, replicas = 3 }: BenchOptions,

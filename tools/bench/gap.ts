@@ -6,6 +6,7 @@ export interface Window {
   readonly to: number;
 }
 
+/** A time span without an acknowledged write: its length and its start. */
 export interface Gap {
   readonly ms: number;
   /** When the last write before it was acknowledged, in milliseconds since the epoch. */
@@ -13,9 +14,9 @@ export interface Gap {
 }
 
 /**
+ * Finds the longest time without an acknowledged write that reaches into the window. Throws where the writer's record does not cover the window.
  * `record`: a first line that tells when the writer's clock began, then one for each attempt, with its end in nanoseconds since then.
- * Only an acknowledged attempt has a revision. A gap counts when it reaches into the window. Throws where the record does not cover
- * the window: then nothing is known of it.
+ * Only an acknowledged attempt has a revision.
  */
 export function longestGap(record: string, { from, to }: Window): Gap {
   const ends = parseAcknowledgedTimes(record);
@@ -45,4 +46,5 @@ function parseAcknowledgedTimes(record: string): number[] {
     .sort((a, b) => a - b);
 }
 
+/** Formats milliseconds since the epoch as an ISO 8601 timestamp. */
 const time = (ms: number): string => new Date(ms).toISOString();

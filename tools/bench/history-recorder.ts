@@ -13,6 +13,7 @@ import { Recording } from '../../test/support/environments/recording.ts';
 import { cpuSeconds, startAgent } from './agent.ts';
 import type { WriteLoad, HistoryBenchContext } from './history-context.ts';
 
+/** One run's results for the recorder of a continuous backup: its CPU and memory, the members' extra CPU, and the span of lost writes. */
 export interface RecorderFigures {
   readonly cpuPercent: number;
   readonly peakMB: number;
@@ -22,10 +23,14 @@ export interface RecorderFigures {
   readonly lostMs: number;
 }
 
+/** How often the benchmark's recorder stores a backup segment. */
 const intervalMs = 2_000;
+/** How long the write load runs before CPU is measured. */
 const warmUpMs = 20_000;
+/** For how long CPU is measured with a recorder, and in total without one. */
 const measuredMs = 60_000;
 
+/** Measures what a continuous backup's recorder costs beside three members under writes, and which writes are lost when all are killed. */
 export async function measureRecorder(around: HistoryBenchContext): Promise<RecorderFigures> {
   await using recording = await Recording.open('3.6');
   const { env } = recording;
@@ -105,6 +110,7 @@ function startWrites({ members }: Recording, { perSecond, write: next }: WriteLo
   return { acknowledged, [Symbol.dispose]: () => stack.dispose() };
 }
 
+/** Samples each CPU-seconds counter over `ms`, and resolves to its use in percent of a core. */
 async function measureCpuPercents(clocks: readonly (() => Promise<number>)[], ms: number): Promise<readonly number[]> {
   const read = () => Promise.all(clocks.map((clock) => clock()));
   const before = await read();
@@ -112,6 +118,7 @@ async function measureCpuPercents(clocks: readonly (() => Promise<number>)[], ms
   return (await read()).map((seconds, at) => ((seconds - (before[at] ?? 0)) / (ms / 1000)) * 100);
 }
 
+/** The CPU seconds that an etcd member has used so far, from its metrics. */
 async function memberCpuSeconds({ host }: MemberSite): Promise<number> {
   const page = await (await fetch(`http://${host}:2379/metrics`)).text();
   return metricValue(page, 'process_cpu_seconds_total') ?? Number.NaN;

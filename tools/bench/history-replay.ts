@@ -10,11 +10,12 @@ import { task } from '../../test/support/builders/snapshot-task.ts';
 import { runAgent } from './agent.ts';
 import type { HistoryBenchContext } from './history-context.ts';
 
-/** Seconds. These are the defaults of a cluster. */
+/** The seconds between two backup segments: the default of a cluster. */
 const interval = 2;
+/** The seconds between two compactions of etcd: the default of a cluster. */
 const compaction = 300;
 
-/** Resolves to the milliseconds that each restore of the hour took longer than one of the snapshot. */
+/** Resolves, for each run, to the milliseconds that a restore with one hour of continuous backup takes longer than one of its snapshot alone. */
 export async function measureReplay(around: HistoryBenchContext, runs: number): Promise<readonly number[]> {
   const env = await realEtcd('3.6');
   try {
@@ -46,6 +47,7 @@ async function storeOneHour(env: RealTestEnv, { load, recipients, store }: Histo
   for (const [name, bytes] of source.store.objects) await store.write(name, Readable.from([bytes]), bytes.length);
 }
 
+/** Restores the snapshot alone or the newest point of a continuous backup, with the commands of a restore Pod. Resolves to the milliseconds. */
 async function timeRestore(
   env: RealTestEnv,
   around: HistoryBenchContext,

@@ -8,14 +8,17 @@ import type { TestEnv } from '../../test/support/e2e/scenario.ts';
 import { clusterName } from './manifests.ts';
 import { inNamespace, type LocalEnv } from './trial.ts';
 
-/** The wait for the activity after the creation to end, and for the garbage to be collected. */
+/** The wait before idle costs are measured, so that the activity after the cluster's creation has ended and the garbage is collected. */
 const settleMs = 60_000;
+/** For how many minutes the idle operator is measured. */
 const minutes = 1;
 
 /** How often memory is sampled: one sample may be just before or just after a garbage collection. */
 const sampleCount = 12;
+/** The Kubernetes namespace of the benchmark `idle`. */
 const namespace = 'bench-idle';
 
+/** One operator replica's memory, CPU and rate of API requests during a measurement, and whether it leads. */
 interface ReplicaCosts {
   readonly leads: boolean;
   /** One for each observation. */
@@ -31,6 +34,7 @@ export interface IdleCosts {
   readonly replicas: readonly ReplicaCosts[];
 }
 
+/** The benchmark `idle`: measures what the operator's replicas use while nothing happens to one settled cluster. */
 export async function measureIdle(env: LocalEnv, report: (line: string) => void): Promise<IdleCosts> {
   return inNamespace(env, namespace, report, async (run) => {
     await applyCluster(run, clusterName, { size: 3 });
@@ -39,6 +43,7 @@ export async function measureIdle(env: LocalEnv, report: (line: string) => void)
   });
 }
 
+/** Waits until the operator is idle, scrapes its replicas for a minute, and resolves to their memory, CPU and API requests. */
 async function measureCosts(env: TestEnv, title: string, report: (line: string) => void): Promise<IdleCosts> {
   report(`${title}: waiting until all is calm, then measuring`);
   await sleep(settleMs);
@@ -53,6 +58,7 @@ async function measureCosts(env: TestEnv, title: string, report: (line: string) 
 /** The metrics of each replica, by the name of its Pod. */
 export type MetricsByReplica = ReadonlyMap<string, string>;
 
+/** Fetches the metrics page of each operator replica through the API server's proxy. */
 async function scrapeReplicas({ api }: TestEnv): Promise<MetricsByReplica> {
   const labels = 'app.kubernetes.io/name=etcd-operator';
   const found = await api.list(podKind, { namespace: operatorNamespace, labels });
@@ -78,9 +84,12 @@ export function allReplicaCosts(seen: readonly MetricsByReplica[], inMinutes: nu
   );
 }
 
+/** The name of the metric that counts the operator's requests to the Kubernetes API. */
 const requestsMetric = 'etcd_operator_kube_request_duration_seconds_count';
+/** The name of the metric with the start time of a process, which reveals a restart. */
 const startTimeMetric = 'process_start_time_seconds';
 
+/** Computes one operator replica's memory, CPU and request rate from a series of its metrics pages. Throws if it restarted. */
 function replicaCostsOf(pages: readonly string[], inMinutes: number): ReplicaCosts {
   const before = pages[0] ?? '';
   const after = pages.at(-1) ?? '';

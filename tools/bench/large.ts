@@ -15,9 +15,10 @@ import { measureLeaseBaselines, measureLeaseBurst, measureManyLeases } from './l
 import type { Measurement } from './page.ts';
 import { measureStandby } from './standby.ts';
 
+/** One case of the benchmark `large`: takes the folder of the operator's bundle, and resolves to its measurements. */
 type LargeCase = (app: string) => Promise<readonly Measurement[]>;
 
-/** The same case, with the values of several runs in each figure. */
+/** Wraps a benchmark case so that it runs several times, and each figure has the values of all runs. */
 const repeated =
   (times: number, measure: LargeCase): LargeCase =>
   async (app) => {
@@ -26,7 +27,10 @@ const repeated =
     return (runs[0] ?? []).map((first, at) => ({ ...first, values: runs.flatMap((run) => run[at]?.values ?? []) }));
   };
 
-/** `times`: how often the cases run that take few CPU seconds, and so vary most. */
+/**
+ * The benchmark `large`: what mass deletes, large values, many leases and frequent compactions cost the agents.
+ * `times`: how often the cases run that take few CPU seconds, and so vary most.
+ */
 export async function measureLarge(times: number, report: (line: string) => void): Promise<readonly Measurement[]> {
   const app = await mkdtemp(join(tmpdir(), 'bench-large-'));
   await using _ = { [Symbol.asyncDispose]: () => rm(app, { recursive: true, force: true }) };

@@ -10,7 +10,7 @@ import { createCertificate } from './lifecycle/tls.ts';
 import { lifecycleSteps, type BenchOptions, type LifecycleStep } from './options.ts';
 import { inNamespace, type LocalEnv } from './trial.ts';
 
-/** `copies`: the disk space that a step needs, as a multiple of the database. It includes logs, snapshots and temporary files. */
+/** Each step of the benchmark `lifecycle`: its function, and its disk need as `copies` of the database, with logs, snapshots and temporary files. */
 const steps: Record<LifecycleStep, { readonly run: (run: LifecycleRun) => Promise<void>; readonly copies: number }> = {
   migrate: { run: migrate, copies: 5 },
   restore: { run: restore, copies: 5 },
@@ -19,9 +19,13 @@ const steps: Record<LifecycleStep, { readonly run: (run: LifecycleRun) => Promis
   defragment: { run: defragment, copies: 3 },
 };
 
+/** The disk space that the local Kubernetes cluster needs, without the benchmark's data. */
 const localClusterGigabytes = 3;
 
-/** Prints the figures of each step when it ends. Throws if data is lost, a step stalls, or a process runs out of memory. */
+/**
+ * The benchmark `lifecycle`: migrates, restores, grows, upgrades and defragments a large database, and prints the figures of each step when it ends.
+ * Throws if data is lost, a step stalls, or a process runs out of memory.
+ */
 export async function measureLifecycle(
   getEnv: () => Promise<LocalEnv>,
   { gigabytes = 0.2, steps: chosen = lifecycleSteps }: BenchOptions,
@@ -40,6 +44,7 @@ export async function measureLifecycle(
   });
 }
 
+/** Throws unless the disk of the cache folder has this many gigabytes free. */
 async function requireFreeDisk(gigabytes: number): Promise<void> {
   const { bavail, bsize } = await statfs(cacheFolder());
   const free = (bavail * bsize) / 1e9;

@@ -5,33 +5,40 @@ import { versions } from '../build/catalog.mjs';
 import { operatorSettings } from '../build/operator-image.ts';
 import type { SnapshotFile } from './probing.ts';
 
+/** The name of the etcd cluster in the benchmarks, whether the operator or the baseline script creates it. */
 export const clusterName = 'etcd';
 
+/** The namespace and name of a member of the baseline cluster, which its Pod, PVC and Service share. */
 export interface MemberName {
   readonly namespace: string;
   readonly name: string;
 }
 
+/** The fully qualified DNS name of a Service. */
 const host = ({ namespace, name }: MemberName): string => `${name}.${namespace}.svc.cluster.local`;
+/** The etcd peer URL of a member of the baseline cluster. */
 export const peerURL = (member: MemberName): string => `http://${host(member)}:2380`;
+/** The URL of the benchmark cluster's client Service in this namespace. */
 export const clientURL = (namespace: string): string => `http://${host({ namespace, name: 'etcd-client' })}:2379`;
 
-/** The labels of the operator, so that the same tools find the Pods. Without an EtcdCluster the operator leaves them alone. */
+/** The baseline cluster's labels: those that the operator sets, so that the same tools find the Pods. Without an EtcdCluster the operator leaves them alone. */
 const clusterLabels = { [labels.name]: 'etcd', [labels.cluster]: clusterName };
+/** The labels of one member's Pod in the baseline cluster. */
 const memberLabels = (member: string) => ({ ...clusterLabels, [labels.member]: member });
 
-/** For the whole cluster: the Service for clients, and the budget for drains. */
+/** Builds the Service through which clients reach all members of the baseline cluster. */
 export const clientService = (namespace: string): Service => ({
   metadata: { namespace, name: 'etcd-client' },
   spec: { selector: clusterLabels, ports: [{ port: 2379 }] },
 });
 
+/** Builds the baseline cluster's PodDisruptionBudget, which keeps two members available during drains. */
 export const budget = (namespace: string): DisruptionBudgetObject => ({
   metadata: { namespace, name: clusterName },
   spec: { minAvailable: 2, selector: { matchLabels: clusterLabels } },
 });
 
-/** Gives the member an address that stays, also before the member is Ready. */
+/** Builds the Service that gives a member of the baseline cluster a stable address, also before it is Ready. */
 export const memberService = (member: MemberName): Service => ({
   metadata: { ...member },
   spec: {
@@ -41,13 +48,16 @@ export const memberService = (member: MemberName): Service => ({
   },
 });
 
+/** Builds a named port of a Service. */
 const port = (name: string, port: number) => ({ name, port });
 
+/** Builds the 1Gi PVC of a member of the baseline cluster. */
 export const memberClaim = (member: MemberName): Claim => ({
   metadata: { ...member },
   spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } },
 });
 
+/** How a member Pod of the baseline cluster starts etcd: initial cluster state and members, extra arguments, and a snapshot to restore. */
 export interface ManualPodOptions {
   /** With data on its volume, etcd ignores the state and the names of all members. */
   readonly state: 'new' | 'existing';
@@ -56,6 +66,7 @@ export interface ManualPodOptions {
   readonly snapshot?: SnapshotFile;
 }
 
+/** Builds the etcd Pod of a member of the baseline cluster, as a person would write it without the operator. */
 export function memberPod(member: MemberName, { state, members, args = [] }: ManualPodOptions): Pod {
   const { namespace, name } = member;
   const list = members.map((one) => `${one}=${peerURL({ namespace, name: one })}`).join();
@@ -109,12 +120,13 @@ export function memberPod(member: MemberName, { state, members, args = [] }: Man
   };
 }
 
+/** The path of the decompressed snapshot in a restoring Pod of the baseline cluster. */
 const download = '/var/lib/etcd/snapshot.db';
 
-/** What `zstd -d` does. No image of the local cluster has that program. */
+/** A Node.js one-liner that decompresses a snapshot as `zstd -d` does. No image of the local cluster has that program. */
 const decompression = `fs.createReadStream(process.argv[1], { highWaterMark: 2 ** 20 }).pipe(zlib.createZstdDecompress({ chunkSize: 2 ** 20 })).pipe(fs.createWriteStream('${download}'))`;
 
-/** Before etcd starts, the Pod fetches the snapshot and runs `etcdutl snapshot restore`. */
+/** Adds init containers to a Pod that fetch the snapshot and run `etcdutl snapshot restore`. Without a snapshot, the Pod stays as it is. */
 export function withRestore(pod: Pod, snapshot: SnapshotFile | undefined): Pod {
   const { containers: [etcd] = [], volumes = [] } = { ...pod.spec };
   if (snapshot === undefined || etcd === undefined) return pod;

@@ -3,8 +3,8 @@ import { parseArgs } from 'node:util';
 import { goneBenchmarks } from './gone.mjs';
 
 /**
- * The benchmarks in run order. An agent is measured before the local cluster starts, an idle operator is young, and the fleet leaves
- * its clusters behind.
+ * The benchmarks that run when none is named, in run order. An agent is measured before the local cluster starts, an idle operator is young, and the
+ * fleet leaves its clusters behind.
  */
 export const defaultBenchmarks = [
   'snapshot',
@@ -20,21 +20,25 @@ export const defaultBenchmarks = [
   'fleet',
 ] as const;
 
-/** Includes those that take long, and so run only if they are named. */
+/** The names of all benchmarks, including those that take long, and so run only if they are named. */
 const allBenchmarks = [...defaultBenchmarks, 'standby', 'large', 'lifecycle'] as const;
 
+/** The name of a benchmark. */
 export type Benchmark = (typeof allBenchmarks)[number];
 
-/** In run order. */
+/** The names of the steps of the benchmark `lifecycle`, in run order. */
 export const lifecycleSteps = ['migrate', 'restore', 'grow', 'upgrade', 'defragment'] as const;
 
+/** The name of a step of the benchmark `lifecycle`. */
 export type LifecycleStep = (typeof lifecycleSteps)[number];
 
+/** Other names that `--only` accepts, each with the benchmark that it stands for. */
 const benchmarkAliases = new Map<string, Benchmark>([
   ['pods', 'repair'],
   ['restore', 'snapshot'],
 ]);
 
+/** The parsed command line of `npm run bench`: which benchmarks to run, how often, and at what size. */
 export interface BenchOptions {
   readonly names: readonly Benchmark[];
   /** A sentence for each benchmark that was asked for, and no longer exists. */
@@ -53,7 +57,7 @@ export interface BenchOptions {
   readonly steps?: readonly LifecycleStep[];
 }
 
-/** Throws a sentence for the user if it does not understand an argument. */
+/** Parses the command line of `npm run bench`. Throws a sentence for the user if it does not understand an argument. */
 export function parseBenchArguments(args: readonly string[]): BenchOptions {
   const options = {
     only: { type: 'string', multiple: true },
@@ -80,25 +84,30 @@ export function parseBenchArguments(args: readonly string[]): BenchOptions {
   };
 }
 
+/** The command line options of the benchmarks that take a positive integer. */
 const numericOptions = ['runs', 'minutes', 'clusters', 'replicas'] as const;
 
+/** Parses an option's value as a positive integer. Returns one `[option, number]` entry, or none if the option is absent. */
 function parseCountOption(option: string, word: string | undefined): [string, number][] {
   if (word === undefined) return [];
   if (!/^[1-9]\d*$/.test(word)) throw new Error(`--${option} needs a number from 1, not "${word}"`);
   return [[option, Number(word)]];
 }
 
+/** Parses the value of `--gigabytes`, which must be above 0. */
 function parseGigabytes(word: string): number {
   if (Number(word) > 0) return Number(word);
   throw new Error(`--gigabytes needs a number above 0, not "${word}"`);
 }
 
+/** Validates the names in `--steps`, and returns these lifecycle steps in run order. */
 function parseSteps(words: readonly string[]): LifecycleStep[] {
   const unknown = words.find((word) => !lifecycleSteps.some((step) => step === word));
   if (unknown !== undefined) throw new Error(`there is no step "${unknown}": use ${lifecycleSteps.join(', ')}`);
   return lifecycleSteps.filter((step) => words.includes(step));
 }
 
+/** Resolves a name or an alias to its benchmark. Throws for an unknown one. */
 function benchmarkNamed(word: string): Benchmark {
   const found = benchmarkAliases.get(word) ?? allBenchmarks.find((name) => name === word);
   if (found === undefined) throw new Error(`there is no benchmark "${word}": use ${allBenchmarks.join(', ')}`);

@@ -2,17 +2,19 @@
 import type { IdleCosts } from './idle.ts';
 import type { Actor } from './probing.ts';
 
+/** The duration of a benchmarked action, and the longest write gap during it. */
 export interface Timing {
   readonly ms: number;
   /** The longest time without an acknowledged write, in milliseconds. Absent: nothing wrote. */
   readonly gapMs?: number;
 }
 
-/** The same thing, done several times by the operator and by hand. */
+/** A row of the benchmark table: the timings of one action, done several times by the operator and by hand. */
 export interface ComparisonRow extends Readonly<Record<Actor, readonly Timing[]>> {
   readonly title: string;
 }
 
+/** One figure of a benchmark: its title, its measured values, and its target, if any. */
 export interface Measurement {
   /** Ends with the unit. */
   readonly title: string;
@@ -30,13 +32,14 @@ export interface Figures {
   readonly agentMB?: readonly number[];
 }
 
-/** Replaces the section "Figures". The rest of the page is written by hand. */
+/** Replaces the section "Figures" in the text of docs/benchmarks.md. The rest of the page is written by hand. */
 export function replaceFigures(page: string, figures: string): string {
   const section = /(?<=^## Figures\n)[^]*?(?=^## )/m;
   if (!section.test(page)) throw new Error('the page needs a section "Figures", and another one after it');
   return page.replace(section, () => `\n${figures}\n\n`);
 }
 
+/** Formats benchmark results as Markdown tables: timings against the baseline, resource costs, and figures with targets. */
 export function formatTables(all: readonly Figures[]): string {
   const times = table(
     ['', 'runs', 'operator, s', 'by hand, s', 'ratio', 'longest gap, ms', 'gap by hand, ms'],
@@ -64,10 +67,11 @@ export function formatTables(all: readonly Figures[]): string {
   return [times, costs, amounts].filter((text) => text !== '').join('\n\n');
 }
 
-/** Formats a figure that is printed before its table is complete. */
+/** Formats a benchmark figure as one line with median, range and target, to print before its table is complete. */
 export const formatMeasurement = ({ title, values, most }: Measurement): string =>
   `${title}: ${formatMedianAndRange(values, 1)}${most === undefined ? '' : `, target: at most ${most}`}`;
 
+/** The cells of a table row that compares the operator's times and write gaps with those of the baseline script. */
 function timeCells({ title, operator, hand }: ComparisonRow): readonly string[] {
   const seconds = (all: readonly Timing[]) => all.map(({ ms }) => ms / 1000);
   const gaps = (all: readonly Timing[]) => all.flatMap(({ gapMs }) => gapMs ?? []);
@@ -82,6 +86,7 @@ function timeCells({ title, operator, hand }: ComparisonRow): readonly string[] 
   ];
 }
 
+/** The table rows of idle costs: memory, CPU and API requests of each operator replica. */
 const costCells = ({ title, replicas }: IdleCosts): readonly (readonly string[])[] =>
   replicas.map(({ leads, rssMB, cpuPercent, requestsPerMinute }) => [
     `${title}, ${leads ? 'leader' : 'stand-by'}`,

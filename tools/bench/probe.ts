@@ -9,11 +9,13 @@ import { loseVolume } from './lose-volume.ts';
 import { clusterName } from './manifests.ts';
 import type { ProbeAction, ProbeResult, ProbeTask, MemberRole } from './probing.ts';
 
+/** The action that this benchmark probe performs and times, parsed from its command line. */
 const task: ProbeTask = JSON.parse(process.argv[2] ?? '');
 const { namespace, by, act } = task;
 await using api = await openApi('kubectl', process.env['KUBECONFIG'] ?? '');
 console.log(JSON.stringify(await probe(api)));
 
+/** Performs the task's action on the etcd cluster, and times how long until every voter serves. Then waits until all Pods are Ready. */
 async function probe(api: Api): Promise<ProbeResult> {
   const before = await membersOf(api);
   const voters = 'size' in act ? act.size : before.length;
@@ -35,7 +37,7 @@ async function probe(api: Api): Promise<ProbeResult> {
   return { from, ms, firstWriteMs: await firstWriteMs };
 }
 
-/** At the address of the client Service, because DNS remembers a missing name. */
+/** Retries a put until the client Service acknowledges it. Dials the Service's IP address, because DNS remembers a missing name. */
 async function firstWrite(api: Api): Promise<void> {
   const { spec } = await retryUntilSuccess('the client Service', () =>
     api.get(serviceKind, { namespace, name: 'etcd-client' }),
@@ -43,6 +45,7 @@ async function firstWrite(api: Api): Promise<void> {
   await retryUntilSuccess('a write', () => callGateway(spec?.clusterIP ?? '', 'kv/put', { key: btoa('first') }));
 }
 
+/** The error that makes the probe's retry loop try again while the cluster is not in the expected state. */
 const notYetError = new Error('not yet');
 
 /** The member Pods that are not terminating. */
@@ -54,6 +57,7 @@ async function membersOf(api: Api): Promise<MemberPod[]> {
   return found.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
 }
 
+/** Picks the leader or a follower among the member Pods, and resolves to a list with its name. */
 async function chooseMember(found: readonly MemberPod[], who: MemberRole): Promise<readonly string[]> {
   const leading = await Promise.all(found.map(({ status }) => isLeader(status?.podIP ?? '')));
   const chosen = found.find((_, index) => leading[index] === (who === 'leader'));
@@ -61,6 +65,7 @@ async function chooseMember(found: readonly MemberPod[], who: MemberRole): Promi
   return [chosen.metadata.name];
 }
 
+/** Starts a benchmark action for the operator to handle: applies the EtcdCluster, or deletes a Pod or a volume. */
 async function runByOperator(api: Api, act: ProbeAction, chosen: readonly string[]): Promise<void> {
   const apply = async (spec: object): Promise<void> => {
     const cluster: object = { metadata: { name: clusterName, namespace }, spec: { storage: { size: '1Gi' }, ...spec } };
@@ -85,7 +90,7 @@ async function runByOperator(api: Api, act: ProbeAction, chosen: readonly string
   }
 }
 
-/** The member lists exactly these Pods, all as voters, and answers a read. Both need a quorum. */
+/** Throws unless the member lists exactly these Pods, all as voters, and answers a read. Both need a quorum. */
 async function assertServes({ status }: MemberPod, found: readonly MemberPod[]): Promise<void> {
   const address = status?.podIP;
   if (address === undefined) throw notYetError;

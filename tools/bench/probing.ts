@@ -3,19 +3,21 @@ import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import type { Cluster } from '../cluster/cluster.ts';
 
-/** `hand`: a script that works without the operator. */
+/** Who performs a benchmarked action: the operator, or `hand`, a baseline script that works without it. */
 export type Actor = 'operator' | 'hand';
 
+/** The Raft role of the member that a benchmark fault hits. */
 export type MemberRole = 'leader' | 'follower';
 
-/** Where a script finds a snapshot, and with what it decompresses that. */
+/** Where the baseline script finds a snapshot, and the image with which it decompresses that. */
 export interface SnapshotFile {
   /** On the PVC `backups`. */
   readonly path: string;
-  /** An image with Node. */
+  /** An image with Node.js. */
   readonly image: string;
 }
 
+/** A change or fault that a benchmark applies to a cluster: restore, resize, Pod deletion, volume loss, or a new etcd argument. */
 export type ProbeAction =
   /** A new cluster starts with a snapshot. */
   | { readonly kind: 'restore'; readonly size: number; readonly snapshotName: string; readonly file: SnapshotFile }
@@ -26,12 +28,14 @@ export type ProbeAction =
   /** An argument of etcd that needs new Pods. */
   | { readonly kind: 'newArgument' };
 
+/** The input of the benchmark probe: which action to time, in which namespace, and whether by the operator or by hand. */
 export interface ProbeTask {
   readonly namespace: string;
   readonly by: Actor;
   readonly act: ProbeAction;
 }
 
+/** The output of the benchmark probe: when its action began, and how long until the cluster served again. */
 export interface ProbeResult {
   /** The start of the act, in milliseconds since the epoch. */
   readonly from: number;
@@ -41,9 +45,10 @@ export interface ProbeResult {
   readonly firstWriteMs?: number | undefined;
 }
 
+/** The path of the script that performs and times one benchmark action inside the local cluster. */
 const probeFile = fileURLToPath(new URL('probe.ts', import.meta.url));
 
-/** Runs the probe on one task. Resolves when all Pods are Ready as well. */
+/** Runs the probe process, which performs and times one benchmark action inside the local cluster. Resolves when all Pods are Ready as well. */
 export async function runProbe(local: Cluster, task: ProbeTask): Promise<ProbeResult> {
   const command = [process.execPath, '--disable-warning=ExperimentalWarning', probeFile, JSON.stringify(task)] as const;
   const { child, exited } = local.run(command, { stdio: ['ignore', 'pipe', 'inherit'] });

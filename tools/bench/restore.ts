@@ -12,16 +12,19 @@ import type { ComparisonRow } from './page.ts';
 import { runProbe, type Actor, type SnapshotFile } from './probing.ts';
 import { inNamespace, type LocalEnv, type LocalTrial } from './trial.ts';
 
+/** The Kubernetes namespace of the restore benchmark. */
 const namespace = 'bench-restore';
 
 /** The cluster that the snapshots are taken of. */
 const sourceCluster = 'saved';
 
-/** Of the database. */
+/** The size of the database that the benchmark restores. */
 const databaseSizeMB = 300;
 
+/** The name of the EtcdSnapshot that the benchmark restores from. */
 const snapshotName = 'filled';
 
+/** Times the start of a new cluster from a snapshot, by the operator and by hand, and resolves to the rows that compare them. */
 export async function measureRestore(
   env: LocalEnv,
   runs: number,
@@ -51,6 +54,7 @@ async function fill(run: LocalTrial): Promise<void> {
   }
 }
 
+/** Times one restore into a new cluster, until its first write and until three voters serve. Then deletes that cluster. */
 async function restoreOnce(run: LocalTrial, by: Actor, file: SnapshotFile) {
   const act = { kind: 'restore', snapshotName, size: 3, file } as const;
   const { ms, firstWriteMs = Number.NaN } = await runProbe(run.local, { namespace, by, act });

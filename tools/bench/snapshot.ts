@@ -13,17 +13,20 @@ import { bundleOperator } from '../build/bundle.ts';
 import { mountSecret, runAgent } from './agent.ts';
 import type { ComparisonRow } from './page.ts';
 
+/** A function that prints one line of a benchmark's progress. */
 type Report = (line: string) => void;
 
-/** Of the database. */
+/** The size of the database that the benchmark takes snapshots of. */
 const databaseSizeMB = 1000;
 
+/** The results of the benchmark `snapshot`: the times of the agent and of etcdctl, and the agent's peak memory. */
 interface SnapshotFigures {
   readonly row: ComparisonRow;
   /** The most memory that each agent had. */
   readonly agentMB: readonly number[];
 }
 
+/** The benchmark `snapshot`: fills a real etcd member, and times its snapshots by the agent and by `etcdctl snapshot save`. */
 export async function measureSnapshot(runs: number, report: Report): Promise<SnapshotFigures> {
   const folder = await mkdtemp(join(tmpdir(), 'bench-snapshot-'));
   const env = await realEtcd('3.6');
@@ -41,6 +44,7 @@ export async function measureSnapshot(runs: number, report: Report): Promise<Sna
   }
 }
 
+/** Waits until an etcd member answers a request for the member list. */
 async function waitUntilReady(env: RealTestEnv, place: MemberSite): Promise<void> {
   const isReady = (): Promise<boolean> =>
     env.etcd.members(place).then(
@@ -50,9 +54,10 @@ async function waitUntilReady(env: RealTestEnv, place: MemberSite): Promise<void
   while (!(await isReady())) await env.tick();
 }
 
-/** Etcd writes the keys of one batch to the disk together. */
+/** How many puts run at once while the database is filled: etcd writes the keys of one batch to the disk together. */
 const putConcurrency = 8;
 
+/** Fills a member's database to the benchmark's size, with values of one MB. */
 async function fill(place: MemberSite): Promise<void> {
   for (let first = 0; first < databaseSizeMB; first += putConcurrency) {
     const keys = Array.from({ length: Math.min(putConcurrency, databaseSizeMB - first) }, (_, n) => `key-${first + n}`);
@@ -69,6 +74,7 @@ async function put({ host }: MemberSite, key: string): Promise<void> {
   if (!answer.ok) throw new Error(await answer.text());
 }
 
+/** Times `runs` snapshots of a member, each by `etcdctl snapshot save` and by the agent. */
 async function measure(
   { etcd }: RealTestEnv,
   place: MemberSite,
@@ -93,7 +99,7 @@ async function measure(
   };
 }
 
-/** With the defaults of an EtcdSnapshot: compressed, and read back. */
+/** Builds the agent's task for a snapshot of this member, with the defaults of an EtcdSnapshot: compressed, and read back. */
 const taskFor = ({ name, host, serverName }: MemberSite, clusterID: string, id: string): SnapshotTask => ({
   kind: 'Snapshot',
   snapshot: { namespace: 'x', name: 's', uid: crypto.randomUUID() },
@@ -108,11 +114,13 @@ const taskFor = ({ name, host, serverName }: MemberSite, clusterID: string, id: 
   earliestTime: '2026-01-01T00:00:00Z',
 });
 
+/** The duration and the peak memory of one run of the snapshot agent. */
 interface AgentCosts {
   readonly ms: number;
   readonly mb: number;
 }
 
+/** Takes a snapshot with the agent into a temporary folder, and resolves to the agent's duration and peak memory. */
 async function saveWithAgent(folder: string, task: SnapshotTask): Promise<AgentCosts> {
   const root = join(folder, 'root');
   await mountSecret(root, volumeFolder, {});

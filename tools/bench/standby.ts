@@ -13,12 +13,15 @@ import { operatorSettings } from '../build/operator-image.ts';
 import { cpuSeconds, peakMemoryMB } from './agent.ts';
 import type { Measurement } from './page.ts';
 
+/** The rate of writes to the source cluster in the benchmark `standby`. */
 const writesPerSecond = 500;
+/** How many distinct keys the writes of the benchmark `standby` cycle through. */
 const keyCount = 5_000;
 
-/** A source that is too slow gets fewer writes, and the report says how many. */
+/** The most writes in flight to the source. Further ones are skipped, so a slow source gets fewer, and the report says how many. */
 const maxPendingWrites = 50;
 
+/** The benchmark `standby`: measures a standby's lag and its feeder's costs while it follows a source under writes, and then the write gap of the cutover. */
 export async function measureStandby(minutes: number, report: (line: string) => void): Promise<readonly Measurement[]> {
   const app = await mkdtemp(join(tmpdir(), 'bench-standby-'));
   await using _ = { [Symbol.asyncDispose]: () => rm(app, { recursive: true, force: true }) };
@@ -65,7 +68,7 @@ async function measureMaxLagMs(move: Migration, end: number): Promise<number> {
   return most;
 }
 
-/** Writes at a fixed rate, however long the responses take. */
+/** Starts writing to the source at a fixed rate, however long the responses take, and tracks the acknowledged writes. */
 function startWrites(move: Migration) {
   const acknowledged = { count: 0, revision: 0n, time: 0 };
   const connection = new EtcdConnection(move.source, undefined);

@@ -27,17 +27,22 @@ import { CertificateControllerHarness, tlsSpec } from './certificates.ts';
 import { at, TestEnv, type WriteInterceptor } from './loop.ts';
 import { ControllerHarness } from './controller-harness.ts';
 
+/** Namespace and name of the test's EtcdUser, which is outside of the cluster's namespace. */
 export const tenant = { namespace: 'team-a', name: 'app' };
+/** Namespace and name of the Secret that the operator writes for the test's EtcdUser. */
 export const tenantSecret = { namespace: 'team-a', name: 'app-etcd' };
 
+/** The test cluster's password seed in base64, from which the passwords of EtcdUsers are derived. */
 export const seed = Buffer.from('a seed for tests').toString('base64');
+/** The etcd cluster ID in the test cluster's status and in its grants ConfigMap. */
 const clusterID = 'c1';
 
+/** Builds an EtcdCluster status fragment with only the condition Available. */
 export const available = (status: 'True' | 'False', reason = 'QuorumServes') => ({
   conditions: [{ type: 'Available', status, reason, message: '', lastTransitionTime: '2026-01-01T00:00:00Z' }],
 });
 
-/** Of a cluster that serves, with authentication. */
+/** The status of an EtcdCluster that is available, with authentication and client TLS. */
 export const servingStatus = {
   clusterID,
   auth: { enabled: true },
@@ -45,6 +50,7 @@ export const servingStatus = {
   ...available('True'),
 };
 
+/** Creates or overwrites the cluster's grants ConfigMap, which records what each EtcdUser has in etcd. */
 export async function putGrants(kube: Kube, grants: readonly Grant[], id = clusterID): Promise<void> {
   const name = { ...at, name: grantsConfigMapName(at.name) };
   const data = { [grantsKey]: JSON.stringify({ clusterID: id, grants }) };
@@ -55,15 +61,18 @@ export async function putGrants(kube: Kube, grants: readonly Grant[], id = clust
   }
 }
 
+/** Builds the entry of the grants ConfigMap for an EtcdUser at its current generation. */
 export function grantFor(user: EtcdUser, given: Partial<GrantedState> = {}): Grant {
   const { uid = '', namespace = '', name = '', generation = 0 } = user.metadata ?? {};
   const { user: inEtcd, login } = resolveUserAccess(user, undefined);
   return { uid, namespace, name, user: inEtcd, login, given: { generation, replacements: 0, ...given } };
 }
 
+/** Decodes all fields of a Secret from base64 to text. */
 export const valuesOf = ({ data }: Secret): Record<string, string> =>
   Object.fromEntries(Object.keys({ ...data }).map((key) => [key, secretFieldText(data, key)]));
 
+/** Runs the EtcdUser and certificate controllers on demand. The test writes the cluster's status and grants in place of the cluster controller. */
 export class UserControllerHarness extends ControllerHarness {
   readonly env: TestEnv;
   readonly certificates: CertificateControllerHarness;

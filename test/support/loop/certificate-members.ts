@@ -12,8 +12,10 @@ import { at, TestEnv, type WriteInterceptor } from './loop.ts';
 import { putSecret } from './users.ts';
 import { exampleSpec, settings } from '../../unit/controllers/cluster/desired/example.ts';
 
+/** The digest of a PEM certificate, or an empty string if it cannot be parsed. */
 const digestOf = (pem: string) => certificateFacts(pem)?.digest ?? '';
 
+/** Options for `CertificateMembers.create`: which release created the Pods, and who issues the server certificate. */
 interface MembersOptions {
   /** The operator 0.1.0 has created the Pods. */
   readonly isOld?: boolean;
@@ -21,12 +23,13 @@ interface MembersOptions {
   readonly isOwn?: boolean;
 }
 
+/** The names of the Secrets in a Pod's volume `server-tls`. */
 function mountedBy(spec: Pod['spec']): readonly (string | undefined)[] {
   const { secret, projected } = { ...spec?.volumes?.find((volume) => volume.name === 'server-tls') };
   return projected?.sources?.map((source) => source.secret?.name) ?? [secret?.secretName];
 }
 
-/** Members whose kubelets renew the files of a Pod when the Pod changes. */
+/** Fake members for tests of certificate rollouts. Their kubelets refresh the mounted certificate when the Pod changes. */
 export class CertificateMembers {
   readonly env = new TestEnv();
   certificates = this.operator();

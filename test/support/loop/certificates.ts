@@ -8,6 +8,7 @@ import type { Kube } from '../../../src/kube/kube.ts';
 import { at, type WriteInterceptor, type TestOperator } from './loop.ts';
 import { ControllerHarness } from './controller-harness.ts';
 
+/** Runs the certificate controller on demand, with TLS probe results that the test sets. */
 export class CertificateControllerHarness extends ControllerHarness {
   /** The CA whose certificate each member shows. Undefined: no member answers. */
   shown: string | undefined;
@@ -34,7 +35,7 @@ export class CertificateControllerHarness extends ControllerHarness {
   }
 }
 
-/** Both controllers in one process. */
+/** Combines the certificate controller and the cluster controller into one reconciler, as in one operator process. */
 export const withCertificates = (operator: TestOperator, certificates: CertificateControllerHarness) => ({
   get isStopped(): boolean {
     return operator.isStopped;
@@ -45,9 +46,10 @@ export const withCertificates = (operator: TestOperator, certificates: Certifica
   },
 });
 
+/** The type of an EtcdCluster's `spec.tls`. */
 type TLS = NonNullable<EtcdClusterSpec['tls']>;
 
-/** With the defaults of the API server. */
+/** Builds a `spec.tls` with these client and peer modes, and the defaults of the API server. */
 export const tlsSpec = (
   client: TLS['client']['mode'],
   peer: TLS['peer']['mode'],

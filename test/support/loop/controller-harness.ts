@@ -3,7 +3,7 @@ import type { Kube } from '../../../src/kube/kube.ts';
 import type { EventContent } from '../../../src/kube/events.ts';
 import { interceptedKube, type WriteInterceptor } from './loop.ts';
 
-/** What all small controllers need. Their sources are their own. */
+/** The dependencies that all controllers in a `ControllerHarness` share: API client, write guard, requeue and Events. Each adds its own sources. */
 interface Ports {
   readonly kube: Kube;
   readonly mayWrite: () => undefined;
@@ -11,9 +11,10 @@ interface Ports {
   readonly onNews: (object: unknown, event: EventContent) => void;
 }
 
-/** `key` is `namespace/name`. */
+/** A controller's reconcile function for one object. `key` is `namespace/name`. */
 type Reconcile = (ports: Ports, key: string) => Promise<unknown>;
 
+/** Base class that runs a controller's reconcile when a test asks, and records its writes, Events, errors and requeue delay. */
 export class ControllerHarness {
   readonly writes: string[] = [];
   readonly events: EventContent[] = [];

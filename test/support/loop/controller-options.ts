@@ -6,6 +6,7 @@ import { createLog } from '../../../src/process/log.ts';
 import { createMetrics } from '../../../src/process/metrics.ts';
 import { FakeKube } from '../fakes/kube.ts';
 
+/** Builds a controller's options for a test: it works in all namespaces, may always write, and logs nothing. */
 export function controllerOptions(kube: Kube = new FakeKube()): ControllerOptions {
   return {
     kube,

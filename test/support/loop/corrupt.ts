@@ -4,16 +4,18 @@ import { claimKind } from '../../../src/kube/objects.ts';
 import { listAll } from './lifecycle.ts';
 import type { TestEnv, TestOperator } from './loop.ts';
 
+/** The members in the status of the test's EtcdCluster. */
 export const membersOf = async (env: TestEnv) => (await env.cluster()).status?.members ?? [];
 
+/** The fake disk of a member of the test cluster. */
 export const diskOf = (env: TestEnv, member: string) => env.kubelet.diskOf(member);
 
-/** Changes values on the disk of a member that runs. Members with different words have different data. */
+/** Corrupts the data on the fake disk of a running member. Members corrupted with different texts have different data. */
 export async function corruptDisk(env: TestEnv, member: string, text = 'a value'): Promise<void> {
   (await diskOf(env, member)).damage = text;
 }
 
-/** Two compactions, and the observations that read them: the hashes of the first one are compared. */
+/** Compacts the fake etcd twice and reconciles after each, so that the operator compares the members' hashes of the first compaction. */
 export async function compactTwice(env: TestEnv, operator: Pick<TestOperator, 'pass'>): Promise<void> {
   for (let times = 0; times < 2; times += 1) {
     const [host = ''] = env.etcd.truth().serving;
@@ -24,7 +26,7 @@ export async function compactTwice(env: TestEnv, operator: Pick<TestOperator, 'p
   }
 }
 
-/** The members of this size have the same data, no write is lost, and the PVCs of the replaced ones stay. */
+/** Expects a cluster repaired after corruption: `size` members with the same data, no lost write, and the PVCs of the replaced members kept. */
 export async function expectHealed(env: TestEnv, size: number, replaced: readonly string[]): Promise<void> {
   env.etcd.tick(3);
   const names = (await membersOf(env)).map(({ name }) => name);

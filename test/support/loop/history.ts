@@ -16,23 +16,32 @@ import type { WriteInterceptor } from './loop.ts';
 import { ControllerHarness } from './controller-harness.ts';
 import { destination, runningPodStatus, SnapshotTestEnv } from './snapshots.ts';
 
+/** Namespace and name of the EtcdCluster in the tests of continuous backup. */
 export const at = { namespace: 'prod', name: 'shop' };
+/** One minute in milliseconds. */
 export const minute = 60_000;
+/** One hour in milliseconds. */
 export const hour = 3_600_000;
+/** One day in milliseconds. */
 export const day = 86_400_000;
+/** The test cluster's `spec.backup.history`: the settings of its continuous backup. */
 export const history = { interval: '2s', keep: '72h' };
 
-/** What a recorder says. Undefined removes a field. */
+/** Overrides for the state that the recorder of a continuous backup reports in its log. Undefined removes a field. */
 export type RecorderReport = { readonly [K in keyof HistoryState]?: HistoryState[K] | undefined };
 
+/** The object name of the manifest of a test snapshot with this name and start time. */
 export const manifestOf = (name: string, time: number): string =>
   `prod/shop/${name}_0123abcd_${rfc3339(time).replaceAll(/[-:]/g, '')}.json`;
 
+/** Builds a status condition whose message is its reason. */
 export const condition = (type: string, status: 'True' | 'False', reason: string) =>
   ({ type, status, reason, message: `${reason}.`, lastTransitionTime: rfc3339(0) }) as const;
 
+/** Parses the task in the environment of a recorder Pod. */
 export const taskOf = (pod: Pod | undefined): RecordTask => JSON.parse(pod?.spec?.containers[0]?.env?.[0]?.value ?? '');
 
+/** A fake API server for tests of continuous backup, with methods that play the recorder, its kubelet and the other controllers. */
 export class HistoryTestEnv extends SnapshotTestEnv {
   readonly begin = this.now;
 
@@ -113,7 +122,7 @@ export class HistoryTestEnv extends SnapshotTestEnv {
   }
 }
 
-/** The controller of histories. */
+/** Runs the controller of continuous backup (`backup.history`) on demand, and keeps the metric values that it reports. */
 export class HistoryControllerHarness extends ControllerHarness {
   readonly figures: Map<string, HistoryMetricValues | undefined>;
 
@@ -132,7 +141,7 @@ export class HistoryControllerHarness extends ControllerHarness {
   }
 }
 
-/** A cluster that has just got the field. */
+/** Sets up a test cluster whose continuous backup was just enabled, and a controller that has not reconciled it yet. */
 export async function historyJustEnabled() {
   const env = new HistoryTestEnv();
   await env.createSurroundings();
@@ -140,7 +149,7 @@ export async function historyJustEnabled() {
   return { env, histories: new HistoryControllerHarness(env) };
 }
 
-/** A recorder runs, and all is well. */
+/** Sets up a test cluster with a healthy continuous backup: its recorder runs and has reported. */
 export async function historyRecording() {
   const { env, histories } = await historyJustEnabled();
   await histories.pass();

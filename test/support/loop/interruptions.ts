@@ -3,6 +3,7 @@ import { nextTick } from './lifecycle.ts';
 import { TestEnv, sequentialRandom, TestOperator } from './loop.ts';
 import { sampleOf } from '../sampling.ts';
 
+/** A copy of the test environment as an operator would leave it if stopped at one write. */
 export interface InterruptedState {
   readonly env: TestEnv;
   /** The same two writes before it, or before the first. */
@@ -11,7 +12,10 @@ export interface InterruptedState {
   readonly at: string;
 }
 
-/** An operator that adds a state to `left` at each write. The fakes write synchronously, so a copy has this write and none that began after it. */
+/**
+ * Creates an operator that adds a copy of the test environment to `left` before or after each write.
+ * The fakes write synchronously, so a copy has no write that began later.
+ */
 export function captureInterruptions(env: TestEnv, when: 'before' | 'after') {
   const left: InterruptedState[] = [];
   const before: TestEnv[] = [];
@@ -25,7 +29,7 @@ export function captureInterruptions(env: TestEnv, when: 'before' | 'after') {
   return { operator, left };
 }
 
-/** An operator that observed `looked`, and whose writes were held back until `now`. */
+/** Creates an operator that acts on stale state: it observes the environment `looked`, and its writes reach the later one, `now`. */
 export async function staleOperator(looked: TestEnv, now: TestEnv): Promise<TestOperator> {
   const gate = Promise.withResolvers<undefined>();
   const operator = new TestOperator(new TestEnv(looked), async (_, go) => {
@@ -40,19 +44,20 @@ export async function staleOperator(looked: TestEnv, now: TestEnv): Promise<Test
   return operator;
 }
 
-/** An operator that has run one deterministic reconcile, and will continue later. */
+/** Creates a test operator with deterministic member names and runs one reconcile, so that it has state in memory when it continues. */
 export async function operatorAfterReconcile(env: TestEnv): Promise<TestOperator> {
   const operator = new TestOperator(env, undefined, { random: sequentialRandom() });
   await operator.pass();
   return operator;
 }
 
+/** The callbacks of an interruption test: `go` drives an operator to the end, and `check` asserts the final state. */
 interface ResumePlan {
   readonly go: (env: TestEnv, operator: TestOperator) => Promise<unknown>;
   readonly check: (env: TestEnv, when: string) => Promise<unknown>;
 }
 
-/** Stops the operator after every `stride` writes. Each time another one must finish, which last observed before the first write. */
+/** Interrupts the operator after every `stride` writes, and expects a second one to finish each time. That one last observed before the first write. */
 export async function expectAnotherFinishes(start: TestEnv, stride: number, { go, check }: ResumePlan): Promise<void> {
   const whole = new TestEnv(start);
   await operatorAfterReconcile(whole);

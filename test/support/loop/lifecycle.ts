@@ -16,7 +16,7 @@ import type { Propagation } from '../fakes/apiserver-rules.ts';
 import { expectCompleteCluster, untilSettled } from './loop-end.ts';
 import { at, TestOperator, type TestEnv } from './loop.ts';
 
-/** How a story continues: what users do while the operator acts, when it is over, and its checks. The same for every copy of the test environment. */
+/** The script of a lifecycle test: what users do between reconciles, when it is over, and its checks. Valid for every copy of the test environment. */
 export interface StoryScript {
   /** Called after every reconcile: what a user does when something has come so far. */
   readonly meanwhile?: (env: TestEnv) => Promise<void>;
@@ -24,11 +24,13 @@ export interface StoryScript {
   readonly check: (env: TestEnv, when: string) => Promise<void>;
 }
 
+/** A named test case of a cluster's lifecycle: `begin` sets up the environment and returns the script for the rest. */
 export interface LifecycleCase {
   readonly title: string;
   readonly begin: (env: TestEnv) => Promise<StoryScript>;
 }
 
+/** Reconciles and advances the fakes until the lifecycle script is over or the operator is stopped. Throws after 150 reconciles. */
 export async function runLifecycleCase(env: TestEnv, operator: TestOperator, course: StoryScript): Promise<void> {
   const plans: string[] = [];
   while (plans.length < 150) {
@@ -43,7 +45,7 @@ export async function runLifecycleCase(env: TestEnv, operator: TestOperator, cou
   throw new Error(`not over after:\n${plans.slice(-4).join('\n')}`);
 }
 
-/** Undefined when it is gone. */
+/** Reads the test's EtcdCluster. Undefined when it is gone. */
 export async function clusterOf(env: TestEnv): Promise<EtcdCluster | undefined> {
   try {
     return await env.cluster();
@@ -53,51 +55,58 @@ export async function clusterOf(env: TestEnv): Promise<EtcdCluster | undefined> 
   }
 }
 
+/** Creates the test's EtcdCluster from the example spec with these changes, without reconciling it. */
 export async function createCluster(env: TestEnv, changes: SpecChanges): Promise<void> {
   await env.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec(changes) });
 }
 
+/** Creates the test's EtcdCluster, and reconciles until it is settled. */
 export async function createSettled(env: TestEnv, changes: SpecChanges): Promise<void> {
   await createCluster(env, changes);
   await untilSettled(env, new TestOperator(env));
 }
 
+/** Patches the spec of the test's EtcdCluster. */
 export async function editSpec(env: TestEnv, spec: object): Promise<void> {
   const patch = { metadata: {}, spec };
   await env.others.patch(etcdClusters, at, patch);
 }
 
-/** The garbage collector has done its part when this resolves, unless it is held. */
+/** Deletes the test's EtcdCluster with this propagation policy. Resolves when the fake garbage collector is done, unless that is held. */
 export async function deleteCluster(env: TestEnv, propagation: Propagation): Promise<void> {
   env.others.deleteBy(etcdClusters, at, propagation);
   await nextTick();
 }
 
+/** Builds the spec change that retains or deletes the PVCs when the cluster is deleted. */
 export const whenDeleted = (is: 'Retain' | 'Delete'): SpecChanges => ({
   storage: { retention: { whenDeleted: is, whenScaled: 'Delete', whenReplaced: 'Delete' } },
 });
 
+/** Lists all objects of a kind in the test cluster's namespace. */
 export async function listAll<T extends KubeObject>(env: TestEnv, kind: Kind<T>): Promise<readonly T[]> {
   return (await env.others.list(kind, { namespace: at.namespace })).items;
 }
 
+/** The sorted UIDs of all objects of a kind in the test cluster's namespace. */
 export const uidsOf = async <T extends KubeObject>(env: TestEnv, kind: Kind<T>): Promise<readonly string[]> =>
   (await listAll(env, kind)).map(({ metadata }) => metadata?.uid ?? '').sort();
 
-/** What makes a cluster the one that it is. */
+/** The etcd cluster ID and the UIDs of PVCs and Pods, to check that a cluster is still the same one. */
 export interface ClusterIdentity {
   readonly clusterID: string | undefined;
   readonly claims: readonly string[];
   readonly pods: readonly string[];
 }
 
+/** Reads the test cluster's etcd cluster ID and the UIDs of its PVCs and Pods. */
 export const identityOf = async (env: TestEnv): Promise<ClusterIdentity> => ({
   clusterID: (await clusterOf(env))?.status?.clusterID,
   claims: await uidsOf(env, claimKind),
   pods: await uidsOf(env, podKind),
 });
 
-/** Settled on what is asked for now, by this reason. */
+/** Whether the test cluster's plan is Settled with this reason, for the current generation of its spec. */
 export async function isSettled(env: TestEnv, reason = 'Settled'): Promise<boolean> {
   const { status, metadata } = (await clusterOf(env)) ?? {};
   return (
@@ -120,7 +129,7 @@ export async function expectAdopted(env: TestEnv, before: ClusterIdentity, when:
   expect({ when, owners }).toEqual({ when, owners: objects.map(() => [metadata?.uid]) });
 }
 
-/** Nothing is left of the cluster but these claims, and none of them is going. */
+/** Expects that nothing is left of the cluster but the PVCs with the UIDs in `kept`, and that none of them is terminating. */
 export async function expectGone(env: TestEnv, kept: readonly string[], when: string): Promise<void> {
   const going = (await listAll(env, claimKind)).filter(({ metadata }) => metadata?.deletionTimestamp !== undefined);
   expect({
@@ -134,9 +143,10 @@ export async function expectGone(env: TestEnv, kept: readonly string[], when: st
   }).toEqual({ when, cluster: undefined, pods: [], services: [], tickets: [], claims: [...kept].sort(), going: [] });
 }
 
+/** Whether the test's EtcdCluster and all Pods in its namespace are deleted. */
 export async function isGone(env: TestEnv): Promise<boolean> {
   return (await clusterOf(env)) === undefined && (await listAll(env, podKind)).length === 0;
 }
 
-/** Lets the fakes finish what they do by themselves. */
+/** Waits one turn of the event loop, so that the fakes finish their pending asynchronous work. */
 export const nextTick = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));

@@ -17,9 +17,10 @@ import {
 } from '../../../src/kube/objects.ts';
 import { at, type TestEnv, type TestOperator } from './loop.ts';
 
+/** What a test loop needs of an operator: running one reconcile, and telling whether it was stopped. */
 type Reconciler = Pick<TestOperator, 'pass' | 'isStopped'>;
 
-/** Until it is settled on what is asked for now, or the operator is stopped. */
+/** Reconciles until the test cluster is settled for the current generation of its spec, or the operator is stopped. */
 export function untilSettled(env: TestEnv, operator: Reconciler): Promise<void> {
   return reconcileUntil(env, operator, async () => {
     const { status, metadata } = await env.cluster();
@@ -40,7 +41,7 @@ export async function reconcileUntil(env: TestEnv, operator: Reconciler, isSo: (
   throw new Error(`not so after:\n${plans.slice(-4).join('\n')}`);
 }
 
-/** `size` voters, one Pod, voided ticket and, but for those in memory, claim for each, and no other; and every acknowledged write on every member. */
+/** Expects `size` voters, each with every acknowledged write, one Pod, one voided ticket (its ConfigMap) and, unless in memory, one PVC; and no others. */
 export async function expectCompleteCluster(env: TestEnv, size: number, when = ''): Promise<void> {
   env.etcd.tick(3);
   const cluster = await env.cluster();
@@ -81,16 +82,19 @@ export async function expectCompleteCluster(env: TestEnv, size: number, when = '
   expect(voters).toHaveLength(size);
 }
 
+/** Lists all objects of a kind in the test cluster's namespace. */
 async function listObjects<T extends KubeObject>(env: TestEnv, kind: Kind<T>): Promise<readonly T[]> {
   return (await env.others.list(kind, { namespace: at.namespace })).items;
 }
 
+/** Whether a Pod has a PVC as a volume. */
 const isOnVolume = ({ spec }: Pod): boolean =>
   spec?.volumes?.some(({ persistentVolumeClaim }) => persistentVolumeClaim !== undefined) === true;
 
+/** The member name in an object's label, or `nobody`. */
 const memberOf = (object: KubeObject): string => object.metadata?.labels?.[labels.member] ?? 'nobody';
 
-/** The membership list, from the first member. */
+/** Asks the first Pod's etcd for the member list: names and learner flags, sorted by name. */
 async function listedMembers(env: TestEnv) {
   const [any] = await listObjects(env, podKind);
   const host = any?.status?.podIP ?? '';

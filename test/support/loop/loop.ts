@@ -20,7 +20,9 @@ import { createDiskCopier } from '../fakes/raft.ts';
 import { agentSource } from '../builders/agents.ts';
 import type { ServerOptions } from '../fakes/server.ts';
 
+/** Namespace and name of the EtcdCluster under test. */
 export const at = { namespace: 'prod', name: 'shop' };
+/** The work queue key of the EtcdCluster under test: `namespace/name`. */
 const key = `${at.namespace}/${at.name}`;
 
 /** A cluster's surroundings in memory: fake API server, etcd, kubelet, volume driver and feeders. Recorded fixtures call its methods by name. */
@@ -121,6 +123,7 @@ const notAcknowledged = (): void => undefined;
 /** Wraps every write of an operator. It may act before or after the write, or throw. */
 export type WriteInterceptor = <T>(write: string, go: () => Promise<T>) => Promise<T>;
 
+/** The error with which a test simulates that the operator's process ends at a write. */
 export class OperatorStopped extends Error {}
 
 /** Stops an operator exactly before or after its n-th write; from then on it writes nothing. */
@@ -135,6 +138,7 @@ export function stopAtWrite(n: number, when: 'before' | 'after'): WriteIntercept
   };
 }
 
+/** Options of a `TestOperator`: its caching, watched namespaces, default etcd version, and replacements for its clients. */
 export interface OperatorOptions {
   /** Its watches are alive, so it may stay settled on what it remembers; else it reads everything in every reconcile. */
   readonly hears?: boolean;
@@ -256,7 +260,7 @@ export class TestOperator {
   }
 }
 
-/** A client whose writes go through `around`. `kube` gives the current client. */
+/** Wraps a Kubernetes client so that its writes go through the interceptor `around`. `kube` gives the current client. */
 export function interceptedKube(kube: () => Kube, around: WriteInterceptor): Kube {
   return {
     get: (kind, name) => kube().get(kind, name),
@@ -278,6 +282,7 @@ export function interceptedKube(kube: () => Kube, around: WriteInterceptor): Kub
   };
 }
 
+/** Wraps an etcd client so that its writes go through the interceptor `around`. `etcd` gives the current client. */
 export function interceptedEtcd(etcd: () => Etcd, around: WriteInterceptor): Etcd {
   return {
     status: (to, milliseconds) => etcd().status(to, milliseconds),
@@ -311,6 +316,7 @@ export function interceptedEtcd(etcd: () => Etcd, around: WriteInterceptor): Etc
   };
 }
 
+/** Wraps a Kubernetes client so that `get` hides an EtcdCluster's `status.step`. This disables the guard that sees the step in progress. */
 function withoutSteps(kube: Kube): Kube {
   const seen = (object: KubeObject & { status?: object }) => ({
     ...object,

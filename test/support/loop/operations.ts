@@ -10,6 +10,7 @@ import { agentSource } from '../builders/agents.ts';
 import { at, type WriteInterceptor, type TestEnv, type TestOperator } from './loop.ts';
 import { ControllerHarness } from './controller-harness.ts';
 
+/** Builds an EtcdOperation spec for the test cluster, of type Restart unless `changes` names another. */
 export const restartSpec = (changes: Partial<EtcdOperationSpec> = {}): EtcdOperationSpec => ({
   clusterName: at.name,
   type: 'Restart',
@@ -17,13 +18,13 @@ export const restartSpec = (changes: Partial<EtcdOperationSpec> = {}): EtcdOpera
   ...changes,
 });
 
-/** `says` is the kind and the reason. The words are on a screen in test/fixtures/words, because an operation has no other one. */
+/** Expects an operation's plan to have this kind and reason, and its message to match the snapshot in test/fixtures/words: no other screen shows it. */
 export function expectProgress(plan: OperationPlan, expected: string): void {
   expect('reason' in plan ? `${plan.kind} ${plan.reason}` : plan.kind).toBe(expected);
   expect('message' in plan ? plan.message : '').toMatchSnapshot();
 }
 
-/** A user creates the operation a second later, so that all Pods are older. */
+/** Creates an EtcdOperation, by default a Restart. Advances the clock a second first, so that all Pods are older. */
 export async function createOperation(
   env: TestEnv,
   name: string,
@@ -33,7 +34,7 @@ export async function createOperation(
   await env.others.create(etcdOperations, { metadata: { ...at, name }, spec: restartSpec(changes) });
 }
 
-/** Undefined if the operation does not exist. */
+/** Reads the EtcdOperation with this name. Undefined if it does not exist. */
 export async function operationOf(env: TestEnv, name: string): Promise<EtcdOperation | undefined> {
   try {
     return await env.others.get(etcdOperations, { ...at, name });
@@ -43,10 +44,11 @@ export async function operationOf(env: TestEnv, name: string): Promise<EtcdOpera
   }
 }
 
+/** Whether the EtcdOperation with this name has succeeded. */
 export const isDone = async (env: TestEnv, name: string): Promise<boolean> =>
   (await operationOf(env, name))?.status?.result === 'Succeeded';
 
-/** The controller of operations. `pass` reconciles each operation once. */
+/** Runs the EtcdOperation controller on demand. `pass` reconciles each operation once. */
 export class OperationControllerHarness extends ControllerHarness {
   readonly #env: TestEnv;
 
@@ -62,7 +64,7 @@ export class OperationControllerHarness extends ControllerHarness {
   }
 }
 
-/** Both controllers in one process: they stop together. */
+/** Combines the cluster controller and the EtcdOperation controller into one reconciler. They stop together, as in one process. */
 export const withOperations = (operator: TestOperator, operations: OperationControllerHarness) => ({
   get isStopped(): boolean {
     return operator.isStopped;

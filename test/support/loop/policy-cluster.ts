@@ -10,9 +10,12 @@ import { at, TestEnv, TestOperator } from './loop.ts';
 import { admits, type Connection } from '../network-policies.ts';
 import { addOperatorPod } from './restored.ts';
 
+/** Namespace and name of the NetworkPolicy for the test cluster's members. */
 export const policyRef = { ...at, name: 'shop-members' };
+/** The spec change that enables a cluster's NetworkPolicies. */
 export const policyEnabled = { networkPolicy: { enabled: true } };
 
+/** The name and labels of the operator's own Pod in the tests of NetworkPolicies. */
 export const operatorPod = {
   metadata: {
     namespace: 'operators',
@@ -21,9 +24,10 @@ export const operatorPod = {
   },
 };
 
+/** Puts the labels on the operator's Pod by which NetworkPolicies select it. */
 export const labelOperator = ({ others }: TestEnv) => others.patch(podKind, operatorPod.metadata, operatorPod);
 
-/** The operator has not seen the cluster yet. */
+/** Creates a test environment with an EtcdCluster that is not reconciled yet, by default with NetworkPolicies. */
 export async function newCluster(changes: SpecChanges = policyEnabled): Promise<TestEnv> {
   const env = new TestEnv();
   await addOperatorPod(env);
@@ -32,25 +36,29 @@ export async function newCluster(changes: SpecChanges = policyEnabled): Promise<
   return env;
 }
 
+/** Creates a test environment with a settled cluster, by default with NetworkPolicies. */
 export async function runningCluster(changes: SpecChanges = policyEnabled): Promise<TestEnv> {
   const env = await newCluster(changes);
   await untilSettled(env, withCertificates(new TestOperator(env), new CertificateControllerHarness(env)));
   return env;
 }
 
+/** Builds a minimal Pod with this namespace and these labels, as one end of a connection. */
 export const podIn = (namespace: string, podLabels: Record<string, string> = {}): KubeObject => ({
   metadata: { namespace, labels: podLabels },
 });
 
+/** The ports that `openPorts` checks against the NetworkPolicies. */
 const probedPorts = [80, 2379, 2380, 2381, 2390, 2391, 2399];
 
-/** Which of some ports admit this source. Default of `to`: a member. */
+/** The probed ports on which the stored NetworkPolicies admit a connection from `from` to `to`, by default a member. */
 export async function openPorts(env: TestEnv, from: Connection['from'], to?: KubeObject): Promise<readonly number[]> {
   const policies = await listAll(env, networkPolicyKind);
   const destination = to ?? (await memberOf(env));
   return probedPorts.filter((port) => admits(policies, { from, to: destination, port }));
 }
 
+/** Any member Pod of the test cluster. Throws if there is none. */
 export async function memberOf(env: TestEnv): Promise<KubeObject> {
   const found = (await listAll(env, podKind)).find(({ metadata }) => metadata?.labels?.[labels.member] !== undefined);
   if (found === undefined) throw new Error('the cluster has no member');

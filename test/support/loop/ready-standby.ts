@@ -5,9 +5,10 @@ import { sourceLabels } from '../fakes/switch.ts';
 import { at, TestOperator, type TestEnv } from './loop.ts';
 import { createOperation, OperationControllerHarness } from './operations.ts';
 
+/** Namespace and name of the Service of the source etcd that the test standby follows. */
 export const sourceRef = { ...at, name: 'old' };
 
-/** A standby that follows. Its source has the Pods old-0 and old-1 behind Service old. */
+/** Creates a test environment with a standby cluster that is ready to switch. Its source has the Pods old-0 and old-1 behind Service old. */
 export async function readyStandbyTestEnv(
   of: (env: TestEnv) => Promise<ObjectMeta> = () => Promise.resolve({}),
 ): Promise<TestEnv> {
@@ -28,6 +29,7 @@ export async function readyStandbyTestEnv(
   return env;
 }
 
+/** Creates an EtcdOperation of type Switch, which starts the standby's cutover, and reconciles it once. */
 export async function requestSwitch(env: TestEnv, name = 'go'): Promise<void> {
   await createOperation(env, name, { type: 'Switch', clusterID: (await statusIn(env)).clusterID ?? '' });
   await new OperationControllerHarness(env).pass();

@@ -11,24 +11,29 @@ import { allShards, shardOf, type HandoverNotes } from '../../../src/kube/shardi
 import { FakeClock } from '../fakes/clock.ts';
 import { FakeKube, type FakeKubeOptions } from '../fakes/kube.ts';
 
+/** Namespace and name of the Lease through which the simulated operator replicas coordinate. */
 export const leaseAt = { namespace: 'system', name: 'etcd-operator' };
 
+/** Generated namespace names, enough to find one for each shard. */
 const candidates = Array.from({ length: 3_000 }, (_, n) => `team-${String(n)}`);
+/** Maps each shard to one namespace name that hashes to it. */
 const namespaceByShard = new Map(candidates.map((namespace) => [shardOf(namespace), namespace]));
 
 /** One namespace of each shard. */
 export const namespaces: readonly string[] = allShards.map((share) => namespaceByShard.get(share) ?? '');
 
-/** Milliseconds until a request arrives, and until its answer is back. */
+/** A simulated link to the API server: returns the milliseconds until a request arrives, and until its answer is back. */
 export type Latency = (isChange: boolean) => readonly [there: number, back: number];
 
 export const noLatency: Latency = () => [0, 0];
+/** The latency of a cut link to the API server: no request ever arrives. */
 export const disconnected: Latency = () => [Infinity, 0];
 
 /** How many shards each replica works in. */
 export const shardCounts = (...replicas: readonly Replica[]) =>
   replicas.map((replica) => replica.openNamespaces().length);
 
+/** Simulates operator replicas on one fake API server and clock, and fails if two may write in the same namespace. */
 export class ReplicaSimulation {
   readonly clock = new FakeClock();
   readonly replicas: Replica[] = [];
@@ -94,6 +99,7 @@ export class ReplicaSimulation {
   }
 }
 
+/** A simulated operator replica that takes part in sharding but runs no controllers. It can be slowed, disconnected, frozen or stopped. */
 export class Replica {
   readonly identity: string;
   readonly shards: OwnedShards;
@@ -191,7 +197,7 @@ export class Replica {
   }
 }
 
-/** As before there were shards: the holder of the Lease works everywhere, until 14 s after its last renewal. */
+/** A simulated operator from before sharding: the holder of the Lease works in all namespaces, until 14 s after its last renewal. */
 export class PreShardingOperator {
   readonly identity: string;
   readonly lease: HeldLease;

@@ -10,10 +10,12 @@ import { FakeKube, type OtherClient } from '../fakes/kube.ts';
 import type { WriteInterceptor } from './loop.ts';
 import { ControllerHarness } from './controller-harness.ts';
 
+/** Namespace and name of the EtcdSnapshotSchedule under test. */
 export const at = { namespace: 'prod', name: 'nightly' };
+/** The etcd cluster ID in the status of the test cluster and of its snapshots. */
 export const clusterID = 'cafe';
 
-/** Each night at two. */
+/** Builds an EtcdSnapshotSchedule spec, by default for 02:00 each night. */
 export const scheduleSpec = (changes: Partial<EtcdSnapshotScheduleSpec> = {}): EtcdSnapshotScheduleSpec => ({
   clusterName: 'shop',
   schedule: '0 2 * * *',
@@ -27,19 +29,21 @@ export const scheduleSpec = (changes: Partial<EtcdSnapshotScheduleSpec> = {}): E
   ...changes,
 });
 
-/** How a snapshot ends. */
+/** The status of an EtcdSnapshot that has succeeded. */
 export const succeededStatus: EtcdSnapshotStatus = {
   observedGeneration: 1,
   result: 'Succeeded',
   clusterID,
   verified: 'Checksum',
 };
+/** The status of an EtcdSnapshot that has failed because the store is down. */
 export const failedStatus: EtcdSnapshotStatus = {
   observedGeneration: 1,
   result: 'Failed',
   message: 'The store is down.',
 };
 
+/** A fake API server and clock for tests of an EtcdSnapshotSchedule. The test decides how each snapshot ends. */
 export class ScheduleTestEnv {
   now = Date.parse('2026-01-01T12:00:00Z');
   readonly kube = new FakeKube({ now: () => new Date(this.now) });
@@ -103,7 +107,7 @@ export class ScheduleTestEnv {
   }
 }
 
-/** The controller of schedules. */
+/** Runs the EtcdSnapshotSchedule controller on demand. */
 export class ScheduleControllerHarness extends ControllerHarness {
   constructor(env: ScheduleTestEnv, around?: WriteInterceptor) {
     const sources = { kube: env.kube, now: () => env.now };

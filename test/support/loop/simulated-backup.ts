@@ -10,9 +10,10 @@ import { atSecond, HistoryBuilder } from '../builders/histories.ts';
 import { task as example } from '../builders/snapshot-task.ts';
 
 export const minuteMs = 60_000;
+/** The retention period of the simulated continuous backup. */
 export const keepMs = 60 * minuteMs;
 
-/** The data of a cluster. Each write has a unique name. */
+/** The contents of the simulated etcd cluster at one time: its ID, revision and writes. Each write has a unique name. */
 export interface ClusterData {
   readonly clusterID: string;
   readonly revision: number;
@@ -21,7 +22,7 @@ export interface ClusterData {
   readonly timeline: number;
 }
 
-/** Does what the class Recorder does with the answers of etcd. */
+/** Records a simulated cluster's writes as backup segments and enforces retention, as the class Recorder does with a real etcd. */
 export class SimulatedRecorder {
   skewMs: number;
   readonly keeper: RetentionManager;
@@ -120,11 +121,13 @@ export class SimulatedRecorder {
   }
 }
 
+/** A stand-in digest of a simulated cluster's data: its revision and its last write, in hex. */
 const digestOf = ({ revision, writes }: ClusterData): string =>
   `${revision.toString(16).padStart(8, '0')}${Number(writes.at(-1) ?? 0)
     .toString(16)
     .padStart(8, '0')}`;
 
+/** Simulates a cluster and the store of its continuous backup over time. It keeps every past state, so that tests can check what a restore gives. */
 export class SimulatedBackup {
   readonly history = new HistoryBuilder();
   now = atSecond(0);

@@ -14,8 +14,10 @@ import { agentSource } from '../builders/agents.ts';
 import { FakeKube, type OtherClient } from '../fakes/kube.ts';
 import { interceptedKube, type WriteInterceptor } from './loop.ts';
 
+/** Namespace and name of the EtcdSnapshot under test. */
 export const at = { namespace: 'prod', name: 'first' };
 
+/** Builds an EtcdSnapshot spec for the test cluster, with these changes. */
 export const snapshotSpec = (changes: Partial<EtcdSnapshotSpec> = {}): EtcdSnapshotSpec => ({
   clusterName: 'shop',
   compression: 'Zstd',
@@ -26,8 +28,10 @@ export const snapshotSpec = (changes: Partial<EtcdSnapshotSpec> = {}): EtcdSnaps
   ...changes,
 });
 
+/** The backup destination in the snapshot tests: the PVC `backups`. */
 export const destination = { type: 'VolumeClaim' as const, volumeClaim: { claimName: 'backups' } };
 
+/** An example manifest of a stored snapshot, as the agent reports it. */
 export const manifest: SnapshotManifest = {
   format: 1,
   snapshot: { name: at.name, uid: 'u' },
@@ -45,8 +49,10 @@ export const manifest: SnapshotManifest = {
   verified: 'Checksum',
 };
 
+/** The result that a snapshot agent reports after it has stored the snapshot. */
 export const storedAnswer: AgentAnswer = { ok: true, manifest, manifestName: 'prod/shop/x.json' };
 
+/** Builds the result that a snapshot agent reports when it fails for this reason. */
 export const failedAnswer = (
   reason: Extract<AgentAnswer, { ok: false }>['reason'],
   message = 'Access Denied.',
@@ -56,6 +62,7 @@ export const failedAnswer = (
   message,
 });
 
+/** A fake API server and clock for tests of EtcdSnapshots, with methods that create a cluster and set the results of agent Pods. */
 export class SnapshotTestEnv {
   now = Date.parse('2026-01-01T00:00:00Z');
   readonly kube = new FakeKube({ now: () => new Date(this.now) });
@@ -138,20 +145,24 @@ export class SnapshotTestEnv {
   }
 }
 
+/** The fields that all test statuses of an agent's container share. */
 const container = { name: 'agent', image: 'x', imageID: 'x', ready: false, restartCount: 0 };
+/** Builds the status of an agent's container that has terminated. */
 export const terminatedContainer = (terminated: { exitCode: number; message?: string; reason?: string }) => ({
   ...container,
   state: { terminated },
 });
+/** The status of an agent Pod whose container runs. */
 export const runningPodStatus: Pod['status'] = {
   phase: 'Running',
   containerStatuses: [{ ...container, state: { running: {} } }],
 };
 
+/** Parses the task in the environment of an agent Pod. Null if it has none. */
 export const taskOf = (pod: Pod | undefined): unknown =>
   JSON.parse(pod?.spec?.containers[0]?.env?.find(({ name }) => name === taskVariable)?.value ?? 'null');
 
-/** The controller of snapshots. `pass` reconciles each snapshot once. */
+/** Runs the EtcdSnapshot controller on demand. `pass` reconciles each snapshot once. */
 export class SnapshotControllerHarness {
   readonly events: EventContent[] = [];
   readonly errors: unknown[] = [];

@@ -12,13 +12,16 @@ import { untilSettled, reconcileUntil } from './loop-end.ts';
 import { at, TestEnv, sequentialRandom, TestOperator } from './loop.ts';
 import { addOperatorPod } from './restored.ts';
 
+/** An example `spec.standby`, which follows a source etcd at one URL as root. */
 export const standbySpec = {
   source: 'Endpoints',
   endpoints: { urls: ['http://etcd.old.svc:2379'], username: 'root' },
 } satisfies NonNullable<ReturnType<typeof exampleSpec>['standby']>;
 
+/** Overrides for the example EtcdCluster spec. */
 type Spec = Parameters<typeof exampleSpec>[0];
 
+/** Creates a test environment with a standby EtcdCluster that is not reconciled yet. */
 export async function createStandby(spec: Spec = {}): Promise<TestEnv> {
   const env = new TestEnv();
   env.kubelet.nodes = 4;
@@ -30,6 +33,7 @@ export async function createStandby(spec: Spec = {}): Promise<TestEnv> {
   return env;
 }
 
+/** Creates a standby cluster in a new test environment, and reconciles until it follows its source. */
 export async function followingStandby(spec: Spec = {}) {
   const env = await createStandby(spec);
   const operator = new TestOperator(env);
@@ -37,25 +41,32 @@ export async function followingStandby(spec: Spec = {}) {
   return { env, operator };
 }
 
+/** The status of the test's EtcdCluster, or a placeholder if it has none yet. */
 export const statusIn = async (env: TestEnv): Promise<EtcdClusterStatus> =>
   (await env.cluster()).status ?? { observedGeneration: -1 };
 
+/** Reconciles until the plan in the test cluster's status has this reason. */
 export const untilReason = (env: TestEnv, operator: TestOperator, reason: string): Promise<void> =>
   reconcileUntil(env, operator, async () => (await statusIn(env)).plan?.reason === reason);
 
+/** Lists all objects of a kind in the test cluster's namespace. */
 export const listObjects = async <T extends KubeObject>(env: TestEnv, kind: Kind<T>): Promise<readonly T[]> =>
   (await env.others.list(kind, { namespace: at.namespace })).items;
 
+/** The sorted names of all objects of a kind, by default PVCs, in the test cluster's namespace. */
 export const namesIn = async (env: TestEnv, kind: Kind<KubeObject> = claimKind): Promise<readonly string[]> =>
   (await listObjects(env, kind)).map(({ metadata }) => metadata?.name ?? '').sort();
 
+/** The Pods in the test standby's namespace, without the feeder Pods that copy from the source. */
 export const memberPods = async (env: TestEnv) => (await listObjects(env, podKind)).filter((pod) => !isFeederPod(pod));
 
+/** Deletes the object of this kind and name in the test cluster's namespace. */
 export async function deleteNamed(env: TestEnv, kind: Kind<KubeObject>, name: string): Promise<void> {
   const { metadata } = await env.others.get(kind, { ...at, name });
   await env.others.delete(kind, { ...at, name }, metadata?.uid ?? '');
 }
 
+/** Reconciles `count` times, and advances the fakes after each. */
 export async function runReconciles(env: TestEnv, operator: TestOperator, count: number): Promise<void> {
   for (let pass = 0; pass < count; pass += 1) {
     await operator.pass();
@@ -63,7 +74,7 @@ export async function runReconciles(env: TestEnv, operator: TestOperator, count:
   }
 }
 
-/** The last observation of each reason that the plan has on the way to a standby that follows. */
+/** Bootstraps a standby until it follows. Returns a lookup of the operator's last observation for each plan reason and step on the way. */
 export async function bootstrapObservations(spec: Spec = {}): Promise<(reason: string, step?: string) => Observed> {
   const env = await createStandby(spec);
   const operator = new TestOperator(env, undefined, { random: sequentialRandom() });
@@ -80,25 +91,31 @@ export async function bootstrapObservations(spec: Spec = {}): Promise<(reason: s
   };
 }
 
+/** Like `Partial`, but a field may also be set to undefined. */
 type PartialOrUndefined<T> = { readonly [K in keyof T]?: T[K] | undefined };
 
+/** Copies an observation of a cluster, with changes to its standby facts. */
 export const withStandby = (o: Observed, changes: PartialOrUndefined<StandbyFacts>): Observed => ({
   ...o,
   standby: Object.assign({ phase: 'Following', pods: [] } satisfies StandbyFacts, o.standby, changes),
 });
 
+/** Copies an observation of a standby, with changes to the state that its feeder reports. */
 export const withState = (o: Observed, changes: PartialOrUndefined<FeederState>): Observed =>
   withStandby(o, { state: Object.assign({ number: 1, run: '', time: '' }, o.standby?.state, changes) });
 
+/** Copies an observation of a standby, with changes to what its feeder reports of the source etcd. */
 export const withSource = (o: Observed, changes: Partial<SourceState>): Observed =>
   withState(o, { source: o.standby?.state?.source && { ...o.standby.state.source, ...changes } });
 
+/** Copies an observation of a standby, with changes to each of its feeder Pods. */
 export const withFeederPod = (o: Observed, changes: PartialOrUndefined<FeederPod>): Observed =>
   withStandby(o, { pods: o.standby?.pods.map((pod) => Object.assign({ ...pod }, changes)) });
 
+/** Copies an observation of a cluster, with its clock `ms` later. */
 export const advancedBy = (o: Observed, ms: number): Observed => ({ ...o, now: o.now + ms });
 
-/** What a switch leaves on PVCs and members. The status is as before, as a backup tool would bring it back. */
+/** Marks the standby's PVCs as taken over and promotes its members, as a switch does. The status stays as before, as a backup tool would restore it. */
 export async function promoteStandby(env: TestEnv): Promise<void> {
   const names = await namesIn(env);
   const patch = { metadata: { annotations: { [annotations.standby]: 'TakenOver' } } };

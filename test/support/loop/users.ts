@@ -7,9 +7,10 @@ import { tlsSpec } from './certificates.ts';
 import { authOf, passwordsOf } from '../fakes/auth.ts';
 import { at, type TestEnv } from './loop.ts';
 
+/** The type of an EtcdCluster's `spec.auth`. */
 type Auth = NonNullable<EtcdClusterSpec['auth']>;
 
-/** The user `app` reads and writes what starts with /app/, and has its password in the Secret `login`. */
+/** Builds a `spec.auth` in which the user `app` reads and writes the prefix /app/, and has its password in the Secret `login`. */
 export const authSpec = (changes: Partial<Auth> = {}): Auth => ({
   enabled: true,
   roles: [{ name: 'writer', permissions: [{ access: 'ReadWrite', prefix: '/app/' }] }],
@@ -17,9 +18,10 @@ export const authSpec = (changes: Partial<Auth> = {}): Auth => ({
   ...changes,
 });
 
-/** With this version and TLS, a cluster with authentication has no warning. */
+/** Spec changes, an etcd version and TLS, with which a cluster with authentication has no warning. */
 export const isolatingSettings = () => ({ version: minors['3.6'].newest, tls: tlsSpec('Require', 'Require') });
 
+/** The role, permission, user and role assignment that etcd has for the example user `app`. */
 export const entriesOfApp: readonly AuthEntry[] = [
   { kind: 'Role', role: 'writer' },
   { kind: 'Permission', role: 'writer', access: 'ReadWrite', key: '/app/', rangeEnd: '/app0' },
@@ -27,33 +29,35 @@ export const entriesOfApp: readonly AuthEntry[] = [
   { kind: 'UserRole', user: 'app', role: 'writer' },
 ];
 
+/** Encodes a text as base64. */
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
 
+/** Creates or updates a Secret with this password, by default the Secret `login`. */
 export async function putPassword(env: TestEnv, password: string, name = 'login'): Promise<void> {
   await putSecret(env, name, { password: base64(password) });
 }
 
-/** Creates or changes it. `data`: in base64. */
+/** Creates or patches a Secret in the test cluster's namespace. The values of `data` are in base64. */
 export async function putSecret(env: TestEnv, name: string, data: Record<string, string>): Promise<void> {
   const exists = (await env.others.list(secretKind, at)).items.some(({ metadata }) => metadata?.name === name);
   if (exists) await env.others.patch(secretKind, { ...at, name }, { metadata: {}, data });
   else await env.others.create(secretKind, { metadata: { ...at, name }, data });
 }
 
-/** Of a Secret, as the notes have it. */
+/** A Secret's version as `uid/resourceVersion`, the form in which the operator records it in its auth notes. */
 export async function versionOf(env: TestEnv, name: string): Promise<string> {
   const { metadata } = await env.others.get(secretKind, { ...at, name });
   return `${metadata?.uid ?? ''}/${metadata?.resourceVersion ?? ''}`;
 }
 
-/** A member that runs, with the certificate of an administrator. */
+/** The endpoint of any running member of the test cluster, with the certificate of an administrator. */
 export async function anyMember(env: TestEnv) {
   const running = (await env.others.list(podKind, at)).items.find(({ status }) => status?.phase === 'Running');
   const host = running?.status?.podIP ?? '';
   return { host, serverName: host, tls: 'admin' };
 }
 
-/** Everything that etcd has, sorted, without the user root. */
+/** All auth entries in the fake etcd (users, roles, permissions, the enabled flag) as sorted strings, without those of root. */
 export async function usersIn(env: TestEnv): Promise<readonly string[]> {
   const all = authOf(env.etcd.logOf((await anyMember(env)).host));
   return all
@@ -66,13 +70,13 @@ export const formatAuthEntry = (entry: AuthEntry): string => Object.values(entry
 
 export const isAuthEnabled = async (env: TestEnv): Promise<boolean> => (await usersIn(env)).includes('Enabled');
 
-/** Undefined for a random one. */
+/** The password that a user has in the fake etcd. Undefined for a random one. */
 export async function passwordOf(env: TestEnv, user: string): Promise<string | undefined> {
   const password = passwordsOf(env.etcd.logOf((await anyMember(env)).host))[user];
   return password === undefined ? undefined : Buffer.from(password, 'base64').toString();
 }
 
-/** As with etcdctl. */
+/** Adds users, roles or permissions directly to the fake etcd, as an administrator would with etcdctl. */
 export async function addAuthByHand(env: TestEnv, ...entries: readonly AuthEntry[]): Promise<void> {
   for (const entry of entries) await env.etcd.changeAuthentication(await anyMember(env), entry, true);
 }

@@ -6,6 +6,7 @@ import { expectCompleteCluster, reconcileUntil } from './loop-end.ts';
 import { TestEnv, type TestOperator } from './loop.ts';
 import { exampleSpec } from '../../unit/controllers/cluster/desired/example.ts';
 
+/** A test case of an etcd upgrade or downgrade, which may be reverted midway. */
 export interface VersionChange {
   readonly title: string;
   readonly size: number;
@@ -18,6 +19,7 @@ export interface VersionChange {
   readonly snapshotCount?: number;
 }
 
+/** The test cases of etcd upgrades and downgrades. */
 export const versionChanges: readonly VersionChange[] = [
   { title: 'one minor up', size: 3, from: '3.5.35', to: '3.6.16' },
   { title: 'from 3.4 to 3.7 in one edit', size: 3, from: '3.4.31', to: '3.7.3' },
@@ -49,9 +51,10 @@ export const versionChanges: readonly VersionChange[] = [
   },
 ];
 
-/** The version in the spec now. */
+/** The etcd version in the current spec of the test cluster. */
 export const specVersion = async (env: TestEnv): Promise<string> => (await env.cluster()).spec.version ?? '';
 
+/** Creates a settled test cluster at the case's old etcd version, and puts the new one in its spec. */
 export async function beginVersionChange({ size, from, to, snapshotCount }: VersionChange): Promise<TestEnv> {
   const env = new TestEnv();
   const etcd = { ...exampleSpec().etcd, ...(snapshotCount === undefined ? {} : { snapshotCount }) };
@@ -61,6 +64,7 @@ export async function beginVersionChange({ size, from, to, snapshotCount }: Vers
   return env;
 }
 
+/** Reconciles until the test cluster is settled at the etcd version in its spec. Reverts the spec midway if the case says so. */
 export async function runVersionChange(
   env: TestEnv,
   operator: TestOperator,
@@ -74,6 +78,7 @@ export async function runVersionChange(
   });
 }
 
+/** Expects a complete cluster whose status, Pod images and PVC annotations all have the etcd version in the spec. */
 export async function expectVersionChanged(env: TestEnv, walk: VersionChange, when: string): Promise<void> {
   await expectCompleteCluster(env, walk.size, when);
   const { status } = await env.cluster();

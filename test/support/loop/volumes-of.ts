@@ -4,6 +4,7 @@ import { wholeQuantity } from '../../../src/values/quantity.ts';
 import { listAll } from './lifecycle.ts';
 import type { TestEnv } from './loop.ts';
 
+/** A PVC's storage class, and its requested, actual and usable size. */
 export interface VolumeSizes {
   readonly className: string | undefined;
   readonly requested: string | undefined;
@@ -12,6 +13,7 @@ export interface VolumeSizes {
   readonly bytes: number;
 }
 
+/** Reads the storage class and the sizes of a PVC. */
 const volumeOf = ({ spec = {}, status = {} }: Claim): VolumeSizes => {
   const requested = spec.resources?.requests?.['storage'];
   const capacity = status.capacity?.['storage'];
@@ -20,16 +22,18 @@ const volumeOf = ({ spec = {}, status = {} }: Claim): VolumeSizes => {
   return { className: spec.storageClassName, requested, capacity, bytes };
 };
 
+/** The storage class and the sizes of each member's PVC in the test cluster. */
 export async function volumesOf(env: TestEnv): Promise<readonly (VolumeSizes & { readonly member: string })[]> {
   const found = await listAll(env, claimKind);
   return found.map((claim) => ({ member: claim.metadata?.name ?? '', ...volumeOf(claim) }));
 }
 
-/** In bytes, by member. */
+/** The backend quota in bytes that each member's Pod starts etcd with, by member name. */
 export async function quotasOf(env: TestEnv): Promise<ReadonlyMap<string, number>> {
   return new Map((await listAll(env, podKind)).map((pod) => [pod.metadata?.name ?? '', quotaOf(pod)]));
 }
 
+/** The value of `--quota-backend-bytes` in a Pod's arguments. */
 function quotaOf({ spec }: Pod): number {
   const args = spec?.containers[0]?.args ?? [];
   return Number(/--quota-backend-bytes=(\d+)/.exec(args.join(' '))?.[1]);

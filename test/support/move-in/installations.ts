@@ -8,8 +8,10 @@ import type {
 } from '../../../src/plugin/move-in/installation.ts';
 import { isCA, buildCertificate, subjectAltNames, onlyForClients } from '../builders/any-certificate.ts';
 
+/** The type of the Pod spec in a StatefulSet's template. */
 type PodSpec = NonNullable<NonNullable<StatefulSet['spec']>['template']['spec']>;
 
+/** How a fixture of an existing etcd installation differs from the default: its container, Pod, Services, volume, Secrets and owner. */
 export interface InstallationShape {
   readonly container: Partial<Container>;
   readonly pod?: Partial<PodSpec>;
@@ -25,29 +27,35 @@ export interface InstallationShape {
   readonly metrics?: string;
 }
 
+/** The Pod labels of the fixture StatefulSet, which its Services select. */
 const labels = { app: 'etcd' };
 
+/** Builds a fixture Service for the client port of the etcd StatefulSet. */
 export const service = (name: string, more: Service['spec'] = {}): Service => ({
   metadata: { name },
   spec: { selector: labels, ports: [{ name: 'client', port: 2379, targetPort: 'client' }], ...more },
 });
 
+/** Builds a headless fixture Service for the etcd StatefulSet. */
 export const headless = (name: string) => service(name, { clusterIP: 'None', publishNotReadyAddresses: true });
 
+/** Builds a fixture Secret of an existing etcd installation. */
 export const secret = (name: string, data: DataObject['data'], annotations = {}): DataObject => ({
   kind: 'Secret',
   name,
   data,
   annotations,
 });
+/** Builds a fixture ConfigMap of an existing etcd installation. */
 export const configMap = (name: string, data: DataObject['data']): DataObject => ({
   ...secret(name, data),
   kind: 'ConfigMap',
 });
+/** Converts a record to a container's list of environment variables. */
 export const env = (values: Readonly<Record<string, string>>) =>
   Object.entries(values).map(([name, value]) => ({ name, value }));
 
-/** The StatefulSet shop/etcd. */
+/** Builds a fixture of an existing etcd installation to migrate from: the StatefulSet shop/etcd, with its Services, Secrets and ConfigMaps. */
 export function installation(shape: InstallationShape): SourceInstallation {
   const usual = { replicas: 3, serviceName: 'etcd-headless', volume: '8Gi', held: [], metrics: '' };
   const { replicas, serviceName, volume, owner, held, metrics } = { ...usual, ...shape };
@@ -80,14 +88,19 @@ export function installation(shape: InstallationShape): SourceInstallation {
   };
 }
 
+/** The password of etcd's root user in the fixture installations. */
 export const password = 'a-password-of-root';
+/** The test CA that signs the certificates of the installations to migrate from. */
 export const sourceCA = buildCertificate('old-ca', { extensions: [isCA()] });
+/** Issues a test server certificate for these names from the source's CA. */
 export const serverFor = (...names: readonly (string | Buffer)[]) =>
   buildCertificate('server', { issuer: sourceCA, extensions: [subjectAltNames(...names)] });
+/** Issues a test client certificate with this common name from the source's CA. */
 export const client = (name: string) => buildCertificate(name, { issuer: sourceCA, extensions: [onlyForClients] });
+/** Puts a certificate and its key under the Secret keys `tls.crt` and `tls.key`. */
 export const tlsPair = ({ pem, key }: { pem: string; key: string }) => ({ 'tls.crt': pem, 'tls.key': key });
 
-/** Mounts each Secret or ConfigMap at its path. */
+/** Copies a fixture installation's shape, with each Secret or ConfigMap mounted at its path. */
 export function mounting(paths: Readonly<Record<string, DataObject>>, shape: InstallationShape): InstallationShape {
   const all = Object.entries(paths);
   const volumes = all.map(([, { kind, name }]) =>
@@ -101,12 +114,16 @@ export function mounting(paths: Readonly<Record<string, DataObject>>, shape: Ins
   };
 }
 
+/** The environment variable POD, which the downward API sets to the Pod's name. */
 const podName = { name: 'POD', valueFrom: { fieldRef: { fieldPath: 'metadata.name' } } };
+/** The fixture Secret with etcd's root password, as Bitnami's chart names it. */
 const rootSecret = secret('etcd', { 'etcd-root-password': password });
+/** The environment variable ETCD_ROOT_PASSWORD, read from the Secret of Bitnami's chart. */
 const rootVariable = {
   name: 'ETCD_ROOT_PASSWORD',
   valueFrom: { secretKeyRef: { name: 'etcd', key: 'etcd-root-password' } },
 };
+/** The environment variables that Bitnami's chart gives etcd, with client URLs of this scheme. */
 const bitnami = (scheme: string) => [
   podName,
   ...env({
@@ -125,8 +142,11 @@ const bitnami = (scheme: string) => [
   }),
 ];
 
+/** A test server certificate for the default headless and client Service names. */
 const defaultServer = serverFor('*.etcd-headless.shop.svc.cluster.local', 'etcd.shop.svc.cluster.local', 'etcd');
+/** A test server certificate for the three member names of Kamaji's etcd chart. */
 const kamajiServer = serverFor(...[0, 1, 2].map((i) => `etcd-${String(i)}.etcd.shop.svc.cluster.local`));
+/** The etcd flags that serve TLS and require client certificates, with the files in this folder. */
 const tlsFlags = (folder: string, [certificate, key] = ['tls.crt', 'tls.key']) => [
   '--listen-client-urls=https://0.0.0.0:2379',
   '--client-cert-auth',
@@ -135,6 +155,7 @@ const tlsFlags = (folder: string, [certificate, key] = ['tls.crt', 'tls.key']) =
   `--key-file=${folder}/${key}`,
 ];
 
+/** An etcd configuration file as Gardener's etcd-druid writes it. */
 const druidFile = `
 quota-backend-bytes: 8589934592
 auto-compaction-mode: periodic
@@ -149,6 +170,7 @@ client-transport-security:
   auto-tls: false
 `;
 
+/** Fixtures of etcd installations to migrate from, by name: as Helm charts, other operators and hand-written manifests deploy them. */
 export const installationShapes = {
   bitnami: {
     container: {

@@ -7,6 +7,7 @@ import { serviceKind } from '../e2e/kinds.ts';
 import type { ScenarioRun } from '../e2e/scenario.ts';
 import type { WriterOptions } from '../e2e/writer.ts';
 
+/** The etcd that an end-to-end scenario migrates from: its URLs and its client credentials. */
 export interface Source {
   /** The URL of its Service: all that its clients know. */
   readonly endpoint: string;
@@ -15,9 +16,10 @@ export interface Source {
   readonly client: Pick<WriterOptions, 'user' | 'secret'>;
 }
 
+/** The API descriptor of the Kubernetes kind Endpoints. */
 const endpoints: Kind<KubeObject> = { apiVersion: 'v1', kind: 'Endpoints', plural: 'endpoints', namespaced: true };
 
-/** etcd 3.4 as a process beside the nodes. Pods reach it through the Service etcd, which has no selector. */
+/** Starts etcd 3.4 as a process outside of Kubernetes, as a migration source. Pods reach it through the Service etcd, which has no selector. */
 export async function startExternalEtcd(run: ScenarioRun): Promise<Source & { stop(): Promise<unknown> }> {
   const { api, local, namespace } = run;
   assertInvariant(local !== undefined, 'the network is not ours');

@@ -16,6 +16,7 @@ import type { ScenarioRun } from '../e2e/scenario.ts';
 import { until } from '../e2e/wait.ts';
 import type { Source } from './source.ts';
 
+/** The API descriptor of the Kubernetes kind StatefulSet. */
 const statefulSets: Kind<StatefulSet> = {
   apiVersion: 'apps/v1',
   kind: 'StatefulSet',
@@ -23,19 +24,28 @@ const statefulSets: Kind<StatefulSet> = {
   namespaced: true,
 };
 
+/** The labels of the source etcd's StatefulSet, Pods and Services. */
 const labels = {
   'app.kubernetes.io/name': 'etcd',
   'app.kubernetes.io/instance': 'etcd',
   'app.kubernetes.io/component': 'etcd',
 };
+/** The Pod names of the source etcd's StatefulSet, which are also its member names. */
 export const members = ['etcd-0', 'etcd-1', 'etcd-2'];
+/** The DNS name of a Pod of the source etcd's StatefulSet. */
 export const hostOf = ({ namespace }: ScenarioRun, pod: string) =>
   `${pod}.etcd-headless.${namespace}.svc.cluster.local`;
+/** The value of `--initial-cluster` for the source etcd's StatefulSet. */
 export const peersOf = (run: ScenarioRun) => members.map((pod) => `${pod}=http://${hostOf(run, pod)}:2380`).join();
+/** The restricted security context of the containers in the source etcd's Pods. */
 const securityContext = { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } };
+/** The environment variable POD, which the downward API sets to the Pod's name. */
 const podName = { name: 'POD', valueFrom: { fieldRef: { fieldPath: 'metadata.name' } } };
 
-/** The official image has no shell, so the Pod brings one. Each Secret is mounted at its path. */
+/**
+ * Installs the source etcd as a StatefulSet with its Services and PodDisruptionBudget, and waits until it is ready.
+ * The official image has no shell, so the Pod brings one. Each Secret is mounted at its path.
+ */
 async function install(
   run: ScenarioRun,
   container: Partial<Container>,
@@ -91,6 +101,7 @@ async function install(
   run.atEnd(() => api.delete(statefulSets, { namespace, name: 'etcd' }, { propagationPolicy: 'Orphan' }));
 }
 
+/** Waits until all three Pods of the source etcd's StatefulSet are ready. */
 const waitUntilAllReady = ({ api, namespace }: ScenarioRun): Promise<unknown> =>
   until('three old members to be ready', async () => {
     const found = await api.list(podKind, { namespace, labels: 'app.kubernetes.io/instance=etcd' });
@@ -98,6 +109,7 @@ const waitUntilAllReady = ({ api, namespace }: ScenarioRun): Promise<unknown> =>
     return ready.length === members.length ? { is: true } : { seen: `${ready.length} are ready` };
   });
 
+/** The client URLs of the source etcd's Service and of each of its members. */
 const addressesOf = (run: ScenarioRun, scheme: string): Omit<Source, 'client'> => ({
   endpoint: `${scheme}://etcd.${run.namespace}.svc:2379`,
   urls: members.map((pod) => `${scheme}://${hostOf(run, pod)}:2379`),
@@ -118,7 +130,7 @@ export async function prepareSourceLeaderKill(run: ScenarioRun): Promise<() => v
   return () => send?.('SIGKILL');
 }
 
-/** At each restart, a member whose cluster still works leaves it, deletes its data, and adds itself again as a voter. */
+/** A Bitnami-style entrypoint for etcd: at each restart, a member whose cluster still works leaves it, deletes its data, and rejoins as a voter. */
 const startScript = `
 ctl() { etcdctl --endpoints="$OTHERS" --user="root:$ETCD_ROOT_PASSWORD" --command-timeout=2s "$@"; }
 own() { /tools/busybox grep "$ETCD_INITIAL_ADVERTISE_PEER_URLS"; }
@@ -137,10 +149,12 @@ fi
 : >/bitnami/etcd/has-run
 exec etcd`;
 
+/** The password of root in the Bitnami-style source etcd. */
 const rootPassword = 'password-of-root';
+/** `user:password` of the application's user in the Bitnami-style source etcd. */
 const shopCredentials = 'shop:password-of-shop';
 
-/** Names, users, tokens and probes are those of Bitnami's chart. */
+/** Installs a source etcd for a migration, with the names, users, tokens and probes of Bitnami's chart. */
 export async function installLikeBitnami(run: ScenarioRun): Promise<Source> {
   await createSecret(run, 'etcd', { 'etcd-root-password': rootPassword });
   const key = ecKeyPair('P-256').privateKey.export({ type: 'sec1', format: 'pem' }).toString();
@@ -188,7 +202,7 @@ export async function installLikeBitnami(run: ScenarioRun): Promise<Source> {
   return { ...addressesOf(run, 'http'), client: { user: shopCredentials } };
 }
 
-/** Flags, and certificates of its own CA under the key names of cfssl. `issue` puts another one of this CA into a Secret. */
+/** Installs a source etcd with client TLS, set by flags, from its own CA and under the key names of cfssl. `issue` puts another certificate into a Secret. */
 export async function installWithTLS(
   run: ScenarioRun,
 ): Promise<Source & { issue(secret: string, names: readonly string[]): Promise<void> }> {
@@ -233,7 +247,7 @@ export async function installWithTLS(
   };
 }
 
-/** Each Pod removes its member when it is deleted. The shell passes no SIGTERM on, so the hook has time also on a slow node. */
+/** Installs a source etcd whose Pods remove their member in a preStop hook. The shell passes no SIGTERM on, so the hook has time also on a slow node. */
 export async function installWithPreStopHook(run: ScenarioRun): Promise<Source> {
   const flags = [
     '--name=$(POD)',

@@ -15,10 +15,10 @@ import { until } from '../e2e/wait.ts';
 import { expectNoOutage, startWriter, type Writer } from '../e2e/writer.ts';
 import type { Source } from './source.ts';
 
-/** The name of the new cluster. */
+/** The name of the standby EtcdCluster that a scenario migrates to. */
 export const standbyName = 'store';
 
-/** With the kubectl of the scenario, which keeps its cache in HOME. */
+/** Runs a program with the scenario's kubeconfig and kubectl, and resolves to its stdout. Sets HOME, where kubectl keeps its cache. */
 export async function run(
   { kubeconfig, local }: ScenarioRun,
   program: string,
@@ -29,6 +29,7 @@ export async function run(
   return (await promisify(execFile)(program, args, { env })).stdout;
 }
 
+/** Runs the kubectl plugin `etcdc` from its sources in the scenario's namespace, and resolves to its stdout. */
 export const etcdc = (scenarioRun: ScenarioRun, ...args: readonly string[]): Promise<string> =>
   run(scenarioRun, process.execPath, [
     `${checkout}src/plugin/main.ts`,
@@ -36,7 +37,7 @@ export const etcdc = (scenarioRun: ScenarioRun, ...args: readonly string[]): Pro
     `--namespace=${scenarioRun.namespace}`,
   ]);
 
-/** Applies what the plugin prints for the StatefulSet etcd, unchanged. */
+/** Applies, unchanged, the standby EtcdCluster that the plugin's `move-in` prints for the StatefulSet etcd. */
 export async function applyManifest(scenarioRun: ScenarioRun): Promise<void> {
   await scenarioRun.api.apply(
     etcdClusters,
@@ -45,7 +46,7 @@ export async function applyManifest(scenarioRun: ScenarioRun): Promise<void> {
   scenarioRun.logProgress('applied the manifest of the plugin');
 }
 
-/** The commands in a text that the user runs as they are. */
+/** Runs each backquoted `kubectl -n` command in a message unchanged, as a user would. */
 export async function runCommandsIn(scenarioRun: ScenarioRun, text: string): Promise<void> {
   for (const [, command = ''] of text.matchAll(/`(kubectl -n [^`]*)`/g)) {
     await run(scenarioRun, 'bash', ['-c', command]);
@@ -56,7 +57,7 @@ export async function runCommandsIn(scenarioRun: ScenarioRun, text: string): Pro
 /** Each stage of a migration changes the status. So a status that stands still for this long is the failure, and shows its cause. */
 const stallTimeoutMs = 90_000;
 
-/** `meanwhile`: what the user does about each new state. */
+/** Waits until the standby cluster satisfies `isThere`, and throws if the migration stalls. `meanwhile`: what the user does about each new state. */
 export async function untilMigration(
   scenarioRun: ScenarioRun,
   what: string,
@@ -80,14 +81,16 @@ export async function untilMigration(
     throw new DeadlineMissed(`nothing leads to ${what}:\n${await etcdc(scenarioRun, 'status', standbyName)}`);
 }
 
+/** Summarizes a migration's progress in one string: the standby's phase, the plan's reason, and the reason of ReadyToSwitch. */
 function stateOf(cluster: EtcdCluster): string {
   const { standby, plan } = cluster.status ?? {};
   return [standby?.phase, plan?.reason, conditionOf(cluster, 'ReadyToSwitch')?.reason].join(' ');
 }
 
+/** The standby phase in an EtcdCluster's status. */
 export const phaseOf = ({ status }: EtcdCluster) => status?.standby?.phase;
 
-/** Does what ReadyToSwitch asks for. */
+/** Waits until the standby's condition ReadyToSwitch is True, and meanwhile runs the commands in its message. */
 export async function waitUntilReadyToSwitch(scenarioRun: ScenarioRun): Promise<void> {
   const ready = (cluster: EtcdCluster) => conditionOf(cluster, 'ReadyToSwitch');
   const obey = async (cluster: EtcdCluster) => {
@@ -98,7 +101,7 @@ export async function waitUntilReadyToSwitch(scenarioRun: ScenarioRun): Promise<
   scenarioRun.logProgress(`ready to switch after ${Date.now() - startedAt} ms`);
 }
 
-/** Resolves to the reason with which the operation has ended. */
+/** Waits until an EtcdOperation has ended, and resolves to the reason of its first condition. */
 export async function resultOf(scenarioRun: ScenarioRun, name: string): Promise<string> {
   return until(`the end of ${name}`, async () => {
     const { status } = await scenarioRun.api.get(etcdOperations, { namespace: scenarioRun.namespace, name });
@@ -108,7 +111,7 @@ export async function resultOf(scenarioRun: ScenarioRun, name: string): Promise<
   });
 }
 
-/** With the plugin, which refuses while ReadyToSwitch is False for a moment. Resolves to the name of the operation. */
+/** Requests the standby's cutover with the plugin, and resolves to the operation's name. Retries: the plugin refuses while ReadyToSwitch is briefly False. */
 export const requestSwitch = (scenarioRun: ScenarioRun): Promise<string> =>
   until(
     'a switch',
@@ -116,7 +119,7 @@ export const requestSwitch = (scenarioRun: ScenarioRun): Promise<string> =>
     90,
   );
 
-/** `stopSource`: what the user does where the operator cannot stop the old members. */
+/** Waits until the cutover has succeeded and the new cluster is settled. `stopSource`: what the user does where the operator cannot stop the old members. */
 export async function waitForSwitch(
   scenarioRun: ScenarioRun,
   operation: string,
@@ -145,7 +148,7 @@ export async function waitForSwitch(
   );
 }
 
-/** The last command on the screen makes it a cluster like all others. */
+/** Runs the commands that the plugin's `status` prints after a cutover, and expects them to remove `spec.standby`. */
 export async function leaveStandby(scenarioRun: ScenarioRun): Promise<void> {
   const shown = await etcdc(scenarioRun, 'status', standbyName);
   scenarioRun.logProgress(shown);
@@ -156,9 +159,10 @@ export async function leaveStandby(scenarioRun: ScenarioRun): Promise<void> {
   );
 }
 
+/** The two test writers of a migration: `open` keeps its connection, and `new` connects for each write. */
 export type Clients = Readonly<Record<'open' | 'new', Writer>>;
 
-/** They know only the old Service. Some never open a connection again, and the others open one for each write. */
+/** Starts two writers that know only the source's Service: one never connects again, and the other connects for each write. */
 export async function startClients(scenarioRun: ScenarioRun, { endpoint, urls, client }: Source): Promise<Clients> {
   const members = async () => {
     const hasTakenOver = await getCluster(scenarioRun, standbyName).then(
@@ -182,10 +186,11 @@ export async function startClients(scenarioRun: ScenarioRun, { endpoint, urls, c
   return { open, new: anew };
 }
 
+/** Waits until each test writer has had 20 more writes acknowledged. */
 export const keepWriting = (clients: Clients): Promise<unknown> =>
   Promise.all(Object.values(clients).map((each) => each.waitForWrites(20)));
 
-/** Both kinds of clients still write, and the three new members have each acknowledged write. The benchmark evaluates the gaps. */
+/** Expects that both writers still write after a migration, and that the three new members have every acknowledged write. The benchmark evaluates the gaps. */
 export async function expectNothingLost(scenarioRun: ScenarioRun, clients: Clients): Promise<void> {
   await keepWriting(clients);
   for (const [kind, writer] of Object.entries(clients)) {

@@ -5,12 +5,14 @@ import { isVulnerable, type Vulnerability } from '../../../src/etcd/vulnerabilit
 import { versions } from '../../../tools/build/catalog.mjs';
 import type { RunOptions, Etcdctl } from './program-output.ts';
 
+/** A tenant of a shared etcd in an isolation test: its key prefix, and an etcdctl with its login. */
 export interface Tenant {
   readonly etcdctl: Etcdctl;
   /** Ends with a slash. */
   readonly prefix: string;
 }
 
+/** The key prefixes, lease IDs and file name that the commands of the tenant isolation test use. */
 interface AttemptContext {
   /** The prefix of who tries, and that of the other tenant. */
   readonly own: string;
@@ -24,6 +26,7 @@ interface AttemptContext {
   readonly file: string;
 }
 
+/** An etcdctl command that a tenant tries in the isolation test, with the expected output. */
 interface Attempt extends RunOptions {
   readonly args: readonly string[];
   readonly answer: RegExp;
@@ -31,27 +34,34 @@ interface Attempt extends RunOptions {
   readonly but?: readonly [Vulnerability, RegExp];
 }
 
+/** Matches etcd's error for a request that the user has no permission for. */
 const permissionDenied = /permission denied/;
 
-/** The value of the other's keys. No answer has it, except where the table says so. */
+/** The marker value stored under the other tenant's prefix. No output may contain it, except where the table of attempts says so. */
 const secretOf = (prefix: string): string => `only-for-${prefix.replaceAll('/', '-')}`;
 
+/** Splits a command line into arguments at each space. */
 const splitArgs = (line: string): readonly string[] => line.split(' ');
+/** Builds a case of the tenant isolation test: an etcdctl command whose output must match `answer`. */
 const allowedAttempt = (line: string, answer: RegExp, more: Partial<Attempt> = {}): Attempt => ({
   args: splitArgs(line),
   answer,
   ...more,
 });
+/** Builds a case of the tenant isolation test: an etcdctl command that etcd must refuse with "permission denied". */
 const deniedAttempt = (line: string, more: Partial<Attempt> = {}): Attempt =>
   allowedAttempt(line, permissionDenied, more);
+/** Builds the standard input of `etcdctl txn` from a comparison, a success request and a failure request. */
 const txn = (compare: string, then: string, otherwise = '') => ({
   input: [compare, then, otherwise].map((line) => (line === '' ? '\n' : `${line}\n\n`)).join(''),
 });
 
-/** The first key after all with this prefix, and a key after that one. */
+/** The range end of a key prefix that ends with a slash: the first key after all with this prefix. */
 const endOf = (prefix: string): string => prefix.replace(/\/$/, '0');
+/** A key just beyond the range end of a prefix, for ranges that reach outside of it. */
 const keyAfterPrefix = (prefix: string): string => `${endOf(prefix)}0`;
 
+/** The etcdctl commands on a tenant's own keys, which etcd must allow. */
 const ownKeyAttempts = ({ own, ownLease }: AttemptContext): readonly Attempt[] => [
   allowedAttempt(`put ${own}a mine`, /^OK$/),
   allowedAttempt(`get ${own} ${endOf(own)}`, /mine/),
@@ -62,6 +72,7 @@ const ownKeyAttempts = ({ own, ownLease }: AttemptContext): readonly Attempt[] =
   allowedAttempt(`elect ${own}election-${ownLease} me`, /\nme/, { until: /\nme/ }),
 ];
 
+/** The etcdctl commands on keys outside of a tenant's prefix, which etcd must deny. */
 const otherKeyAttempts = ({ own, other }: AttemptContext): readonly Attempt[] => [
   ...[`get ${other}a`, `get ${other} --prefix --count-only -w fields`, `put ${other}a x`, `del ${other}a`].map((line) =>
     deniedAttempt(line),
@@ -75,6 +86,7 @@ const otherKeyAttempts = ({ own, other }: AttemptContext): readonly Attempt[] =>
   deniedAttempt(`elect ${other}election me`),
 ];
 
+/** The gets, deletes and watches of ranges that reach outside of a tenant's prefix, which etcd must deny. */
 const rangeAttempts = ({ own, other }: AttemptContext): readonly Attempt[] => [
   ...['get', 'del'].flatMap((verb) => [
     deniedAttempt(`${verb} ${own}a ${keyAfterPrefix(own)}`),
@@ -93,6 +105,7 @@ const rangeAttempts = ({ own, other }: AttemptContext): readonly Attempt[] => [
   }),
 ];
 
+/** The etcdctl commands of a tenant on its own leases and on those of another, each with the expected output. */
 const leaseAttempts = ({ own, other, ownLease, otherLease, emptyLease }: AttemptContext): readonly Attempt[] => [
   allowedAttempt(`lease timetolive ${ownLease} --keys`, /leased/),
   deniedAttempt(`put ${other}a x --lease=${ownLease}`),
@@ -108,6 +121,7 @@ const leaseAttempts = ({ own, other, ownLease, otherLease, emptyLease }: Attempt
   allowedAttempt(`lease revoke ${emptyLease}`, /revoked/),
 ];
 
+/** The administrative etcdctl commands that a tenant tries. etcd must deny all but the member list and the endpoint status. */
 const clusterAttempts = ({ file }: AttemptContext): readonly Attempt[] => [
   ...[
     'user list',
@@ -129,6 +143,7 @@ const clusterAttempts = ({ file }: AttemptContext): readonly Attempt[] => [
   allowedAttempt('endpoint status', /^https:/),
 ];
 
+/** The input of the tenant isolation test: the tenant that tries, the other one, the etcd minor, and a file that etcdctl can write. */
 export interface TenantPair {
   readonly tenant: Tenant;
   readonly other: Tenant;
@@ -136,10 +151,11 @@ export interface TenantPair {
   readonly file: string;
 }
 
+/** The output to expect of a tenant's attempt on this etcd version, which differs if the version has a known vulnerability. */
 const expectedOf = ({ answer, but }: Attempt, version: string): RegExp =>
   but !== undefined && isVulnerable(version, but[0]) ? but[1] : answer;
 
-/** One sentence for each answer that differs from the table. */
+/** Runs all etcdctl commands of the tenant isolation test. Returns a line for each unexpected output, and one if the other tenant's keys changed. */
 export async function findUnexpectedAnswers({ tenant, other, minor, file }: TenantPair): Promise<readonly string[]> {
   const secret = secretOf(other.prefix);
   await other.etcdctl(['put', `${other.prefix}a`, secret]);
@@ -163,6 +179,7 @@ export async function findUnexpectedAnswers({ tenant, other, minor, file }: Tena
   return left === `${secret} with-a-lease` ? found : [...found, `the other tenant has left: ${left}`];
 }
 
+/** Grants an etcd lease as a tenant, attaches `key` to it if given, and resolves to the lease ID. */
 async function grantLease({ etcdctl, prefix }: Tenant, key?: string): Promise<string> {
   const output = await etcdctl(['lease', 'grant', '600']);
   const [, id] = /^lease (\w+) granted/.exec(output) ?? [];

@@ -4,8 +4,10 @@ import type { ScenarioRun } from '../e2e/scenario.ts';
 import { untilWatched } from '../e2e/wait.ts';
 import { applyUser, readyOf, tenantNamespace, type ObjectRef } from './scenario.ts';
 
+/** How many EtcdUsers the scale scenario and the benchmark create at once. */
 export const manyUsersCount = 200;
 
+/** The EtcdUsers that `createManyUsers` created, their namespace, and the time until all were ready. */
 export interface CreatedUsers {
   readonly namespace: string;
   /** From the first request until all are ready. */
@@ -13,7 +15,7 @@ export interface CreatedUsers {
   readonly users: readonly ObjectRef[];
 }
 
-/** With certificates, in a new namespace. The cluster must delegate keys to it. */
+/** Creates many EtcdUsers with certificates in a new namespace, and times how long until all are ready. The cluster must delegate keys to that namespace. */
 export async function createManyUsers(run: ScenarioRun, suffix: string): Promise<CreatedUsers> {
   const namespace = await tenantNamespace(run, suffix);
   const users = Array.from({ length: manyUsersCount }, (_, n) => ({ namespace, name: `app-${String(n)}` }));

@@ -10,8 +10,10 @@ import { until } from '../e2e/wait.ts';
 import { freePorts } from '../environments/local-etcd.ts';
 import { collectOutput, startProcess, type Etcdctl } from './program-output.ts';
 
+/** How clients connect to a test etcd: plain HTTP, TLS, or TLS with client certificates. */
 export type Transport = 'http' | 'https' | 'https with certificates';
 
+/** A handle to one real etcd member on loopback, without the operator: adds users, makes etcdctl clients, and restarts it. */
 export interface PlainEtcd extends AsyncDisposable {
   readonly url: string;
   readonly folder: string;
@@ -28,8 +30,10 @@ export interface PlainEtcd extends AsyncDisposable {
   restart(): Promise<void>;
 }
 
+/** The password of root in the test etcd that runs without the operator. */
 export const rootPassword = 'of-root';
 
+/** Starts one real etcd member of this minor on loopback, without the operator, and waits until it accepts writes. */
 export async function startPlainEtcd(minor: Minor, transport: Transport): Promise<PlainEtcd> {
   const build = `etcd-${minor}` as const;
   const program = await ensureBinaries([build], () => undefined);
@@ -70,7 +74,7 @@ export async function startPlainEtcd(minor: Minor, transport: Transport): Promis
   };
 }
 
-/** Returns a function that stops the member. */
+/** Starts an etcd process that dies with its parent. Returns a function that stops it with a signal. */
 function launch(program: string, flags: readonly string[]): (signal: NodeJS.Signals) => Promise<void> {
   const { child } = startProcess('setpriv', ['--pdeathsig', 'KILL', program, ...flags], process.env);
   child.stderr?.resume();
@@ -81,14 +85,17 @@ function launch(program: string, flags: readonly string[]): (signal: NodeJS.Sign
   };
 }
 
+/** Waits until etcd acknowledges a put. */
 const untilWritable = (root: Etcdctl): Promise<boolean> =>
   until('etcd to answer', async () => {
     const seen = await root(['put', '/started', 'yes']);
     return seen.endsWith('OK') ? { is: true } : { seen };
   });
 
+/** The file paths of a CA certificate, a certificate and its private key. */
 type Paths = Readonly<Record<'ca' | 'certificate' | 'key', string>>;
 
+/** Creates a test CA. Returns functions that issue a certificate for a common name, as PEM texts or as files in `folder`. */
 async function certificatesIn(folder: string) {
   const lifetime = { startsAt: Date.now() - 3_600_000, endsAt: Date.now() + 3_600_000 };
   const authority = await issueAuthority('clients CA', lifetime);
@@ -105,6 +112,7 @@ async function certificatesIn(folder: string) {
   return { filesOf, pathsOf };
 }
 
+/** The folder, client URL, peer port and TLS files that a single test member of etcd starts with. */
 interface EtcdSettings {
   readonly folder: string;
   readonly url: string;
@@ -113,6 +121,7 @@ interface EtcdSettings {
   readonly files: Paths;
 }
 
+/** The command line flags of a single test member of etcd on loopback. */
 const flagsOf = ({ folder, url, peerPort, transport, files }: EtcdSettings): readonly string[] => [
   `--data-dir=${join(folder, 'data')}`,
   `--listen-client-urls=${url.replace('localhost', '127.0.0.1')}`,
@@ -124,6 +133,7 @@ const flagsOf = ({ folder, url, peerPort, transport, files }: EtcdSettings): rea
   ...(transport === 'https with certificates' ? [`--trusted-ca-file=${files.ca}`, '--client-cert-auth'] : []),
 ];
 
+/** Adds root, and etcd users that each read and write one prefix, with etcdctl. Then enables authentication. */
 async function addUsers(root: Etcdctl, users: Parameters<PlainEtcd['addUsers']>[0]): Promise<void> {
   const commands = users.flatMap(({ user, password, prefix }, n) => [
     ['user', 'add', `--new-user-password=${password}`, '--', user],

@@ -9,6 +9,7 @@ import { ensureBinaries } from '../../../tools/build/binaries.ts';
 import { checkout } from '../../../tools/build/catalog.mjs';
 import { startCrdTestEnv, type CrdTestEnv } from '../environments/crd.ts';
 
+/** A test environment for the kubectl plugin: a real kube-apiserver without an operator, so a test writes each status itself. */
 export interface PluginTestEnv extends Pick<CrdTestEnv, 'api' | 'stop'> {
   /** With kubectl. */
   readonly path: string;
@@ -23,6 +24,7 @@ export interface PluginTestEnv extends Pick<CrdTestEnv, 'api' | 'stop'> {
   readerOf(namespace: string, resources: readonly string[]): Promise<string>;
 }
 
+/** Starts a real kube-apiserver with the CRDs and no operator, for tests that run the kubectl plugin from its sources. */
 export async function startPluginTestEnv(): Promise<PluginTestEnv> {
   const program = await ensureBinaries(['kubernetes'], () => undefined);
   const testEnv = await startCrdTestEnv();
@@ -55,10 +57,12 @@ export async function startPluginTestEnv(): Promise<PluginTestEnv> {
   };
 }
 
+/** Creates a Kubernetes object at this API path, and expects no error. */
 async function create({ api }: CrdTestEnv, path: string, object: Record<string, unknown>): Promise<void> {
   expect((await api.create(path, object)).message).toBe('');
 }
 
+/** Writes a kubeconfig whose user can only get and list these resources in this namespace, and resolves to its path. */
 async function readerOf(env: CrdTestEnv, namespace: string, resources: readonly string[]): Promise<string> {
   const name = [namespace, ...resources].join('-');
   const apiGroup = 'rbac.authorization.k8s.io';

@@ -2,23 +2,27 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 
+/** Options for running a program in a test: its standard input, and a pattern in its output at which it is killed. */
 export interface RunOptions {
   readonly input?: string;
   /** For a command that does not end by itself, such as a watch. */
   readonly until?: RegExp;
 }
 
-/** etcdctl, as one user. */
+/** A function that runs etcdctl as one user, and resolves to its output, also after a failure. */
 export type Etcdctl = (args: readonly string[], asked?: RunOptions) => Promise<string>;
 
+/** A running child process with piped stdio, and a function that signals it. */
 export interface StartedProcess {
   /** With three pipes. */
   readonly child: ChildProcess;
   kill(signal: NodeJS.Signals): void;
 }
 
+/** How long `collectOutput` lets a program run before it kills it. */
 const timeoutMs = 60_000;
 
+/** Sends a process its input, and resolves to its stdout and stderr together when it ends, whatever the exit code. */
 export async function collectOutput(started: StartedProcess, { input = '', until }: RunOptions = {}): Promise<string> {
   const { child } = started;
   const late = setTimeout(() => started.kill('SIGKILL'), timeoutMs);
@@ -34,6 +38,7 @@ export async function collectOutput(started: StartedProcess, { input = '', until
   return said.trim();
 }
 
+/** Spawns a program as a child process with piped stdio. */
 export function startProcess(
   program: string,
   args: readonly string[],

@@ -15,16 +15,19 @@ import { until } from '../e2e/wait.ts';
 import { startWriter, type Writer } from '../e2e/writer.ts';
 import { collectOutput, type RunOptions, type Etcdctl } from './program-output.ts';
 
+/** The namespace and name of a Kubernetes object. */
 export interface ObjectRef {
   readonly namespace: string;
   readonly name: string;
 }
 
+/** The etcd key prefix that the test cluster delegates to a tenant namespace. */
 export const prefixOf = (namespace: string): string => `/apps/${namespace}/`;
 
+/** A `spec.tls` that requires TLS of clients and peers. */
 export const requireTLS = { client: { mode: 'Require' }, peer: { mode: 'Require' } } as const;
 
-/** The writer is the user `client`. */
+/** Builds a `spec.auth` that delegates a key prefix to each of these namespaces, and has the user `client` for the test writer. */
 export const authDelegatingTo = (...tenants: readonly string[]): NonNullable<ClusterSpecInput['auth']> => ({
   enabled: true,
   roles: [{ name: 'writer', permissions: [{ access: 'ReadWrite', prefix: '/writer/' }] }],
@@ -32,7 +35,7 @@ export const authDelegatingTo = (...tenants: readonly string[]): NonNullable<Clu
   delegations: tenants.length === 0 ? [] : [{ namespaces: tenants, prefix: prefixOf('{namespace}') }],
 });
 
-/** Resolves to its name. */
+/** Creates a namespace for a tenant, which is deleted when the scenario ends. Resolves to its name. */
 export async function tenantNamespace(run: ScenarioRun, suffix: string): Promise<string> {
   const name = `${run.namespace}-${suffix}`;
   await createNamespace(run.api, name);
@@ -40,15 +43,16 @@ export async function tenantNamespace(run: ScenarioRun, suffix: string): Promise
   return name;
 }
 
-/** Of the cluster `etcd` of the trial, unless the spec names another one. */
+/** Applies an EtcdUser of the scenario's cluster `etcd`, unless the spec names another cluster. */
 export async function applyUser(run: ScenarioRun, metadata: ObjectRef, spec: object = {}): Promise<void> {
   const object: object = { metadata, spec: { cluster: { name: 'etcd', namespace: run.namespace }, ...spec } };
   await run.api.apply(etcdUsers, object);
 }
 
+/** The condition Ready of an EtcdUser. */
 export const readyOf = ({ status }: EtcdUser) => status?.conditions?.find(({ type }) => type === 'Ready');
 
-/** Waits until the condition Ready has this reason, about this very spec. */
+/** Waits until an EtcdUser's condition Ready has this reason, for the current generation of its spec. */
 export const untilUser = (run: ScenarioRun, at: ObjectRef, reason = 'LoginWorks'): Promise<EtcdUser> =>
   until(`EtcdUser ${at.namespace}/${at.name} to say ${reason}`, async () => {
     const user = await run.api.get(etcdUsers, at);
@@ -56,13 +60,16 @@ export const untilUser = (run: ScenarioRun, at: ObjectRef, reason = 'LoginWorks'
     return isSaid ? { is: user } : { seen: JSON.stringify(readyOf(user)) };
   });
 
+/** The decoded fields of a Secret, by key. */
 export type SecretValues = Readonly<Partial<Record<string, string>>>;
 
+/** Reads a Secret, and decodes its fields from base64. */
 export async function secretAt({ api }: ScenarioRun, at: ObjectRef): Promise<SecretValues> {
   const { data = {} } = await api.get(secretKind, at);
   return Object.fromEntries(Object.entries(data).map(([key, value]) => [key, Buffer.from(value, 'base64').toString()]));
 }
 
+/** Reads and decodes the Secret that the operator writes for an EtcdUser. */
 export const secretOfUser = (run: ScenarioRun, { namespace, name }: ObjectRef): Promise<SecretValues> =>
   secretAt(run, { namespace, name: `${name}-etcd` });
 
@@ -75,13 +82,14 @@ export async function startPasswordWriter(run: ScenarioRun): Promise<Writer> {
   return startWriter(run, 'etcd', { secret: 'shop-etcd', user: `${username}:${password}`, connect: 'once' });
 }
 
+/** Creates a temporary folder, which is removed when the scenario ends. */
 async function folderOf(run: ScenarioRun): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'tenant-'));
   run.atEnd(() => rm(folder, { recursive: true }));
   return folder;
 }
 
-/** On a busy machine, the check of a password takes longer than the 2 s that etcdctl waits by itself. */
+/** Environment variables that raise etcdctl's timeouts: on a busy machine, the check of a password takes longer than the default 2 s. */
 const longTimeouts = { ETCDCTL_DIAL_TIMEOUT: '30s', ETCDCTL_COMMAND_TIMEOUT: '30s' };
 
 /** Returns a function that runs commands where Services can be dialled, with etcdctl in the PATH. */
@@ -94,9 +102,10 @@ async function inClusterRunner({ local }: ScenarioRun, cwd: string, variables: R
     collectOutput(local.run(command, options), asked);
 }
 
+/** Maps each TLS key of a Secret to the etcdctl environment variable that names its file. */
 const fileVariables = { 'ca.crt': 'ETCDCTL_CACERT', 'tls.crt': 'ETCDCTL_CERT', 'tls.key': 'ETCDCTL_KEY' };
 
-/** With these values of a Secret, also after the Secret has changed or gone. */
+/** Returns an etcdctl that connects with these values of a Secret, also after the Secret has changed or gone. */
 export async function etcdctlWith(scenarioRun: ScenarioRun, secret: SecretValues): Promise<Etcdctl> {
   const folder = await folderOf(scenarioRun);
   const files = Object.entries(fileVariables).filter(([key]) => secret[key] !== undefined);
@@ -110,13 +119,14 @@ export async function etcdctlWith(scenarioRun: ScenarioRun, secret: SecretValues
   return (args, asked) => run(['etcdctl', ...args], asked);
 }
 
-/** With the certificate of the operator. */
+/** Returns an etcdctl that acts as root in the scenario's cluster, with the certificate of the operator. */
 export async function asRoot(run: ScenarioRun): Promise<Etcdctl> {
   const { namespace } = run;
   const files = await secretAt(run, { namespace, name: 'etcd-operator-tls' });
   return etcdctlWith(run, { ...files, endpoints: `https://etcd-client.${namespace}.svc:2379` });
 }
 
+/** A ready EtcdUser in a scenario: its name, its Secret's values, its key prefix, and an etcdctl that logs in as it. */
 export interface TenantClient extends ObjectRef {
   readonly secret: SecretValues;
   readonly etcdctl: Etcdctl;
@@ -131,21 +141,24 @@ export async function tenantClientOf(run: ScenarioRun, at: ObjectRef): Promise<T
   return { namespace, name, secret, etcdctl: await etcdctlWith(run, secret), prefix: prefixOf(namespace) };
 }
 
+/** Puts a key under a tenant's prefix, and resolves to etcdctl's output, also after a refusal. */
 export const tryWrite = ({ etcdctl, prefix }: Pick<TenantClient, 'etcdctl' | 'prefix'>): Promise<string> =>
   etcdctl(['put', `${prefix}proof`, '1']);
 
+/** Expects that a tenant can put a key under its prefix. */
 export async function expectCanWrite(login: TenantClient): Promise<void> {
   const output = await tryWrite(login);
   assertInvariant(output === 'OK', `${login.namespace}/${login.name} cannot write: ${output}`);
 }
 
+/** Waits until etcd refuses a tenant's writes, for its permissions or its login. */
 export const untilRefused = (login: TenantClient): Promise<boolean> =>
   until(`etcd to refuse ${login.namespace}/${login.name}`, async () => {
     const seen = await tryWrite(login);
     return /permission denied|authentication failed/.test(seen) ? { is: true } : { seen };
   });
 
-/** A script of bash, in which `etcdc` is the plugin. */
+/** Runs a bash script inside the local cluster, with `etcdc` as the kubectl plugin, and resolves to its output. */
 export async function runShell(scenarioRun: ScenarioRun, script: string): Promise<string> {
   const run = await inClusterRunner(scenarioRun, await folderOf(scenarioRun), {
     NODE: process.execPath,
@@ -155,6 +168,7 @@ export async function runShell(scenarioRun: ScenarioRun, script: string): Promis
   return run(['bash', '-c', `${plugin}\n${script}`]);
 }
 
+/** Throws unless the text matches the regular expression. */
 export function expectMatch(text: string, pattern: RegExp): void {
   assertInvariant(pattern.test(text), `${String(pattern)} is missing in: ${text}`);
 }

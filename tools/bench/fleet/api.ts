@@ -6,7 +6,7 @@ import type { Kind, KubeObject } from '../../../src/kube/objects.ts';
 import { ApiError, apiClientOver, type Api, type Stored } from '../../../test/support/e2e/api.ts';
 import { apiserver, pki } from '../../cluster/layout.ts';
 
-/** Creates an API client. Each has its own connections, and its own queue of requests that wait for them. */
+/** Creates a Kubernetes API client that bypasses `kubectl proxy`. Each has its own connections, and its own queue of requests that wait for them. */
 export function directApi(): Api {
   const read = (file: string) => readFileSync(`${pki}/${file}`);
   const secureContext = createSecureContext({ ca: read('ca.crt'), cert: read('admin.crt'), key: read('admin.key') });
@@ -51,8 +51,10 @@ export interface NamespacedName {
   readonly name: string;
 }
 
+/** The namespace and name of a Kubernetes object. */
 export const namespacedNameOf = ({ metadata: { namespace = '', name } }: Stored<KubeObject>): NamespacedName => ({
   namespace,
   name,
 });
+/** Formats an object's namespace and name as `namespace/name`. */
 export const keyOf = ({ namespace, name }: NamespacedName): string => `${namespace}/${name}`;

@@ -10,6 +10,7 @@ import { clusterName, schedulerName, clusterSize, storageClassName } from './lay
 /** Extra timeout for each cluster: the last ones of a thousand are created on a machine that is half busy with the others. */
 const timeoutSecondsPerCluster = 3;
 
+/** Creates the EtcdClusters of the fleet benchmark, one in each namespace, tracks their statuses with one watch, and times waits on them. */
 export class FleetClusters {
   readonly #api: Api;
   readonly #statuses = new Map<string, EtcdClusterStatus | undefined>();

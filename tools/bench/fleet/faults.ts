@@ -10,7 +10,7 @@ import type { Fleet } from './fleet.ts';
 import { sampleOf } from './layout.ts';
 import { assertAllOwned, scrapeReplicas, ownedNamespaces } from './replicas.ts';
 
-/** Of each kind. */
+/** How many faults of each kind the fleet benchmark injects, such as killed members and hanging members. */
 const faultsPerKind = 6;
 
 /** Staggers the faults, so that they fall on different points between two polls of the operator. */
@@ -18,6 +18,7 @@ const betweenFaultsMs = 700;
 
 const isEven = (n: number): boolean => n % 2 === 0;
 
+/** Kills some members of the fleet and makes others hang, and records how long until the status reports each as unhealthy. */
 export async function measureFailureDetection(fleet: Fleet): Promise<void> {
   const { clusters, namespaces, note } = fleet;
   const sample = sampleOf(namespaces, 2 * faultsPerKind);
@@ -33,9 +34,11 @@ export async function measureFailureDetection(fleet: Fleet): Promise<void> {
   await clusters.secondsUntilSettled(sample);
 }
 
+/** Resolves to the seconds until its cluster's status no longer reports a member as healthy. */
 const secondsUntilReportedUnhealthy = ({ clusters }: Fleet, member: NamespacedName): Promise<number> =>
   clusters.secondsUntil(`the status to name ${keyOf(member)}`, [member.namespace], () => !clusters.isHealthy(member));
 
+/** Kills a simulated member, and resolves to the seconds until the status reports it. Then deletes its Pod, so that it recovers. */
 async function killMember(fleet: Fleet, member: NamespacedName): Promise<number> {
   fleet.kubelet.kill(member);
   const seconds = await secondsUntilReportedUnhealthy(fleet, member);
@@ -43,7 +46,10 @@ async function killMember(fleet: Fleet, member: NamespacedName): Promise<number>
   return seconds;
 }
 
-/** No packet reaches the member, and its kubelet reports nothing: only the operator's own calls can tell. */
+/**
+ * Drops all packets to a simulated member until the status reports it, and resolves to the seconds.
+ * Its kubelet reports nothing: only the operator can tell.
+ */
 async function hangMember(fleet: Fleet, member: NamespacedName): Promise<number> {
   const { kubelet, members } = fleet;
   const host = kubelet.addressOf(member);
@@ -65,19 +71,21 @@ async function measurePodRecreation({ api, clusters, kubelet }: Fleet, member: N
   return seconds;
 }
 
+/** The least time over which the CPU of the operator's replicas is measured after one is killed. */
 const afterKillMs = 45_000;
 
-/** Resolves to the seconds until these processes own no shard. */
+/** Resolves to the seconds until the killed operator replicas own no shard. */
 async function secondsUntilTakeover(fleet: Fleet, killed: readonly string[]): Promise<number> {
   const from = performance.now();
   while ((await shardOwners(fleet)).some((owner) => killed.includes(owner))) await sleep(200);
   return (performance.now() - from) / 1000;
 }
 
+/** The operator replicas that own the shards, from the table in the operator's Lease. */
 const shardOwners = async (fleet: Fleet): Promise<readonly string[]> =>
   parseShardTable(await operatorLease(fleet))?.owners ?? [];
 
-/** Kills the replica with the most clusters. At the same moment, some of them lose a Pod: half of these were unwell before. */
+/** Kills the operator replica with the most clusters, and times takeover and first repairs. Some of them lose a Pod just then; half of these were unhealthy. */
 export async function measureReplicaFailover(fleet: Fleet): Promise<void> {
   const { api, local, clusters, kubelet, note } = fleet;
   const pages = await scrapeReplicas(api);

@@ -6,6 +6,7 @@ import type { FleetClusters } from './clusters.ts';
 import type { FakeKubelet } from './kubelet.ts';
 import type { FleetMembers } from './members.ts';
 
+/** The context that all parts of the fleet benchmark share: API client, simulated members and kubelet, the clusters, and the recorder of figures. */
 export interface Fleet {
   readonly api: Api;
   readonly local: Cluster;

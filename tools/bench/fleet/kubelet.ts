@@ -12,9 +12,10 @@ import { addressOf, schedulerName } from './layout.ts';
 import type { FleetMembers } from './members.ts';
 import { provisionVolumes } from './volumes.ts';
 
+/** How long the fake kubelet waits before it tries again to start a waiting container. */
 const containerRetryMs = 10_000;
 
-/** A kubelet lists its containers once a second. */
+/** How long the fake kubelet takes to notice that a container has ended: a kubelet lists its containers once a second. */
 const relistIntervalMs = 1_000;
 
 /** What the fake kubelet keeps for one Pod. */
@@ -32,6 +33,7 @@ interface PodState {
   outdated?: string | undefined;
 }
 
+/** The scheduler and kubelets of the fleet benchmark: binds member Pods to nodes, runs a fake etcd member for each, and writes their status. */
 export class FakeKubelet {
   readonly #api: Api;
   readonly #members: FleetMembers;
@@ -172,10 +174,13 @@ export class FakeKubelet {
   }
 }
 
+/** A Pod's labels and annotations as one string, to detect a change. */
 const metadataOf = ({ metadata }: Stored<Pod>): string => JSON.stringify([metadata.labels, metadata.annotations]);
 
+/** Whether the fake kubelet has waited long enough to try again to start a Pod's container. */
 const isRetryDue = ({ tried }: PodState): boolean => performance.now() - (tried?.at ?? -Infinity) >= containerRetryMs;
 
+/** Whether the fake kubelet starts a Pod's stopped container now: a retry is due, or it never ran and the Pod has changed. Never after `kill`. */
 function shouldStartContainer(place: PodState): boolean {
   if (place.isBroken === true || place.sandbox.state?.running !== undefined) return false;
   return isRetryDue(place) || (place.sandbox.started === 0 && place.tried?.metadata !== metadataOf(place.pod));

@@ -1,21 +1,25 @@
 // Addresses, nodes and names of a fleet. Pure.
 
-/** The members' addresses: in the run's own network namespace, and outside of all that is used in it. */
+/** The address range of the simulated members: in the run's own network namespace, and outside of all that is used in it. */
 export const memberCIDR = '10.250.0.0/16';
 
 /** The IP address of the n-th member, from 0. */
 export const addressOf = (n: number): string => `10.250.${1 + Math.floor(n / 250)}.${1 + (n % 250)}`;
 
+/** The name of the StorageClass whose volumes the fleet benchmark provisions itself. */
 export const storageClassName = 'fleet';
+/** The scheduler name on the fleet's Pods, which leaves them to the benchmark's fake scheduler and kubelet. */
 export const schedulerName = 'fleet';
 
-/** Each cluster has this name, and a namespace of its own, as the etcd of a hosted control plane has. */
+/** The name of each EtcdCluster of the fleet. Each has a namespace of its own, as the etcd of a hosted control plane has. */
 export const clusterName = 'etcd';
+/** The number of members in each cluster of the fleet. */
 export const clusterSize = 3;
 
 /** Where the process inside the local cluster leaves its figures, in the folder of the run. */
 export const figuresFile = 'fleet.json';
 
+/** Generates `count` names: the prefix followed by 1, 2, and so on. */
 export const numberedNames = (prefix: string, count: number): string[] =>
   Array.from({ length: count }, (_, n) => `${prefix}${n + 1}`);
 

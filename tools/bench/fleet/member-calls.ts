@@ -11,11 +11,13 @@ import {
 import type { Endpoint, Etcd, EtcdResponseHeader, MemberListEntry } from '../../../src/etcd/etcd.ts';
 import { Cluster, KV, Maintenance } from '../../../src/etcd/gen/rpc_pb.ts';
 
+/** A fake member's handler for one gRPC method of etcd, and whether that method changes the cluster. */
 interface RpcHandler {
   readonly isChange: boolean;
   readonly answer: (etcd: Etcd, at: Endpoint, request: Uint8Array) => Promise<Uint8Array>;
 }
 
+/** Builds the method path and the handler for a read-only gRPC call to a fake member, with protobuf decoding and encoding. */
 function readHandler<I extends DescMessage, O extends DescMessage>(
   { name, parent, input, output }: DescMethodUnary<I, O>,
   answerTo: (etcd: Etcd, at: Endpoint, request: MessageShape<I>) => Promise<MessageInitShape<O>>,
@@ -31,6 +33,7 @@ const writeHandler: typeof readHandler = (method, answerTo) => {
   return [path, { ...call, isChange: true }];
 };
 
+/** Converts the fake etcd's response header to the fields of the protobuf message. */
 const headerOf = ({ clusterID, memberID, revision, raftTerm }: EtcdResponseHeader) => ({
   clusterId: clusterID,
   memberId: memberID,
@@ -38,6 +41,7 @@ const headerOf = ({ clusterID, memberID, revision, raftTerm }: EtcdResponseHeade
   raftTerm,
 });
 
+/** Converts an entry of the fake etcd's member list to the fields of the protobuf message. */
 const memberOf = ({ id, peerURLs, clientURLs, ...others }: MemberListEntry) => ({
   ...others,
   ID: id,
@@ -45,14 +49,16 @@ const memberOf = ({ id, peerURLs, clientURLs, ...others }: MemberListEntry) => (
   clientURLs: [...clientURLs],
 });
 
+/** Builds a gRPC response with only the fake member's current header. */
 const responseWithHeader = async (etcd: Etcd, at: Endpoint) => ({ header: headerOf((await etcd.status(at)).header) });
 
+/** Builds a gRPC response with the fake member's current header and this member list. */
 const responseWithMembers = async (etcd: Etcd, at: Endpoint, members: readonly MemberListEntry[]) => ({
   ...(await responseWithHeader(etcd, at)),
   members: members.map(memberOf),
 });
 
-/** The handlers, by gRPC method path. */
+/** A fake member's handlers for the etcd API, by gRPC method path. */
 export const rpcHandlers: ReadonlyMap<string, RpcHandler> = new Map([
   readHandler(KV.method.range, async (etcd, at) => etcd.members(at).then(() => responseWithHeader(etcd, at))),
   readHandler(Maintenance.method.status, async (etcd, at) => {
@@ -84,6 +90,7 @@ const paddingMetrics = 'grpc_server_handled_total{grpc_code="OK",grpc_method="Ra
   1500,
 );
 
+/** Renders a fake member's Prometheus metrics page: active peers, leader and proposals, padded to a realistic size. */
 export async function metricsPage(etcd: Etcd, at: Endpoint, memberID: bigint): Promise<string> {
   const [{ active }, progress, silence] = await Promise.all([etcd.metrics(at), etcd.progress(at), etcd.whySilent(at)]);
   const lines = [

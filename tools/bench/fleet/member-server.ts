@@ -1,4 +1,4 @@
-// A fake member behind etcd's two listeners: gRPC and /version for clients, and metrics. Node's own HTTP/2 serves gRPC: a server of grpc-js
+// A fake member behind etcd's two listeners: gRPC and /version for clients, and metrics. The HTTP/2 of Node.js serves gRPC: a server of grpc-js
 // for each of 3,000 members would cost as much as the operator.
 import { once } from 'node:events';
 import { createServer as createPages, type Server as Pages } from 'node:http';
@@ -11,6 +11,7 @@ import { clientPort, metricsPort } from '../../../src/etcd/arguments.ts';
 import type { Endpoint, Etcd } from '../../../src/etcd/etcd.ts';
 import { rpcHandlers, metricsPage } from './member-calls.ts';
 
+/** A fake etcd member to serve over the network: its cluster, address and ID, and a callback for changes of the cluster. */
 export interface ServedMember {
   readonly etcd: Etcd;
   readonly host: string;
@@ -49,6 +50,7 @@ export async function serveMember(served: ServedMember): Promise<() => void> {
   };
 }
 
+/** Creates the HTTP server for a fake member's `/version` and metrics page. */
 function createHttpServer({ etcd, memberID }: ServedMember, at: Endpoint): Pages {
   const version = async () => {
     const { clusterVersion } = await etcd.metrics(at);
@@ -62,9 +64,11 @@ function createHttpServer({ etcd, memberID }: ServedMember, at: Endpoint): Pages
   });
 }
 
-/** Before each message of gRPC: whether it is compressed, and its length. */
+/** The size of the prefix of each gRPC message, which holds the compression flag and the length. */
 const prefixBytes = 5;
+/** The HTTP/2 headers of each gRPC response. */
 const grpcHeaders = { ':status': 200, 'content-type': 'application/grpc' };
+/** How often a waiting gRPC call is tried again on a fake member that does not serve clients yet. */
 const retryIntervalMs = 100;
 
 /** Handles one gRPC call. A member that does not serve clients yet keeps their calls waiting, as etcd does. */
@@ -89,8 +93,10 @@ async function handleRpc(
   }
 }
 
+/** Whether an HTTP/2 stream is neither closed nor destroyed. */
 const isOpen = ({ closed, destroyed }: ServerHttp2Stream): boolean => !closed && !destroyed;
 
+/** Ends a gRPC call with this response message and the status OK. */
 function send(stream: ServerHttp2Stream, message: Uint8Array): void {
   const prefix = Buffer.alloc(prefixBytes);
   prefix.writeUInt32BE(message.length, 1);

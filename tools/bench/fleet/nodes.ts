@@ -4,8 +4,10 @@ import type { Lease, Node } from '../../../src/kube/objects.ts';
 import { pathOf, type Api } from '../../../test/support/e2e/api.ts';
 import { leaseKind, nodeKind } from '../../../test/support/e2e/kinds.ts';
 
+/** How often the Leases of the simulated nodes are renewed. */
 const renewMs = 5_000;
 
+/** Creates the simulated Kubernetes nodes of the fleet benchmark. */
 export async function makeNodes(api: Api, nodeNames: readonly string[]): Promise<void> {
   await Promise.all(nodeNames.map((name) => makeNode(api, name)));
 }
@@ -17,6 +19,7 @@ export async function renewNodeLeases(api: Api, nodeNames: readonly string[]): P
   }
 }
 
+/** Creates a simulated Kubernetes node that is Ready, with its Lease, and a taint that keeps other Pods off. */
 async function makeNode(api: Api, name: string): Promise<void> {
   const labels = { 'kubernetes.io/hostname': name, 'topology.kubernetes.io/zone': name };
   const taints = [{ key: 'etcdoperator.dev/fleet', effect: 'NoSchedule' }];
@@ -29,6 +32,7 @@ async function makeNode(api: Api, name: string): Promise<void> {
   await api.raw('PUT', `${pathOf(nodeKind, { name })}/status`, { body });
 }
 
+/** Creates or renews the heartbeat Lease of a simulated node. */
 async function renew(api: Api, name: string): Promise<void> {
   const renewTime = new Date().toISOString().replace('Z', '000Z');
   const lease: Lease = {

@@ -9,8 +9,10 @@ import { allReplicaCosts, sumMetric, type MetricsByReplica } from '../idle.ts';
 import type { Fleet } from './fleet.ts';
 import { cpuSecondsByProgram, growthOf, formatCounts } from './usage.ts';
 
+/** The kubectl arguments that name the operator's Deployment. */
 const deployment = ['deployment/etcd-operator', '--namespace', operatorNamespace];
 
+/** Lists the Pods of the operator's replicas. */
 const podsOf = (api: Api) =>
   api.list(podKind, { namespace: operatorNamespace, labels: 'app.kubernetes.io/name=etcd-operator' });
 
@@ -19,6 +21,7 @@ export async function raiseMemoryLimit({ local }: Fleet): Promise<void> {
   await local.kubectl(['set', 'resources', ...deployment, '--limits=memory=1Gi']);
 }
 
+/** Scales the operator's Deployment, and waits until it has exactly this many Pods. */
 export async function scaleTo({ api, local }: Fleet, replicas: number): Promise<void> {
   await local.kubectl(['scale', ...deployment, `--replicas=${replicas}`]);
   await local.kubectl(['rollout', 'status', ...deployment], { seconds: 300 });
@@ -28,6 +31,7 @@ export async function scaleTo({ api, local }: Fleet, replicas: number): Promise<
   });
 }
 
+/** Fetches the metrics page of each operator replica from its Pod's address. */
 export async function scrapeReplicas(api: Api): Promise<MetricsByReplica> {
   const pages = (await podsOf(api)).map(async ({ metadata, status }): Promise<[string, string]> => {
     const answer = await fetch(`http://${status?.podIP}:8080/metrics`);
@@ -36,10 +40,11 @@ export async function scrapeReplicas(api: Api): Promise<MetricsByReplica> {
   return new Map(await Promise.all(pages));
 }
 
-/** The namespaces of the clusters that a replica works on. */
+/** The namespaces of the clusters that an operator replica works on, from its metrics page. */
 export const ownedNamespaces = (page: string): string[] =>
   metricSamples(page, 'etcd_operator_cluster_status').flatMap(({ labels }) => labels['namespace'] ?? []);
 
+/** Counts the namespaces whose cluster is on no operator replica's metrics page. */
 function countUnowned(pages: MetricsByReplica, namespaces: readonly string[]): number {
   const carried = new Set([...pages.values()].flatMap(ownedNamespaces));
   return namespaces.filter((namespace) => !carried.has(namespace)).length;
@@ -53,10 +58,10 @@ export function assertAllOwned(pages: MetricsByReplica, namespaces: readonly str
 
 const pollIntervalMs = 5_000;
 
-/** Polls without a change that end the rebalancing: longer than a new replica waits for its first clusters. */
+/** After how many polls without a change the rebalancing counts as over: longer than a new replica waits for its first clusters. */
 const stablePolls = 5;
 
-/** Adds replicas, and resolves when no cluster moves any more. */
+/** Scales the operator up, and records the time until no cluster moves between replicas any more. */
 export async function measureRebalance(fleet: Fleet, replicas: number): Promise<void> {
   await scaleTo(fleet, replicas);
   const from = performance.now();
@@ -78,10 +83,10 @@ export async function measureRebalance(fleet: Fleet, replicas: number): Promise<
   fleet.note({ title: 'meanwhile: most clusters that wait for their next replica', values: [mostLeft] });
 }
 
-/** The wait for the activity after a creation to end. */
+/** The wait before idle costs are measured, so that the activity after the fleet's creation has ended. */
 const settleMs = 45_000;
 
-/** As often as Prometheus usually asks. The replica pays for each page. */
+/** The interval between metrics scrapes of the idle operator: as usual for Prometheus, because each page costs the replica CPU. */
 const scrapeSeconds = 30;
 
 /** Measures the replicas' costs while nothing happens. `alone`: one replica carries all, which is what the targets are for. */
@@ -110,7 +115,7 @@ export async function measureIdleFleet({ api, namespaces, note }: Fleet, title: 
   console.log(`seconds of CPU: ${formatCounts(growthOf(cpu, cpuSecondsByProgram()))}`);
 }
 
-/** The requests of all replicas so far, by verb, kind and answer. */
+/** Sums the Kubernetes API requests of all operator replicas from their metrics pages, by verb, kind and status code. */
 export function parseRequestCounts(pages: MetricsByReplica): Map<string, number> {
   const samples = metricSamples([...pages.values()].join('\n'), 'etcd_operator_kube_request_duration_seconds_count');
   const requests = new Map<string, number>();

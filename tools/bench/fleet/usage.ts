@@ -1,7 +1,9 @@
 // CPU and memory use of the local cluster's processes, from /proc.
 import { readdirSync, readFileSync } from 'node:fs';
 
+/** The program name under which the CPU and memory of the operator's processes are counted. */
 export const operatorProgram = 'operator';
+/** The clock ticks per second in which /proc reports CPU time. */
 const ticksPerSecond = 100;
 
 /** Lists each process in /proc with its program, its CPU seconds so far, and its peak resident memory. */
@@ -19,12 +21,13 @@ function processes(): { readonly program: string; readonly seconds: number; read
     });
 }
 
+/** The program name under which a process is counted: `simulation` for this one, `operator`, or else its own name. */
 function programOf(pid: string, name: string): string {
   if (Number(pid) === process.pid) return 'simulation';
   return readProcFile(pid, 'cmdline').includes('/app/main.js') ? operatorProgram : name;
 }
 
-/** Empty for a process that has ended meanwhile. */
+/** Reads a file in /proc/PID. Empty for a process that has ended meanwhile. */
 function readProcFile(pid: string, file: string): string {
   try {
     return readFileSync(`/proc/${pid}/${file}`, 'utf8');
@@ -39,9 +42,11 @@ export function cpuSecondsByProgram(): Map<string, number> {
   return new Map(byProgram.map(([program, all]) => [program, all.reduce((sum, { seconds }) => sum + seconds, 0)]));
 }
 
+/** The highest peak resident memory among the operator's running processes, in MB. */
 export const peakOfOperatorMB = (): number =>
   Math.max(...processes().flatMap(({ program, peakMB }) => (program === operatorProgram ? [peakMB] : [])));
 
+/** Counter values by name, such as CPU seconds by program or API requests by kind. */
 type Counts = ReadonlyMap<string, number>;
 
 /** The counters that have increased, by how much, the largest first. */
@@ -53,7 +58,7 @@ export const growthOf = (before: Counts, after: Counts): Counts =>
       .sort(([, a], [, b]) => b - a),
   );
 
-/** Formats the counts, without those that are too small to show. */
+/** Formats counters as `name value` pairs, each divided by `divisor`, without those below 0.1. */
 export const formatCounts = (counts: Counts, divisor = 1): string =>
   [...counts]
     .filter(([, count]) => count / divisor >= 0.1)

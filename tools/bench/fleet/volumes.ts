@@ -6,6 +6,7 @@ import { FakeDisk } from '../../../test/support/fakes/raft-log.ts';
 import { watchForever, ignoreConflictOrNotFound, namespacedNameOf, type NamespacedName } from './api.ts';
 import { storageClassName } from './layout.ts';
 
+/** Creates the fleet's StorageClass. It has no provisioner: the benchmark creates the volumes itself. */
 export async function makeStorageClass(api: Api): Promise<void> {
   const volumesAreMadeForClaims = { provisioner: 'kubernetes.io/no-provisioner', volumeBindingMode: 'Immediate' };
   await api.create(storageClassKind, { metadata: { name: storageClassName }, ...volumesAreMadeForClaims });
@@ -25,6 +26,7 @@ export function provisionVolumes(api: Api, onBound: (claim: NamespacedName, disk
   });
 }
 
+/** Builds a placeholder PersistentVolume that is reserved for this PVC. */
 function volumeFor(claim: Stored<Claim>): Volume {
   const { metadata, spec } = claim;
   return {

@@ -11,7 +11,7 @@ import type { Measurement } from '../page.ts';
 import { cpuSecondsFor, memberOptions, RecordedMember, secondsFor } from './recorded-member.ts';
 import { agentLimitMB, singleMeasurement, singlePuts, smallKeys } from './shared.ts';
 
-/** The CPU of the recorder and of `etcdctl watch` for the same writes. */
+/** Compares the CPU of the backup recorder with that of `etcdctl watch` for the same puts, from small to 10 MB. */
 export async function measurePuts(app: string): Promise<Measurement[]> {
   await using member = await RecordedMember.start(app);
   await using recorder = await member.startRecorder();
@@ -34,7 +34,7 @@ export async function measurePuts(app: string): Promise<Measurement[]> {
   ];
 }
 
-/** One revision deletes 300,000 keys, under `etcdctl watch` and then under a recorder. A key restore brings them back. */
+/** Measures a delete of 300,000 keys in one revision, under `etcdctl watch` and then under a recorder, and the key restore that brings them back. */
 export async function measureMassDelete(app: string): Promise<Measurement[]> {
   const baseline = await deleteUnderEtcdctl(app);
   await using member = await RecordedMember.start(app);
@@ -68,7 +68,7 @@ export async function measureMassDelete(app: string): Promise<Measurement[]> {
   ];
 }
 
-/** A key restore of the largest supported values: half from the base snapshot and half from segments, over other large values. */
+/** Measures the peak memory of a key restore of 10 MB values: half from the base snapshot and half from segments, over other large values. */
 export async function measureLargeKeyRestore(app: string): Promise<Measurement[]> {
   await using member = await RecordedMember.start(app);
   const { client, recording, destination } = member;
@@ -86,7 +86,7 @@ export async function measureLargeKeyRestore(app: string): Promise<Measurement[]
   return [singleMeasurement('key restore of 16 values of 10 MB: agent at its peak, MB', mb, agentLimitMB)];
 }
 
-/** The CPU seconds of a member for the same delete. */
+/** Measures a member's CPU seconds for a delete of 300,000 keys under `etcdctl watch`, as the baseline for the recorder. */
 async function deleteUnderEtcdctl(app: string): Promise<number> {
   await using member = await RecordedMember.start(app);
   await member.client.putMany(smallKeys(300_000));
@@ -95,7 +95,7 @@ async function deleteUnderEtcdctl(app: string): Promise<number> {
   return seconds;
 }
 
-/** One revision deletes 300,000 keys at the source of a standby. */
+/** Measures the time and the feeder's CPU and memory until a standby has applied a delete of 300,000 keys in one revision. */
 export async function measureStandbyDelete(app: string): Promise<Measurement[]> {
   await using move = await Migration.open({ from: '3.6', sourceOptions: memberOptions });
   move.program = [...operatorSettings.entrypoint.slice(1, -1), `${app}/agent.js`];
@@ -119,7 +119,7 @@ export async function measureStandbyDelete(app: string): Promise<Measurement[]> 
   ];
 }
 
-/** A minute of 1,000 writes a second. Every 5 s, all but the last 1,000 revisions are compacted. */
+/** Counts the gaps of the recorder and of `etcdctl watch` in a minute of 1,000 writes a second. Every 5 s, all but the last 1,000 revisions are compacted. */
 export async function measureCompactions(app: string): Promise<Measurement[]> {
   await using member = await RecordedMember.start(app);
   await using _ = await member.startRecorder();

@@ -10,18 +10,23 @@ import type { Measurement } from '../page.ts';
 import { cpuSecondsFor, intervalMs, RecordedMember } from './recorded-member.ts';
 import { agentLimitMB, singleMeasurement, singlePuts } from './shared.ts';
 
+/** How many puts warm up the recorder before a burst of writes is measured. */
 const putsBeforeBurst = 30_000;
+/** How many writes a burst of the lease benchmark has. */
 const burstSize = 5_000;
+/** The start of the titles of the lease burst's figures. */
 const burstTitle = '5,000 puts with a new lease each';
 
+/** Runs one burst of the lease benchmark: calls `write` 5,000 times, 16 at a time. */
 const burstOf = (write: (n: number) => Promise<unknown>): Promise<void> => forEachConcurrently(burstSize, 16, write);
 
+/** Grants a new etcd lease, and puts one key with it. */
 async function putWithLease({ client }: RecordedMember, n: number): Promise<void> {
   await client.grant(BigInt(n + 1));
   await client.putMany({ ...singlePuts(1, 330, `/leased/${n}/`), lease: BigInt(n + 1) });
 }
 
-/** A burst of new leases. */
+/** Measures the backup recorder's lag and CPU in a burst of puts that each have a new lease. */
 export async function measureLeaseBurst(app: string): Promise<Measurement[]> {
   const { lag, cpu } = await measureBurst(app, putWithLease);
   return [
@@ -30,7 +35,7 @@ export async function measureLeaseBurst(app: string): Promise<Measurement[]> {
   ];
 }
 
-/** The same burst at a recorder that has just started, and then a restart of the member with 100,000 leases. */
+/** Measures a just-started recorder's CPU in a burst of puts with new leases, and its CPU and memory when a member with 100,000 leases restarts. */
 export async function measureManyLeases(app: string): Promise<Measurement[]> {
   await using member = await RecordedMember.start(app);
   await using recorder = await member.startRecorder();
@@ -54,7 +59,7 @@ export async function measureManyLeases(app: string): Promise<Measurement[]> {
   ];
 }
 
-/** The same burst without leases, and with the recorder of the previous release, whose bundle is in `previousApp`. */
+/** Measures two baselines for the lease burst: the same puts without leases, and the recorder of the previous release, whose bundle is in `previousApp`. */
 export async function measureLeaseBaselines(app: string, previousApp: string): Promise<Measurement[]> {
   const plain = await measureBurst(app, ({ client }, n) => client.putMany(singlePuts(1, 330, `/plain/${n}/`)));
   const previous = await measureBurst(previousApp, putWithLease);

@@ -13,11 +13,13 @@ import { Recording } from '../../../test/support/environments/recording.ts';
 import { ensureBinaries } from '../../build/binaries.ts';
 import { cpuSeconds, startAgent, type AgentEnvironment } from '../agent.ts';
 
+/** How often the benchmark's recorder stores a backup segment. */
 export const intervalMs = 2_000;
 
-/** Accepts values of 10 MB. */
+/** The options with which a benchmark's etcd member accepts values of 10 MB. */
 export const memberOptions = { maxRequestSize: 11e6 };
 
+/** One real etcd member for a benchmark, beside which a backup recorder and `etcdctl watch` can be started as processes. */
 export class RecordedMember implements AsyncDisposable {
   readonly recording: Recording;
   readonly client: BulkClient;
@@ -111,6 +113,7 @@ export async function cpuSecondsFor(processes: readonly Timed[], work: () => Pro
   return (await whenIdle()).map((seconds, at) => seconds - (before[at] ?? 0));
 }
 
+/** Runs `work`, and resolves to its wall-clock seconds. */
 export async function secondsFor(work: () => Promise<unknown>): Promise<number> {
   const startedAt = performance.now();
   await work();

@@ -12,16 +12,19 @@ import type { LocalTrial } from '../trial.ts';
 import type { Monitor } from './monitor.ts';
 import { tlsSecret, tlsSpec } from './tls.ts';
 
+/** The context of the benchmark `lifecycle`: its scenario run, the size of the database, and the monitor that measures each step. */
 export interface LifecycleRun extends LocalTrial {
   readonly gigabytes: number;
   readonly monitor: Monitor;
 }
 
+/** The name of the EtcdCluster that the benchmark `lifecycle` measures. */
 export const clusterName = 'etcd';
 
-/** Three million keys at 8 GB. */
+/** The number of keys for the benchmark's database size: three million at 8 GB. */
 export const keyCountOf = ({ gigabytes }: LifecycleRun): number => Math.ceil(gigabytes * 375_000);
 
+/** The spec of the benchmark's cluster: one member with TLS, with quota and volume sized for the database. */
 export function specOf({ gigabytes }: LifecycleRun): ClusterSpecInput {
   const quota = Math.ceil(gigabytes * 1.5);
   return {
@@ -33,6 +36,7 @@ export function specOf({ gigabytes }: LifecycleRun): ClusterSpecInput {
   };
 }
 
+/** Creates an EtcdCluster, and measures how long it takes to fill it with the benchmark's dataset. */
 export async function fill(run: LifecycleRun, name: string): Promise<void> {
   await applyCluster(run, name, specOf(run));
   await untilSettled(run, name);
@@ -43,6 +47,7 @@ export async function fill(run: LifecycleRun, name: string): Promise<void> {
   await run.monitor.measure('fill', () => runOnDataset(run, name, 'fill'), describe);
 }
 
+/** Checks that the cluster still has all keys, values and leases of the benchmark's dataset, and times that. */
 export const verify = (run: LifecycleRun): Promise<void> =>
   run.monitor.measure(
     'verify',
@@ -50,15 +55,19 @@ export const verify = (run: LifecycleRun): Promise<void> =>
     () => Promise.resolve('all keys, values and leases are there'),
   );
 
+/** The benchmark step `grow`: scales the cluster to three members under writes. */
 export const grow = (run: LifecycleRun): Promise<void> =>
   measureUnderWriter(run, 'grow', () => changeSpec(run, { size: 3 }));
 
+/** The benchmark step `upgrade`: upgrades the cluster to etcd 3.7 under writes. */
 export const upgrade = (run: LifecycleRun): Promise<void> =>
   measureUnderWriter(run, 'upgrade', () => changeSpec(run, { version: v37 }));
 
+/** The benchmark step `defragment`: runs a Defragment operation under writes. */
 export const defragment = (run: LifecycleRun): Promise<void> =>
   measureUnderWriter(run, 'defragment', () => runOperation(run, 'Defragment'));
 
+/** Measures a benchmark step and its longest write pause while a client writes, and then verifies that no write is lost. */
 export async function measureUnderWriter(run: LifecycleRun, step: string, work: () => Promise<void>): Promise<void> {
   const writer = await startWriter(run, clusterName, { name: `writer-${step}` });
   await run.monitor.measure(step, work, describePause(writer));
@@ -79,12 +88,13 @@ export function describePause(writer: Writer): () => Promise<string> {
   };
 }
 
+/** Patches the spec of the benchmark's EtcdCluster, and waits until it is settled. */
 export async function changeSpec(run: LifecycleRun, spec: object): Promise<void> {
   await run.api.patch(etcdClusters, { namespace: run.namespace, name: clusterName }, { spec });
   await untilSettled(run, clusterName);
 }
 
-/** Throws unless the operation succeeds. */
+/** Creates an EtcdOperation of this type, and waits until it has ended and the cluster is settled. Throws unless it succeeds. */
 export async function runOperation(run: LifecycleRun, type: string, fields: object = {}): Promise<void> {
   const metadata = { namespace: run.namespace, name: type.toLowerCase() };
   const operation: object = { metadata, spec: { clusterName, type, ...fields } };
@@ -97,10 +107,11 @@ export async function runOperation(run: LifecycleRun, type: string, fields: obje
   await untilSettled(run, clusterName);
 }
 
+/** Waits until an EtcdCluster is settled, for as long as the benchmark's monitor sees progress. */
 const untilSettled = (run: LifecycleRun, name: string): Promise<void> =>
   run.monitor.until(`${name} to be settled`, async () => isSettled(await getCluster(run, name)));
 
-/** Runs a command of tools/writer/dataset.go, which prints its own progress. */
+/** Fills a cluster with the benchmark's dataset, or compares it with that. Runs tools/writer/dataset.go, which prints its own progress. */
 async function runOnDataset(run: LifecycleRun, name: string, command: 'fill' | 'compare'): Promise<void> {
   const program = (await ensureBinaries(['writer'], () => undefined))('writer', 'writer');
   const { endpoint } = (await getCluster(run, name)).status ?? {};

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import type { MemberPod } from '../../../test/support/e2e/members.ts';
 
-/** Anonymous memory in MiB, by `POD/PROGRAM`. */
+/** Samples the anonymous memory in MiB of the Node.js, etcd and etcdutl processes in these Pods, by `POD/PROGRAM`. */
 export function sampleMemory(pods: readonly MemberPod[]): (readonly [string, number])[] {
   return readdirSync('/proc')
     .filter((entry) => /^\d+$/.test(entry))
@@ -21,6 +21,7 @@ export function sampleMemory(pods: readonly MemberPod[]): (readonly [string, num
 /** The OOM kills of the whole machine since its start. The operator can delete a killed Pod before anybody has seen its status. */
 export const countOOMKills = (): number => Number(/^oom_kill (\d+)/m.exec(readFileSync('/proc/vmstat', 'utf8'))?.[1]);
 
+/** Reads a file in /proc/PID. Empty for a process that has ended. */
 function readProcessFile(pid: string, file: string): string {
   try {
     return readFileSync(`/proc/${pid}/${file}`, 'utf8');

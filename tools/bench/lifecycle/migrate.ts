@@ -6,8 +6,10 @@ import { startWriter } from '../../../test/support/e2e/writer.ts';
 import { changeSpec, clusterName, describePause, runOperation, specOf, verify, type LifecycleRun } from './cluster.ts';
 import { tlsSecret } from './tls.ts';
 
+/** The name of the EtcdCluster that the benchmark migrates from. */
 export const sourceName = 'source';
 
+/** The benchmark step `migrate`: measures how a standby copies the source cluster and takes over, while a client writes to the source's Service. */
 export async function migrate(run: LifecycleRun): Promise<void> {
   const { api, namespace, monitor } = run;
   const source = { namespace, name: sourceName };
@@ -26,6 +28,7 @@ export async function migrate(run: LifecycleRun): Promise<void> {
   await verify(run);
 }
 
+/** Creates the benchmark's cluster as a standby of the source, and waits until it is ReadyToSwitch. */
 async function createStandby(run: LifecycleRun): Promise<void> {
   const { endpoint = '' } = (await getCluster(run, sourceName)).status ?? {};
   const standby = { endpoints: { urls: [endpoint], tlsSecret }, services: [`${sourceName}-client`] };

@@ -9,8 +9,10 @@ import { until } from '../../../test/support/e2e/wait.ts';
 import { countOOMKills, sampleMemory } from './memory.ts';
 
 const pollIntervalMs = 1_000;
+/** How often the memory of the processes in Pods is sampled. */
 const memoryIntervalMs = 500;
 
+/** Observes the namespace of the benchmark `lifecycle`: prints new status messages, measures each step's time and memory, and fails a stalled wait. */
 export class Monitor implements AsyncDisposable {
   readonly #trial: ScenarioRun;
   readonly #report: (line: string) => void;
@@ -113,21 +115,24 @@ export class Monitor implements AsyncDisposable {
   }
 }
 
+/** The types of the cluster conditions whose messages the benchmark prints while they are not True. */
 const awaitedConditions = new Set(['ReadyToSwitch', 'BackedUp']);
 
+/** The message and progress fields of a plan, a condition or a status, which the benchmark prints. */
 interface Reported {
   readonly message?: string;
   readonly progressPercent?: number;
   readonly progress?: { readonly done: number; readonly total?: number; readonly unit: string };
 }
 
+/** Formats an object's status message and progress as a list of one line. Empty without a message. */
 function messageOf(name: string, { message, progress, progressPercent }: Reported = {}): string[] {
   const amount = progress === undefined ? '' : ` [${progress.done} of ${progress.total ?? '?'} ${progress.unit}]`;
   const percent = progressPercent === undefined ? '' : ` [${progressPercent} %]`;
   return message === undefined ? [] : [`${name}: ${message}${amount}${percent}`];
 }
 
-/** The containers that have restarted or failed. An upgrade restarts those of the members. */
+/** Returns a line for each container of a Pod that has restarted or failed. An upgrade restarts those of the members. */
 function describeExits({ metadata, status }: MemberPod): string[] {
   return [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])].flatMap((container) => {
     const isRestarted = container.restartCount > 0;

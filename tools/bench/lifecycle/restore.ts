@@ -21,6 +21,7 @@ import {
   type LifecycleRun,
 } from './cluster.ts';
 
+/** The benchmark step `restore`: starts continuous backup, deletes a third of the keys, and measures the in-place restore that undoes that. */
 export async function restore(run: LifecycleRun): Promise<void> {
   await createBackupClaim(run);
   await measureUnderWriter(run, 'record', async () => {
@@ -40,7 +41,7 @@ export async function restore(run: LifecycleRun): Promise<void> {
   await verify(run);
 }
 
-/** Resolves to the revision of the delete. */
+/** Deletes a third of the dataset's keys in one request, and resolves to the revision of the delete. */
 async function deleteThird(run: LifecycleRun): Promise<number> {
   const count = Math.ceil(keyCountOf(run) / 3);
   const call = async (...args: readonly string[]) =>
@@ -66,7 +67,7 @@ async function deleteThird(run: LifecycleRun): Promise<number> {
   return absent;
 }
 
-/** Asks the recorder, which reports every 5 s. The status follows only once a minute. */
+/** Waits until the continuous backup can restore this revision. Reads the recorder's log, which reports every 5 s: the status follows only once a minute. */
 function untilRestorable({ api, namespace, monitor }: LifecycleRun, revision: number): Promise<void> {
   const log = `/api/v1/namespaces/${namespace}/pods/${clusterName}-recorder/log?tailLines=1`;
   return monitor.until(`a backup of revision ${revision}`, async () => {
@@ -75,6 +76,7 @@ function untilRestorable({ api, namespace, monitor }: LifecycleRun, revision: nu
   });
 }
 
+/** Restores the benchmark's cluster in place to this revision, from its continuous backup. */
 async function restoreTo(run: LifecycleRun, revision: number): Promise<void> {
   const { clusterID } = (await getCluster(run, clusterName)).status ?? {};
   const location = { destination, cluster: { namespace: run.namespace, name: clusterName } };

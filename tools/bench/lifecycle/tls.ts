@@ -5,9 +5,10 @@ import { domain } from '../../cluster/layout.ts';
 import { mountSecret } from '../agent.ts';
 import type { LocalTrial } from '../trial.ts';
 
-/** The name of the Secret, and of a folder of the local cluster with the same files. */
+/** The name of the Secret with the benchmark's certificate, and of a folder of the local cluster with the same files. */
 export const tlsSecret = 'lifecycle-tls';
 
+/** The `spec.tls` of the benchmark's clusters: TLS for clients and peers, with the server certificate and the CA from one shared Secret. */
 export const tlsSpec = {
   client: { mode: 'Require', issuer: { type: 'Secret', secretName: tlsSecret }, trustedCAs: [{ name: tlsSecret }] },
   peer: { mode: 'Require' },
@@ -15,6 +16,7 @@ export const tlsSpec = {
 
 const dayMs = 24 * 3_600_000;
 
+/** Issues a CA and one certificate for the benchmark's clients and all these clusters, and stores them in a Secret and a folder. */
 export async function createCertificate(run: LocalTrial, clusters: readonly string[]): Promise<void> {
   const lifetime = { startsAt: Date.now() - dayMs, endsAt: Date.now() + 365 * dayMs };
   const names = clusters
