@@ -15,6 +15,7 @@ import type { ObservedOperation } from './observed.ts';
 import { inProgress, refusedProgress, progressWithClusterPlan, type OperationProgress } from './progress.ts';
 import { ownRecovery, progressAfterDataReplaced, whyOtherCluster } from './refusals.ts';
 
+/** Computes the progress of an EtcdOperation of type RecoverQuorum. */
 export function recoverQuorumProgress(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
   const done = ownRecovery(o, cluster);
   if (done === undefined) return whyOtherCluster(o, cluster) ?? beforeRecovery(o, cluster);
@@ -49,6 +50,7 @@ const noQuorumReasons: ReadonlySet<string> = new Set([
   'WaitingForQuorum',
   'WaitingForLeader',
   'MembersSlow',
+  'Recovering',
 ]);
 
 /**
@@ -74,7 +76,11 @@ function progressAfterLoss(o: ObservedOperation, { status }: EtcdCluster, loss: 
   const { spec } = o.operation;
   const left = { ...loss, survivors: loss.survivors.map(({ name }) => name) };
   const hopeless = permanentRecoveryObstacle(left, spec);
-  if (hopeless !== undefined) return refuseRecovery(hopeless);
+  // Without members, this very operation can have stopped them, so its message must not say that nothing has changed.
+  if (hopeless !== undefined)
+    return status?.size === 0
+      ? { kind: 'refused', reason: 'NotRecovered', message: `No member is left, and ${hopeless}.` }
+      : refuseRecovery(hopeless);
   const others = overlookedSurvivors(left, spec, parseTimeMs(loss.sinceTime), acceptedAt(o));
   if (others.length > 0)
     return refuseRecovery(

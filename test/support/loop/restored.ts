@@ -10,6 +10,7 @@ import { at, TestOperator, type TestEnv } from './loop.ts';
 import { OperationControllerHarness, withOperations } from './operations.ts';
 import { snapshotSpec } from './snapshots.ts';
 
+/** Creates an EtcdSnapshot that has succeeded, for a test to restore from. */
 export async function addSnapshot(
   { others }: TestEnv,
   name = 'nightly',
@@ -28,13 +29,13 @@ export async function addSnapshot(
   await others.patch(etcdSnapshots, metadata, reported, 'status');
 }
 
-/** The operator finds its own image there. */
+/** Creates the operator's own Pod in the fake API server. The operator finds its image there. */
 export async function addOperatorPod({ others }: TestEnv): Promise<void> {
   const container = { name: 'operator', image: 'operator:1' };
   await others.create(podKind, { metadata: { namespace: 'operators', name: 'op' }, spec: { containers: [container] } });
 }
 
-/** From now on, each Pod that fetches a snapshot fails. Resolves when the status says why. */
+/** Makes each Pod that fetches a snapshot fail from now on. Reconciles until the cluster's status has this reason. */
 export async function failFetching(
   env: TestEnv,
   operator: TestOperator,
@@ -46,13 +47,17 @@ export async function failFetching(
 }
 
 /** Works on a restore or recovery until the first new member may start. Resolves to its name. The operator has not seen it run. */
-export async function untilFirstMemberHasTicket(env: TestEnv): Promise<string> {
+export async function untilFirstMemberHasTicket(env: TestEnv, except = ''): Promise<string> {
   let name = '';
   await reconcileUntil(env, withOperations(new TestOperator(env), new OperationControllerHarness(env)), async () => {
     const { clusterID, bootstrap } = (await env.cluster()).status ?? {};
     const { items } = await env.others.list(configMapKind, { namespace: at.namespace });
     name = bootstrap?.members[0] ?? '';
-    return clusterID === undefined && items.some(({ metadata }) => metadata?.labels?.[labels.member] === name);
+    return (
+      clusterID === undefined &&
+      name !== except &&
+      items.some(({ metadata }) => metadata?.labels?.[labels.member] === name)
+    );
   });
   return name;
 }

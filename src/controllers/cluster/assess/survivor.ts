@@ -4,6 +4,7 @@ import type { SurvivingData } from '../../../crd/helpers/recovery.ts';
 import { quorumSize } from '../../../etcd/quorum.ts';
 import { parseTimeMs } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
+import { hasSuspectData } from '../observed/latch.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import { dataLossReason } from './data.ts';
@@ -44,11 +45,25 @@ export function isLeaderless(o: Observed): boolean {
 export const awaitsLeader = ({ answer }: ObservedMember): boolean =>
   answer.reachable ? answer.leader === undefined : answer.leaderless === true;
 
-/** The PVC whose data the last recovery has copied. It stays until a person deletes it. */
-function lastSurvivorClaim({ cluster, retained }: Observed): string | undefined {
-  const survivor = cluster.status?.recoveries?.at(-1)?.survivor;
-  return retained.find((r) => r.kind === 'Claim' && r.name === survivor && !r.deleting && r.volumeLost !== true)?.name;
+/** The old PVC with the newest data: one of an abandoned recovery, or the one that the last recovery has copied. Both stay until a person deletes them. */
+function lastSurvivorClaim(o: Observed): string | undefined {
+  const survivor = o.cluster.status?.recoveries?.at(-1)?.survivor;
+  return claimOfAbandonedRecovery(o) ?? usableOldClaims(o).find(({ name }) => name === survivor)?.name;
 }
+
+/** After an abandoned restore or recovery: the PVC of a stopped member of this very etcd cluster, with the longest log as far as that is known. */
+export function claimOfAbandonedRecovery(o: Observed): string | undefined {
+  const id = o.cluster.status?.clusterID;
+  const own = usableOldClaims(o).filter(
+    ({ latch }) =>
+      id !== undefined && latch.clusterID === id && latch.removed === 'Superseded' && !hasSuspectData(latch),
+  );
+  return survivorOf(o, { survivors: own.map(({ name }) => name) });
+}
+
+/** The PVCs of former members that a new Pod can mount. */
+const usableOldClaims = ({ retained }: Observed): Observed['retained'] =>
+  retained.filter(({ kind, deleting, volumeLost }) => kind === 'Claim' && !deleting && volumeLost !== true);
 
 /** After a loss of quorum: which voters still have data, are unavailable, or have lost it. Falls back to learners if all voters are lost. */
 function dataLeftOnMembers(o: Observed): SurvivingData {
@@ -106,8 +121,7 @@ export function survivorOf(
   const noted = [...members, ...retained.filter(({ kind }) => kind === 'Claim')];
   const lengthOf = (name: string): readonly number[] =>
     (noted.find((each) => each.name === name)?.latch.lastEntry ?? '0/0').split('/').map(Number);
-  const usable = usableSurvivors({ members, retained }, { survivors });
-  return (usable.length > 0 ? usable : survivors).toSorted((a, b) => compareLogPositions(lengthOf(b), lengthOf(a)))[0];
+  return survivors.toSorted((a, b) => compareLogPositions(lengthOf(b), lengthOf(a)))[0];
 }
 
 /** First the term, then the index, as members compare their logs in an election. */

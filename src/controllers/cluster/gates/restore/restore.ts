@@ -101,7 +101,7 @@ export function runRestorePodJob(
   work: RestorePodJob,
 ): RuleVerdict | undefined {
   const { restorePod: pod } = m;
-  if (work.isDone(m)) return pod === undefined ? undefined : deleteFinishedRestorePod(context, m);
+  if (work.isDone(m)) return pod === undefined ? undefined : deleteFinishedRestorePod(o, context, m);
   const wanted = work.podFor(m);
   if (pod !== undefined)
     return withLastError(m, wanted, monitorRestorePod(o, context, { ...m, restorePod: pod }, { ...work, wanted }));
@@ -165,9 +165,14 @@ const progressReasonOf = (context: RestoreContext): Reason =>
 export const describeRestoredData = ({ survivors, restore }: Bootstrap): string =>
   survivors === undefined ? describeRequestedData(restore) : 'the data that was left';
 
-function deleteFinishedRestorePod(context: RestoreContext, m: ObservedMember): RuleVerdict {
+function deleteFinishedRestorePod(o: Observed, context: RestoreContext, m: ObservedMember): RuleVerdict {
   const message = 'The operator deletes the Pod that has read or restored the data.';
-  return actIfAny(progressReasonOf(context), message, deleteRestorePod(m)) ?? waitForData(context, message);
+  return (
+    actIfAny(progressReasonOf(context), message, deleteRestorePod(m)) ?? {
+      ...waitForData(context, message),
+      ...explainStuckPods(o, [{ pod: m.restorePod }]),
+    }
+  );
 }
 
 /** All that the restore Pod of the member is built from. Undefined while the operator does not know where the data is, or its own image. */

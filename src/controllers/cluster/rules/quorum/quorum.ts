@@ -13,7 +13,7 @@ import { isInMemory } from '../../assess/medium.ts';
 import { isOnDeadNode, formatMemberNames, presumedVoters } from '../../assess/members.ts';
 import { isBlocked, isNewMemberOverdue } from '../../assess/new-members.ts';
 import { isDefragmenting } from '../../assess/space.ts';
-import { awaitsLeader, dataLeft, isLeaderless } from '../../assess/survivor.ts';
+import { awaitsLeader, claimOfAbandonedRecovery, dataLeft, isLeaderless } from '../../assess/survivor.ts';
 import { formatDetailedMemberProblems } from '../../assess/member-problems.ts';
 import { hasTimerLasted, refusingTimer } from '../../assess/timers.ts';
 import { kubectl, clusterResourceRef } from '../../gates/commands.ts';
@@ -127,6 +127,9 @@ function describeSurvivingData(o: Observed, { survivors }: SurvivingData): strin
 
 /** Says that no member has data, and names the PVC from before the last recovery if that has the newest. */
 function describeOldPVC(o: Observed): string {
+  const stopped = claimOfAbandonedRecovery(o);
+  if (stopped !== undefined)
+    return `The PVC ${stopped} has the data of a stopped member, possibly without the last writes.`;
   const pvc = pvcNewerThanSnapshots(o);
   const since = o.cluster.status?.recoveries?.at(-1)?.time ?? '';
   return pvc === undefined
@@ -162,7 +165,7 @@ function oldPVCAdvice(o: Observed, left: SurvivingData): string | undefined {
   if (command === undefined) return undefined;
   const old = `To continue with the data of the old PVC, run ${command}.`;
   if (pvcNewerThanSnapshots(o) !== undefined) return old;
-  return o.restore?.lastResort === undefined
+  return o.restore?.lastResort === undefined || left.oldPVC === claimOfAbandonedRecovery(o)
     ? `Look for a newer snapshot first: ${listSnapshotsCommand(o)}. ${old}`
     : undefined;
 }

@@ -2,6 +2,7 @@
 import { formatShortList } from '../../../../values/sentence.ts';
 import { areFirstMembersFinal, isFormerMember, latchedClusterID } from '../../assess/identity.ts';
 import { formatMemberNames } from '../../assess/members.ts';
+import { claimOfAbandonedRecovery } from '../../assess/survivor.ts';
 import { isHibernated } from '../../assess/wanted.ts';
 import { kubectl, clusterResourceRef } from '../../gates/commands.ts';
 import { actIfAny, stalled, wait, type Rule, type RuleVerdict } from '../../gates/rule.ts';
@@ -64,7 +65,7 @@ const keepsData = (o: Observed, m: ObservedMember): boolean => m.claim !== undef
 /** Stalls a hibernated cluster that had data, if all its PVCs are gone. */
 function reportLostData(o: Observed): RuleVerdict | undefined {
   const hadData = latchedClusterID(o) !== undefined;
-  if (!hadData || o.members.some((m) => keepsData(o, m))) return undefined;
+  if (!hadData || o.members.some((m) => keepsData(o, m)) || claimOfAbandonedRecovery(o) !== undefined) return undefined;
   return stalled('DataLost', 'The data of this cluster is lost: the size is 0, and all PVCs are deleted.', {
     action: `Run ${kubectl(o, `delete ${clusterResourceRef(o)}`)}, and create the cluster again. The new cluster is empty.`,
     ...lacksRunningMembers,

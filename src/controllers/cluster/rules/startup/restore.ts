@@ -5,7 +5,7 @@ import { rfc3339 } from '../../../../values/time.ts';
 import { latchedClusterID } from '../../assess/identity.ts';
 import { isReadyToStart } from '../../assess/members.ts';
 import { hasOtherClaim } from '../../assess/new-members.ts';
-import { survivorOf } from '../../assess/survivor.ts';
+import { survivorOf, usableSurvivors } from '../../assess/survivor.ts';
 import { memberProblem } from '../../assess/member-problems.ts';
 import { canGrow } from '../../assess/volumes.ts';
 import { isHibernated } from '../../assess/wanted.ts';
@@ -97,9 +97,9 @@ function otherSourceAdvice(o: Observed, record: Bootstrap): string {
   const chosen = survivorOf(o, record) ?? '';
   const note = `annotate pvc ${chosen} --overwrite ${annotations.lastEntry}=0/0`;
   const other =
-    (record.survivors ?? []).length > 1
+    usableSurvivors(o, record).length > 1
       ? `use the data of another member, which can lack writes: run ${kubectl(o, note)}`
-      : 'go back to a snapshot, which loses all later writes: delete the EtcdCluster, and create it again with `bootstrap.restore`';
+      : `go back to a snapshot, which loses all later writes: run ${kubectl(o, `delete pvc/${chosen} pod/${record.members[0] ?? ''}-restore`)}, and then the restore that the status names`;
   return `Correct a wrong setting of the Pod in the spec, for example in \`backup.agent\` or \`pod\`. Only if nothing helps, ${other}.`;
 }
 

@@ -4,7 +4,7 @@ import { expect, test } from '@jest/globals';
 import type { EtcdClusterStatus } from '../../../../../src/crd/schema/etcdcluster.ts';
 import type { EtcdOperationSpec } from '../../../../../src/crd/schema/etcdoperation.ts';
 import { annotations, labels } from '../../../../../src/crd/labels.ts';
-import { claimKind, podKind, storageClassKind } from '../../../../../src/kube/objects.ts';
+import { claimKind, podKind, storageClassKind, type Kind, type KubeObject } from '../../../../../src/kube/objects.ts';
 import type { LogEntry } from '../../../../support/fakes/raft-log.ts';
 import { agentExitStatus } from '../../../../support/fakes/restore.ts';
 import { fromSnapshot } from '../../../../support/builders/from-snapshot.ts';
@@ -257,8 +257,8 @@ async function loseVolumeOf(env: TestEnv, name: string): Promise<void> {
 }
 
 /** Until the recovery cannot be undone. No Pod has read a volume by then. */
-async function beginRecovery(lost: Lost): Promise<void> {
-  await recover(lost);
+async function beginRecovery(lost: Lost, changes: Partial<EtcdOperationSpec> = {}): Promise<void> {
+  await recover(lost, changes);
   const all = withOperations(new TestOperator(lost.env), new OperationControllerHarness(lost.env));
   await reconcileUntil(lost.env, all, async () => (await lost.env.cluster()).status?.clusterID === undefined);
 }
@@ -282,7 +282,10 @@ test.each([
   await beginRecovery(lost);
   await loseData(env, lost.names[2] ?? '');
   await finish(env);
-  expect((await operationOf(env, 'go-on'))?.status).toMatchObject({ result: 'Refused' });
+  expect((await operationOf(env, 'go-on'))?.status).toMatchObject({
+    result: 'Refused',
+    message: expect.stringMatching(/^No member is left/),
+  });
   expect((await env.cluster()).status).toMatchObject({
     clusterID,
     recoveries: [],
@@ -293,6 +296,92 @@ test.each([
   const all = withOperations(new TestOperator(env), new OperationControllerHarness(env));
   await reconcileUntil(env, all, async () => (await operationOf(env, 'back'))?.status?.result === 'Succeeded');
   expect((await env.cluster()).status).toMatchObject({ size: 3, recoveries: [{ clusterID, operation: 'back' }] });
+});
+
+/** Until the Pod that copies the data runs, which it then does for ever. Resolves to the name of the new member. */
+async function untilCopying({ env }: Lost, operator: TestOperator): Promise<string> {
+  let name = '';
+  await reconcileUntil(env, operator, async () => {
+    name = (await env.cluster()).status?.bootstrap?.members[0] ?? '';
+    if (!(await namesOf(env, claimKind)).includes(name)) return false;
+    env.kubelet.brokenRestore = { phase: 'Pending', initContainerStatuses: [runningCopy] };
+    return (await namesOf(env, podKind)).includes(`${name}-restore`);
+  });
+  await env.moves();
+  return name;
+}
+
+const runningCopy = { name: 'copy', image: '', imageID: '', ready: false, restartCount: 0, state: { running: {} } };
+
+const namesOf = async <T extends KubeObject>(env: TestEnv, kind: Kind<T>) =>
+  (await env.others.list(kind, { namespace: at.namespace })).items.map(({ metadata }) => metadata?.name);
+
+async function reconcileTenTimes(env: TestEnv, operator: TestOperator): Promise<void> {
+  for (let pass = 0; pass < 10; pass += 1) await operator.pass().then(() => env.moves());
+}
+
+test('a copy that runs goes on when its source is lost, and the new PVC stays when it fails', async () => {
+  const lost = await lose(5, 3);
+  const { env } = lost;
+  await beginRecovery(lost);
+  const operator = new TestOperator(env);
+  const name = await untilCopying(lost, operator);
+  const copyPod = () => env.others.get(podKind, { ...at, name: `${name}-restore` });
+  const { metadata, spec } = await copyPod();
+  const mounted = spec?.volumes?.map((volume) => volume.persistentVolumeClaim?.claimName);
+  const source = lost.names.find((each) => mounted?.includes(each)) ?? '';
+  await loseVolumeOf(env, source);
+  await reconcileTenTimes(env, operator);
+  expect((await copyPod()).metadata?.uid).toBe(metadata?.uid);
+
+  env.others.remove(podKind, { ...at, name: `${name}-restore` });
+  env.kubelet.brokenRestore = undefined;
+  await finish(env, operator);
+  await expectRecovered(lost, lost.names.slice(3).find((each) => each !== source) ?? '');
+  await expectKept(env, name, 'the partial copy');
+});
+
+test('the Pod stays that keeps the last two PVCs from their deletion', async () => {
+  const lost = await lose(3, 2);
+  const { env } = lost;
+  await beginRecovery(lost);
+  const operator = new TestOperator(env);
+  const name = await untilCopying(lost, operator);
+  for (const claim of [lost.names[2] ?? '', name]) await env.others.delete(claimKind, { ...at, name: claim }, '');
+  await reconcileTenTimes(env, operator);
+  expect(await namesOf(env, claimKind)).toContain(name);
+  expect((await env.cluster()).status?.plan?.action).toContain(`delete pod ${name}-restore`);
+});
+
+test('the chosen survivor is lost during the recovery: the status offers the PVC of the other one', async () => {
+  const lost = await lose(5, 3);
+  const { env, clusterID } = lost;
+  const [, , , chosen = '', other = ''] = lost.names;
+  await beginRecovery(lost, { survivor: chosen });
+  await loseVolumeOf(env, chosen);
+  await finish(env);
+  expect((await env.cluster()).status?.plan?.action).toContain(`"survivor":"${other}"`);
+  await createOperation(env, 'again', { type: 'RecoverQuorum', clusterID, survivor: other });
+  const all = withOperations(new TestOperator(env), new OperationControllerHarness(env));
+  await reconcileUntil(env, all, async () => (await operationOf(env, 'again'))?.status?.result === 'Succeeded');
+  await expectRecovered(lost, other);
+});
+
+test('the operator stops after three new members have lost their volumes', async () => {
+  const lost = await lose(3, 2);
+  const { env } = lost;
+  await recover(lost);
+  let before = '';
+  for (let attempt = 0; attempt < 4; attempt += 1) {
+    before = await untilFirstMemberHasTicket(env, before);
+    env.others.remove(podKind, { ...at, name: before });
+    await loseVolumeOf(env, before);
+  }
+  await reconcileTenTimes(env, new TestOperator(env));
+  expect((await env.cluster()).status).toMatchObject({
+    bootstrap: { members: [before] },
+    plan: { kind: 'Stalled', action: expect.stringContaining('delete pvc') },
+  });
 });
 
 test('the first new member loses its data before another one has a copy: the old PVC still has everything', async () => {
