@@ -1,7 +1,7 @@
 // The options that every command with --existing shares: which images the Pods of a cluster that is not ours are to pull. Pure.
 
 /** The operator, writer and etcd images that Pods pull when a command runs on an existing Kubernetes cluster (`--existing`). */
-export interface Images {
+export interface ExistingClusterImages {
   readonly operator: string;
   readonly writer: string;
   /** Repository only: tags are versions. */
@@ -17,7 +17,7 @@ export const existingOptions = {
 } as const;
 
 /** The parsed values of `--existing` and its image options. */
-interface Values {
+interface ExistingOptionValues {
   readonly existing?: boolean | undefined;
   readonly 'operator-image'?: string | undefined;
   readonly 'writer-image'?: string | undefined;
@@ -25,7 +25,7 @@ interface Values {
 }
 
 /** The images named by the options of `--existing`. Undefined for the local cluster, which has its own. Throws if options conflict. */
-export function existingImages(values: Values): Images | undefined {
+export function existingImages(values: ExistingOptionValues): ExistingClusterImages | undefined {
   const { existing, 'operator-image': operator, 'writer-image': writer, 'etcd-image': etcd } = values;
   if (existing !== true) {
     if ((operator ?? writer ?? etcd) === undefined) return undefined;

@@ -7,9 +7,9 @@ import { checkout } from './build/catalog.mjs';
 import type { ExecOptions } from './cluster/exec.ts';
 
 /** The kubectl arguments that name the operator's Deployment. */
-const deployment = ['deployment/etcd-operator', '--namespace', 'etcd-operator-system'];
+const deploymentArgs = ['deployment/etcd-operator', '--namespace', 'etcd-operator-system'];
 /** The path of the operator's container within its Deployment manifest. */
-const container = ['spec', 'template', 'spec', 'containers', 0];
+const containerPath = ['spec', 'template', 'spec', 'containers', 0];
 /** How long to wait for the operator's rollout, or for its removal. */
 const readySeconds = 120;
 
@@ -32,7 +32,7 @@ export async function installOperator({ kubectl, report, manifests, ...images }:
   report(`installing ${images.image}`);
   const input = yamlOf((await operatorObjects(manifests)).map((object) => withImages(object, images)));
   await kubectl(['apply', '--server-side', '--force-conflicts', '--filename=-'], { input });
-  const status = ['rollout', 'status', ...deployment, `--timeout=${readySeconds}s`];
+  const status = ['rollout', 'status', ...deploymentArgs, `--timeout=${readySeconds}s`];
   await kubectl(status, { seconds: readySeconds + 10 });
 }
 
@@ -55,12 +55,12 @@ export function withImages(
 ): Document {
   const document = new Document(object);
   if (object.kind !== 'Deployment') return document;
-  document.setIn([...container, 'image'], image);
+  document.setIn([...containerPath, 'image'], image);
   const args = [
     ...(etcdRepository === undefined ? [] : [`--etcd-image-repository=${etcdRepository}`]),
     ...(agentImage === undefined ? [] : [`--agent-image=${agentImage}`]),
   ];
-  if (args.length > 0) document.setIn([...container, 'args'], args);
+  if (args.length > 0) document.setIn([...containerPath, 'args'], args);
   return document;
 }
 

@@ -8,9 +8,9 @@ import type { TestEnv } from '../test/support/e2e/scenario.ts';
 import { ensureImage } from './build/images.ts';
 import { startCluster, type Cluster } from './cluster/cluster.ts';
 import { exec } from './cluster/exec.ts';
-import { isAlive, readRun } from './cluster/runs.ts';
+import { isAlive, readRunRecord } from './cluster/runs.ts';
 import type { StartOptions } from './cluster/start.ts';
-import type { Images } from './existing-images.ts';
+import type { ExistingClusterImages } from './existing-images.ts';
 import { checkExistingCluster, removeDefinitions } from './existing.ts';
 import { installOperator, uninstallOperator } from './install.ts';
 
@@ -31,7 +31,7 @@ export interface LocalOptions extends Omit<StartOptions, 'endWithCaller'> {
 /** Starts a local cluster and installs the operator of this checkout. Disposing of the result ends the cluster, unless it is to be kept. */
 export async function startLocalEnv({ keep = false, ...options }: LocalOptions): Promise<OwnedEnv> {
   const { name, report } = options;
-  const wasRunning = isAlive((await readRun(name))?.owner);
+  const wasRunning = isAlive((await readRunRecord(name))?.owner);
   const cluster = await startCluster({ ...options, endWithCaller: !keep });
   try {
     const image = await loadImage(cluster, 'operator', report);
@@ -52,7 +52,7 @@ export function currentKubeconfig(): string {
 }
 
 /** Installs the operator into the cluster of the current KUBECONFIG. Disposing of the result removes all that was installed, unless it is to be kept. */
-export async function openExistingEnv(images: Images, report: Report, keep = false): Promise<OwnedEnv> {
+export async function openExistingEnv(images: ExistingClusterImages, report: Report, keep = false): Promise<OwnedEnv> {
   const kubeconfig = currentKubeconfig();
   const { operator: image, etcd: etcdRepository, writer: writerImage } = images;
   const kubectl: Cluster['kubectl'] = (args, options) =>

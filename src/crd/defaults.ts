@@ -8,10 +8,10 @@ import type { EtcdClusterSpec } from './schema/etcdcluster.ts';
 import { specDefaults } from './gen/defaults.ts';
 
 /** The part of a CRD schema that holds default values: of a field, its properties and its items. */
-export interface Defaults {
+export interface SchemaDefaults {
   readonly default?: unknown;
-  readonly properties?: Readonly<Record<string, Defaults>>;
-  readonly items?: Defaults;
+  readonly properties?: Readonly<Record<string, SchemaDefaults>>;
+  readonly items?: SchemaDefaults;
 }
 
 /** A stored EtcdCluster spec with the schema's defaults, quantities as text, and normalized spelling. */
@@ -21,7 +21,7 @@ export function withDefaults(stored: object): EtcdClusterSpec {
 }
 
 /** Fills the missing fields of a value with the defaults of its CRD schema, recursively. */
-function applyDefaults(given: unknown, { default: byDefault, properties = {}, items = {} }: Defaults): unknown {
+function applyDefaults(given: unknown, { default: byDefault, properties = {}, items = {} }: SchemaDefaults): unknown {
   const value = given ?? byDefault;
   if (Array.isArray(value)) return value.map((item) => applyDefaults(item, items));
   if (!isRecord(value)) return value;

@@ -42,17 +42,17 @@ interface GateArgument {
 }
 
 /** Matches what Go parses as the boolean true. */
-const yes = /^(1|t|T|true|True|TRUE)$/;
+const goTruePattern = /^(1|t|T|true|True|TRUE)$/;
 /** Matches what Go parses as the boolean false. */
-const no = /^(0|f|F|false|False|FALSE)$/;
+const goFalsePattern = /^(0|f|F|false|False|FALSE)$/;
 
 /** Converts arguments to feature gates, without those that etcd does not start with. One variable has all gates, so no other text gets there. */
 function toFeatureGates(gated: readonly GateArgument[]): {
   readonly gates: readonly string[];
   readonly refusals: readonly string[];
 } {
-  const valid = gated.filter(({ value }) => yes.test(value) || no.test(value));
-  const states = new Map(valid.map(({ gate, value }) => [gate, yes.test(value)]));
+  const valid = gated.filter(({ value }) => goTruePattern.test(value) || goFalsePattern.test(value));
+  const states = new Map(valid.map(({ gate, value }) => [gate, goTruePattern.test(value)]));
   const refusals = gated
     .filter((each) => !valid.includes(each))
     .map(({ given }) => `"${given}" in etcd.extraArgs must be true or false: left out.`);

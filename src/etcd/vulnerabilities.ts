@@ -3,7 +3,7 @@
 import { isVersionAtLeast, minorOf, type Minor } from './versions.ts';
 
 /** For one etcd vulnerability: the first patch of each minor that is not affected. A minor without an entry has no such patch. */
-type Fixes = Readonly<Partial<Record<Minor, string>>>;
+type FixedPatches = Readonly<Partial<Record<Minor, string>>>;
 
 /** For each authorization bypass of etcd, the first patch of each minor that fixes it. */
 export const fixedIn = {
@@ -19,7 +19,7 @@ export const fixedIn = {
   AlarmSkipsChecks: { '3.5': '3.5.36', '3.6': '3.6.0', '3.7': '3.7.0' },
   /** A read with an encoded empty `range_end` is checked for one key, and returns all keys from there on. The decoder of 3.7 drops such a field. */
   EmptyRangeEnd: { '3.5': '3.5.37', '3.6': '3.6.18', '3.7': '3.7.0' },
-} as const satisfies Record<string, Fixes>;
+} as const satisfies Record<string, FixedPatches>;
 
 /** The name of a known authorization bypass of etcd. */
 export type Vulnerability = keyof typeof fixedIn;
@@ -27,7 +27,7 @@ export type Vulnerability = keyof typeof fixedIn;
 /** The first patch with the fix in the minor of this version. Undefined if there is none, or the minor is unknown. */
 export function fixedPatchOf(version: string, vulnerability: Vulnerability): string | undefined {
   const minor = minorOf(version);
-  const fixes: Fixes = fixedIn[vulnerability];
+  const fixes: FixedPatches = fixedIn[vulnerability];
   return minor === undefined ? undefined : fixes[minor];
 }
 

@@ -7,7 +7,7 @@ import { errorMessage } from '../errors.ts';
 import { CliError } from './kubectl.ts';
 
 /** The file mode that lets only the owner read and write. */
-const ownerOnly = 0o600;
+const ownerOnlyFileMode = 0o600;
 
 /** Writes the files whose content differs, for their owner only, and resolves to their paths. Other files in the folder stay. */
 export async function updatePrivateFiles(
@@ -20,7 +20,7 @@ export async function updatePrivateFiles(
     for (const [name, content] of files) {
       const path = join(folder, name);
       if (!existsSync(path) || !content.equals(await readFile(path))) changed.set(name, content);
-      else if (((await stat(path)).mode & 0o777) !== ownerOnly) await chmod(path, ownerOnly);
+      else if (((await stat(path)).mode & 0o777) !== ownerOnlyFileMode) await chmod(path, ownerOnlyFileMode);
     }
     if (changed.size > 0) await replaceFiles(folder, changed);
     return [...changed.keys()].map((name) => join(folder, name));
@@ -34,7 +34,7 @@ async function replaceFiles(folder: string, files: ReadonlyMap<string, Buffer>):
   const staging = await mkdtemp(join(folder, '.etcdc-'));
   try {
     for (const [name, content] of files)
-      await writeFile(join(staging, name), content, { mode: ownerOnly, flush: true });
+      await writeFile(join(staging, name), content, { mode: ownerOnlyFileMode, flush: true });
     for (const name of files.keys()) await rename(join(staging, name), join(folder, name));
   } finally {
     await rm(staging, { recursive: true });

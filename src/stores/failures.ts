@@ -156,7 +156,7 @@ function classifyProxyError(error: unknown, { status }: StoreFailure): StoreFail
 }
 
 /** The length at which the message of a backup store error is truncated. */
-const maxMessageLength = 150;
+const maxStoreMessageLength = 150;
 
 /** Matches URLs, to redact them: their queries have signatures and tokens. */
 const urlPattern = /\b[a-z][a-z\d+.-]*:\/\/[^\s'")]+/gi;
@@ -188,8 +188,8 @@ function formatFailure(
   const code = name ?? (status === undefined ? undefined : `HTTP ${status}`);
   const whole =
     code === undefined || details.includes(code) ? details : [code, details].filter((part) => part !== '').join(': ');
-  if (advice === undefined) return truncate(whole, maxMessageLength);
-  return `${truncate(`${whole.replace(/[\s.:]+$/, '')}.`, maxMessageLength - advice.length - 1)} ${advice}`;
+  if (advice === undefined) return truncate(whole, maxStoreMessageLength);
+  return `${truncate(`${whole.replace(/[\s.:]+$/, '')}.`, maxStoreMessageLength - advice.length - 1)} ${advice}`;
 }
 
 /** The message of an error. Unwraps the AggregateError without a message that Node.js throws after trying all addresses of a host. */

@@ -155,7 +155,7 @@ type Request = Parameters<NodeHttpHandler['handle']>[0];
 /** An HTTP response as the AWS SDK gets it from its handler. */
 type Response = Awaited<ReturnType<NodeHttpHandler['handle']>>['response'];
 /** The options of one request to the AWS SDK's HTTP handler, such as its abort signal. */
-type Options = Parameters<NodeHttpHandler['handle']>[1];
+type HandlerOptions = Parameters<NodeHttpHandler['handle']>[1];
 
 /** Sends each request with the HTTP agent for its origin, direct or through the proxy. */
 class ProxyAwareHandler extends NodeHttpHandler {
@@ -172,7 +172,7 @@ class ProxyAwareHandler extends NodeHttpHandler {
     this.#timeoutMs = limitMs;
   }
 
-  override async handle(request: Request, { abortSignal }: Options = {}) {
+  override async handle(request: Request, { abortSignal }: HandlerOptions = {}) {
     const signal = abortSignal ?? AbortSignal.timeout(this.#timeoutMs);
     const alive = this.progressCallbacks.get(signal);
     if (alive !== undefined && request.body instanceof Uint8Array)

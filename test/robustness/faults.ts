@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { PodProcesses } from '../../tools/cluster/cluster.ts';
 import { podKind } from '../support/e2e/kinds.ts';
 import { memberPods, namesOf } from '../support/e2e/members.ts';
-import { infrastructureNode, localOf, nodeNames, partitionNode } from '../support/e2e/nodes.ts';
+import { infrastructureNode, localClusterOf, nodeNames, partitionNode } from '../support/e2e/nodes.ts';
 import { killOperator, operatorNamespace, ownerPod } from '../support/e2e/operator.ts';
 import { loseClaim, loseVolume } from '../support/e2e/volumes.ts';
 import type { Perform } from './actions.ts';
@@ -31,7 +31,7 @@ const kill =
   (find: FindPod): Perform =>
   async (subject, { pick }) => {
     const pod = await find(subject, pick);
-    await localOf(subject).signalPod(pod, 'SIGKILL');
+    await localClusterOf(subject).signalPod(pod, 'SIGKILL');
     subject.logProgress(`killed ${pod.name}`);
   };
 
@@ -48,7 +48,7 @@ const temporary =
 const freeze = (find: FindPod): Perform =>
   temporary(async (subject, pick) => {
     const pod = await find(subject, pick);
-    const send = await localOf(subject).preparePodSignal(pod);
+    const send = await localClusterOf(subject).preparePodSignal(pod);
     send('SIGSTOP');
     subject.logProgress(`froze ${pod.name}`);
     return () => send('SIGCONT');
@@ -83,8 +83,8 @@ export const faults: Readonly<Record<(typeof faultNames)[number], Perform>> = {
   },
   'stop-store': freeze(({ namespace }) => Promise.resolve({ namespace, name: 's3' })),
   'stop-api-server': temporary(async (subject) => {
-    await localOf(subject).signal('kube-apiserver', 'SIGSTOP');
-    return () => localOf(subject).signal('kube-apiserver', 'SIGCONT');
+    await localClusterOf(subject).signal('kube-apiserver', 'SIGSTOP');
+    return () => localClusterOf(subject).signal('kube-apiserver', 'SIGCONT');
   }),
   'skew-clock': temporary(async (subject, pick) => {
     await patchSpec(subject, { backup: { agent: { env: [skewVariable(pickOf([-600_000, 600_000], pick))] } } });

@@ -5,7 +5,7 @@ import type { EtcdSnapshot } from '../../src/crd/schema/etcdsnapshot.ts';
 import type { EtcdClusterStatus } from '../../src/crd/schema/status.ts';
 import type { Stored } from '../support/e2e/api.ts';
 import { conditionOf } from '../support/e2e/etcdcluster.ts';
-import { follow } from '../support/e2e/identities.ts';
+import { watchEachObject } from '../support/e2e/identities.ts';
 import { etcdClusters, etcdOperations, etcdSnapshots } from '../support/e2e/kinds.ts';
 import { offeredTimes, restoredEpoch, type Epoch, type RestoreRequest, type RestorePoint } from './claims.ts';
 import { type Subject, firstName } from './subject.ts';
@@ -42,12 +42,12 @@ export class Observer {
   async run(signal: AbortSignal): Promise<void> {
     await Promise.all([
       this.#sampleHealth(signal),
-      follow(this.#subject, etcdClusters, signal, (cluster) => this.#seeCluster(cluster)),
-      follow(this.#subject, etcdSnapshots, signal, (snapshot) => {
+      watchEachObject(this.#subject, etcdClusters, signal, (cluster) => this.#seeCluster(cluster)),
+      watchEachObject(this.#subject, etcdSnapshots, signal, (snapshot) => {
         this.#snapshots.set(snapshot.metadata.name, snapshot);
         this.#print(snapshot.metadata.name, snapshot.status?.result, snapshot.status?.message);
       }),
-      follow(
+      watchEachObject(
         this.#subject,
         etcdOperations,
         signal,

@@ -8,7 +8,7 @@ import { checkout, etcdBuilds } from '../../tools/build/catalog.mjs';
 import { ensureEarlyEtcdImage } from '../../tools/build/images.ts';
 import { exec } from '../../tools/cluster/exec.ts';
 import { assertInvariant } from '../support/e2e/failures.ts';
-import { localOf } from '../support/e2e/nodes.ts';
+import { localClusterOf } from '../support/e2e/nodes.ts';
 import { installEarlierRelease } from '../support/e2e/operator-upgrades.ts';
 import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
 import { seededRandom } from '../support/sampling.ts';
@@ -57,7 +57,7 @@ async function play(
 ): Promise<readonly string[]> {
   if (configuration.operator !== 'checkout') await installEarlierRelease(run, configuration.operator);
   if (configuration.version === earlyPatch)
-    await localOf(run).loadImage((await ensureEarlyEtcdImage((line) => run.logProgress(line))).archive);
+    await localClusterOf(run).loadImage((await ensureEarlyEtcdImage((line) => run.logProgress(line))).archive);
   const subject = await createSubject(run, configuration);
   const observer = new Observer(subject);
   const ended = new AbortController();

@@ -14,14 +14,14 @@ interface PointInTime {
 }
 
 /** What restores of a continuous backup fixture must give at its middle and newest point. The void marker of `voided` excludes all writes after `middle`. */
-interface Recorded {
+interface RecordedHistory {
   readonly clusterID: string;
   readonly middle: PointInTime;
   readonly newest: PointInTime;
 }
 
 /** The expected etcd contents for each continuous backup fixture of bc0428a2. */
-const recordedContents: Readonly<Record<HistoryName, Recorded>> = parse(
+const recordedContents: Readonly<Record<HistoryName, RecordedHistory>> = parse(
   releasedText('histories/contents.yaml', 'bc0428a2'),
 );
 

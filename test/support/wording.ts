@@ -32,14 +32,14 @@ export const textOf = ({ message, next, action }: Messages = {}): string =>
   [message, next, action].filter((text) => text !== undefined).join('\n');
 
 /** Matches a backquoted shell command in a status message. */
-const command = /`((?:kubectl|etcdctl|echo|helm) [^`]+)`/g;
+const commandPattern = /`((?:kubectl|etcdctl|echo|helm) [^`]+)`/g;
 
 /** The backquoted shell commands in the messages of a verdict, plan or status. */
 export const commandsIn = (messages?: Messages): readonly string[] =>
-  [...textOf(messages).matchAll(command)].map(([, text = '']) => text);
+  [...textOf(messages).matchAll(commandPattern)].map(([, text = '']) => text);
 
 /** The member names that status messages mention outside of commands, sorted. */
 export function membersIn(messages?: Messages): readonly string[] {
-  const prose = textOf(messages).replaceAll(command, '');
+  const prose = textOf(messages).replaceAll(commandPattern, '');
   return [...new Set(prose.match(/\bshop-[a-z0-9]{5}\b(?!-)/g))].sort();
 }

@@ -3,8 +3,8 @@ import { saveDiagnostics } from '../../test/support/e2e/diagnostics.ts';
 import { drainNodes } from './drain.ts';
 import type { ComparisonRow } from './page.ts';
 import type { Actor } from './probing.ts';
-import { measureCreation, measureStep, type Measured, type RecordMeasured, type Step } from './steps.ts';
-import { atRest, inNamespace, withWriter, type ComparedTrial, type LocalEnv } from './trial.ts';
+import { measureCreation, measureStep, type StepTiming, type RecordMeasured, type Step } from './steps.ts';
+import { waitUntilIdle, inNamespace, withWriter, type ComparedTrial, type LocalEnv } from './trial.ts';
 
 /** The steps of the benchmark `scale`: from 3 members to 5, and back. */
 const scaleSteps: readonly Step[] = [
@@ -22,7 +22,7 @@ const faultSteps: readonly Step[] = [
 const rolloutStep: Step = { title: 'another argument of etcd', act: { kind: 'newArgument' } };
 
 /** A function that performs one run of a comparison benchmark, by the operator or by hand, and records its timings. */
-type Run = (run: ComparedTrial, note: RecordMeasured) => Promise<void>;
+type ComparisonRunner = (run: ComparedTrial, note: RecordMeasured) => Promise<void>;
 
 /** For each benchmark that compares the operator with a script, the function that performs one run. */
 const runnersByBenchmark = {
@@ -31,14 +31,14 @@ const runnersByBenchmark = {
   drain: drainNodes,
   change: runOfSteps([rolloutStep], [rolloutStep]),
   scale: runOfSteps([], scaleSteps),
-} as const satisfies Readonly<Record<string, Run>>;
+} as const satisfies Readonly<Record<string, ComparisonRunner>>;
 
 /** Builds a benchmark run that creates a cluster, and measures first the `quiet` steps and then those under writes. */
-function runOfSteps(quiet: readonly Step[], underWrites: readonly Step[]): Run {
+function runOfSteps(quiet: readonly Step[], underWrites: readonly Step[]): ComparisonRunner {
   return async (run, note) => {
     await measureCreation(run);
     for (const step of quiet) note(await measureStep(run, step));
-    await atRest(run);
+    await waitUntilIdle(run);
     const busy = await withWriter(run);
     for (const { title, act } of underWrites) note(await measureStep(busy, { title: `${title}, under writes`, act }));
   };
@@ -59,7 +59,7 @@ export async function compare(
   env: LocalEnv,
   { name, times, report }: CompareOptions,
 ): Promise<readonly ComparisonRow[]> {
-  const all: (Measured & { readonly by: Actor })[] = [];
+  const all: (StepTiming & { readonly by: Actor })[] = [];
   for (let run = 1; run <= times; run++) {
     for (const by of ['hand', 'operator'] as const) {
       const who = by === 'hand' ? 'by hand' : 'by the operator';
@@ -82,7 +82,7 @@ export async function compare(
 }
 
 /** Groups timings by title into table rows that compare operator and script, in the order of their first timing. */
-export function rowsOf(all: readonly (Measured & { readonly by: Actor })[]): readonly ComparisonRow[] {
+export function rowsOf(all: readonly (StepTiming & { readonly by: Actor })[]): readonly ComparisonRow[] {
   return [...Map.groupBy(all, ({ title }) => title)].map(([title, same]) => ({
     title,
     operator: same.filter(({ by }) => by === 'operator'),
@@ -91,7 +91,7 @@ export function rowsOf(all: readonly (Measured & { readonly by: Actor })[]): rea
 }
 
 /** Formats a benchmark step's duration, and its longest write gap if it has one. */
-function formatMeasured({ ms, gapMs }: Measured): string {
+function formatMeasured({ ms, gapMs }: StepTiming): string {
   const seconds = `${(ms / 1000).toFixed(1)} s`;
   return gapMs === undefined ? seconds : `${seconds}, longest gap ${gapMs.toFixed(0)} ms`;
 }

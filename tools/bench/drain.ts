@@ -4,12 +4,12 @@ import { podKind } from '../../test/support/e2e/kinds.ts';
 import { drain, nodeNames, setCordoned } from '../../test/support/e2e/nodes.ts';
 import { clusterName, memberPod } from './manifests.ts';
 import { measureCreation, type RecordMeasured } from './steps.ts';
-import { atRest, gapSince, withWriter, type ComparedTrial } from './trial.ts';
+import { waitUntilIdle, longestWriteGapSince, withWriter, type ComparedTrial } from './trial.ts';
 
 /** One run of the benchmark `drain`: drains each node in turn under writes, and records the times and the longest write gap. */
 export async function drainNodes(run: ComparedTrial, note: RecordMeasured): Promise<void> {
   await measureCreation(run);
-  await atRest(run);
+  await waitUntilIdle(run);
   const busy = await withWriter(run);
   const from = Date.now();
   for (const [index, node] of (await nodeNames(run)).entries()) {
@@ -19,8 +19,8 @@ export async function drainNodes(run: ComparedTrial, note: RecordMeasured): Prom
     await setCordoned(run, false, node);
   }
   const ms = Date.now() - from;
-  await atRest(run);
-  note({ title: 'all three nodes drained, under writes', ms, gapMs: await gapSince(busy, from) });
+  await waitUntilIdle(run);
+  note({ title: 'all three nodes drained, under writes', ms, gapMs: await longestWriteGapSince(busy, from) });
 }
 
 /** Drains a node and recreates its member Pods, as a person must without the operator. Such a Pod waits until its node is uncordoned. */

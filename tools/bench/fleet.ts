@@ -10,7 +10,7 @@ import type { Measurement } from './page.ts';
 import type { LocalEnv } from './trial.ts';
 
 /** The path of the script that simulates and measures the fleet inside the local cluster. */
-const program = fileURLToPath(new URL('fleet/process.ts', import.meta.url));
+const fleetScriptPath = fileURLToPath(new URL('fleet/process.ts', import.meta.url));
 
 /**
  * The benchmark `fleet`: runs the process that simulates hundreds of etcd clusters, and returns its figures.
@@ -22,10 +22,10 @@ export async function measureFleet(
   report: (line: string) => void,
 ): Promise<Measurement[]> {
   const node = [process.execPath, '--disable-warning=ExperimentalWarning'] as const;
-  const command = [...node, program, local.name, String(clusters), String(replicas)] as const;
+  const command = [...node, fleetScriptPath, local.name, String(clusters), String(replicas)] as const;
   const { child, exited } = local.run(command, { stdio: ['ignore', 'pipe', 'inherit'] });
   if (child.stdout !== null) for await (const line of createInterface(child.stdout)) report(`fleet: ${line}`);
   const code = await exited;
-  if (code !== 0) throw new Error(`${program} ended with ${code}`);
+  if (code !== 0) throw new Error(`${fleetScriptPath} ended with ${code}`);
   return JSON.parse(await readFile(join(local.folder, figuresFile), 'utf8'));
 }

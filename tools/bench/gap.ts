@@ -23,7 +23,9 @@ export function longestGap(record: string, { from, to }: Window): Gap {
   const first = ends[0] ?? Infinity;
   const last = ends.at(-1) ?? -Infinity;
   if (first > from || last < to) {
-    throw new Error(`no write was acknowledged before ${time(from)} or after ${time(to)}, so nothing is known of it`);
+    throw new Error(
+      `no write was acknowledged before ${formatTimestamp(from)} or after ${formatTimestamp(to)}, so nothing is known of it`,
+    );
   }
   let longest: Gap = { ms: 0, at: first };
   for (const [index, end] of ends.entries()) {
@@ -47,4 +49,4 @@ function parseAcknowledgedTimes(record: string): number[] {
 }
 
 /** Formats milliseconds since the epoch as an ISO 8601 timestamp. */
-const time = (ms: number): string => new Date(ms).toISOString();
+const formatTimestamp = (ms: number): string => new Date(ms).toISOString();

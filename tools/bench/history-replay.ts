@@ -11,9 +11,9 @@ import { runAgent } from './agent.ts';
 import type { HistoryBenchContext } from './history-context.ts';
 
 /** The seconds between two backup segments: the default of a cluster. */
-const interval = 2;
+const segmentIntervalSeconds = 2;
 /** The seconds between two compactions of etcd: the default of a cluster. */
-const compaction = 300;
+const compactionIntervalSeconds = 300;
 
 /** Resolves, for each run, to the milliseconds that a restore with one hour of continuous backup takes longer than one of its snapshot alone. */
 export async function measureReplay(around: HistoryBenchContext, runs: number): Promise<readonly number[]> {
@@ -37,11 +37,15 @@ async function storeOneHour(env: RealTestEnv, { load, recipients, store }: Histo
   await source.snapshot();
   await env.stop(source.place);
   const began = source.second;
-  for (let second = 0; second < 3_600; second += interval) {
+  for (let second = 0; second < 3_600; second += segmentIntervalSeconds) {
     source.second = began + second;
-    for (let n = 0; n < interval * load.perSecond; n += 1) source.appendPut(...load.write(second * load.perSecond + n));
-    if (second > compaction && second % compaction === 0)
-      source.appendEntry({ kind: 'Compaction', limit: source.revision - BigInt(compaction * load.perSecond) });
+    for (let n = 0; n < segmentIntervalSeconds * load.perSecond; n += 1)
+      source.appendPut(...load.write(second * load.perSecond + n));
+    if (second > compactionIntervalSeconds && second % compactionIntervalSeconds === 0)
+      source.appendEntry({
+        kind: 'Compaction',
+        limit: source.revision - BigInt(compactionIntervalSeconds * load.perSecond),
+      });
     await source.flushSegment();
   }
   for (const [name, bytes] of source.store.objects) await store.write(name, Readable.from([bytes]), bytes.length);

@@ -121,10 +121,10 @@ export function memberPod(member: MemberName, { state, members, args = [] }: Man
 }
 
 /** The path of the decompressed snapshot in a restoring Pod of the baseline cluster. */
-const download = '/var/lib/etcd/snapshot.db';
+const snapshotPath = '/var/lib/etcd/snapshot.db';
 
 /** A Node.js one-liner that decompresses a snapshot as `zstd -d` does. No image of the local cluster has that program. */
-const decompression = `fs.createReadStream(process.argv[1], { highWaterMark: 2 ** 20 }).pipe(zlib.createZstdDecompress({ chunkSize: 2 ** 20 })).pipe(fs.createWriteStream('${download}'))`;
+const decompressScript = `fs.createReadStream(process.argv[1], { highWaterMark: 2 ** 20 }).pipe(zlib.createZstdDecompress({ chunkSize: 2 ** 20 })).pipe(fs.createWriteStream('${snapshotPath}'))`;
 
 /** Adds init containers to a Pod that fetch the snapshot and run `etcdutl snapshot restore`. Without a snapshot, the Pod stays as it is. */
 export function withRestore(pod: Pod, snapshot: SnapshotFile | undefined): Pod {
@@ -132,7 +132,7 @@ export function withRestore(pod: Pod, snapshot: SnapshotFile | undefined): Pod {
   if (snapshot === undefined || etcd === undefined) return pod;
   const { readinessProbe: _, args = [], volumeMounts = [], ...same } = etcd;
   const identity = args.filter((arg) => /^--(name|data-dir|initial-advertise-peer-urls|initial-cluster)=/.test(arg));
-  const fetch = [...operatorSettings.entrypoint.slice(0, 1), '--eval', decompression, `/store/${snapshot.path}`];
+  const fetch = [...operatorSettings.entrypoint.slice(0, 1), '--eval', decompressScript, `/store/${snapshot.path}`];
   const initContainers = [
     {
       ...same,
@@ -144,7 +144,7 @@ export function withRestore(pod: Pod, snapshot: SnapshotFile | undefined): Pod {
     {
       ...same,
       name: 'restore',
-      command: ['/usr/local/bin/etcdutl', 'snapshot', 'restore', download, ...identity],
+      command: ['/usr/local/bin/etcdutl', 'snapshot', 'restore', snapshotPath, ...identity],
       volumeMounts,
     },
   ];

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Timing } from './page.ts';
 import { runProbe, type ProbeAction } from './probing.ts';
-import { atRest, gapSince, type ComparedTrial } from './trial.ts';
+import { waitUntilIdle, longestWriteGapSince, type ComparedTrial } from './trial.ts';
 
 /** One step of a comparison benchmark: an action on the cluster, and the title of its table row. */
 export interface Step {
@@ -11,19 +11,19 @@ export interface Step {
 }
 
 /** The duration and write gap of one benchmark step, with its title. */
-export interface Measured extends Timing {
+export interface StepTiming extends Timing {
   readonly title: string;
 }
 
 /** A callback that records the timing of one benchmark step. */
-export type RecordMeasured = (measured: Measured) => void;
+export type RecordMeasured = (measured: StepTiming) => void;
 
 /** The wait before each benchmark step: etcd accepts a new member only when the voters have been connected for 5 s. */
 const connectedMs = 6_000;
 
 /** Waits until the cluster is at rest, and then performs and times one benchmark step. */
-export async function measureStep(run: ComparedTrial, { title, act }: Step): Promise<Measured> {
-  await atRest(run);
+export async function measureStep(run: ComparedTrial, { title, act }: Step): Promise<StepTiming> {
+  await waitUntilIdle(run);
   await sleep(connectedMs);
   return { title, ...(await timeAct(run, act)) };
 }
@@ -33,12 +33,12 @@ async function timeAct(run: ComparedTrial, act: ProbeAction): Promise<Timing> {
   const { namespace, by, local, writer } = run;
   const { from, ms } = await runProbe(local, { namespace, by, act });
   if (writer === undefined) return { ms };
-  await atRest(run);
-  return { ms, gapMs: await gapSince({ ...run, writer }, from) };
+  await waitUntilIdle(run);
+  return { ms, gapMs: await longestWriteGapSince({ ...run, writer }, from) };
 }
 
 /** Times the creation of a new cluster with three members. */
-export async function measureCreation(run: ComparedTrial): Promise<Measured> {
+export async function measureCreation(run: ComparedTrial): Promise<StepTiming> {
   const took = await timeAct(run, { kind: 'resize', size: 3 });
   return { title: 'three members from nothing', ...took };
 }

@@ -75,7 +75,7 @@ export async function withWriter<T extends ComparedTrial>(run: T): Promise<T & {
 }
 
 /** Waits until the operator has settled the benchmark's etcd cluster, or until all Pods are Ready if the cluster is made by hand. */
-export async function atRest(run: ComparedTrial): Promise<void> {
+export async function waitUntilIdle(run: ComparedTrial): Promise<void> {
   if (run.by === 'operator') {
     await waitUntilSettled(run, clusterName);
     return;
@@ -87,7 +87,10 @@ export async function atRest(run: ComparedTrial): Promise<void> {
 }
 
 /** The longest time without an acknowledged write between `from` and now, in milliseconds. */
-export async function gapSince(run: ScenarioRun & { readonly writer: Writer }, from: number): Promise<number> {
+export async function longestWriteGapSince(
+  run: ScenarioRun & { readonly writer: Writer },
+  from: number,
+): Promise<number> {
   const window = { from, to: Date.now() };
   // Two seconds more, so that the record also has what the last step does to clients.
   await run.writer.waitForWrites(400);

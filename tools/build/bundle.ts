@@ -107,13 +107,13 @@ async function licenceOf(folder: string): Promise<string> {
 }
 
 /** Reads the package.json of the npm package in this folder. */
-async function manifestOf(folder: string): Promise<Manifest> {
-  const manifest: Manifest = JSON.parse(await readFile(join(checkout, folder, 'package.json'), 'utf8'));
+async function manifestOf(folder: string): Promise<PackageJson> {
+  const manifest: PackageJson = JSON.parse(await readFile(join(checkout, folder, 'package.json'), 'utf8'));
   return manifest;
 }
 
 /** The fields of a package.json that identify an npm package and its licence. */
-interface Manifest {
+interface PackageJson {
   readonly name: string;
   readonly version: string;
   readonly license: string;

@@ -6,14 +6,14 @@ import { createInterface } from 'node:readline';
 const linesKeptForAnError = 30;
 
 /** The options for running a long command: its folder, its environment, and a callback for each output line. */
-export interface LongCommand {
+export interface StreamingOptions {
   readonly cwd: string;
   readonly env: NodeJS.ProcessEnv;
   readonly onLine: (line: string) => void;
 }
 
 /** Runs the command, and passes on each line of its output. Rejects unless it exits with 0. */
-export async function runStreaming(command: readonly string[], { cwd, env, onLine }: LongCommand): Promise<void> {
+export async function runStreaming(command: readonly string[], { cwd, env, onLine }: StreamingOptions): Promise<void> {
   const [file = '', ...args] = command;
   const child = spawn(file, args, { cwd, env, stdio: ['ignore', 'pipe', 'pipe'] });
   const ended = Promise.withResolvers<number | NodeJS.Signals | null>();

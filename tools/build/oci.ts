@@ -149,10 +149,10 @@ export function archiveOf({ manifest, config, layers }: Artifact, reference: str
   // A base image can have the same layer twice.
   const blobs = new Map([manifest, config, ...layers].map((content) => [blobPath(content), content.pieces]));
   return tar([
-    file('oci-layout', json({ imageLayoutVersion: '1.0.0' })),
-    file('index.json', json(index)),
-    file('manifest.json', json(forDocker)),
-    ...[...blobs].map(([path, pieces]) => file(path, pieces)),
+    tarFile('oci-layout', json({ imageLayoutVersion: '1.0.0' })),
+    tarFile('index.json', json(index)),
+    tarFile('manifest.json', json(forDocker)),
+    ...[...blobs].map(([path, pieces]) => tarFile(path, pieces)),
   ]);
 }
 
@@ -199,7 +199,7 @@ async function writeAtomically(path: string, pieces: readonly Buffer[]): Promise
 }
 
 /** A tar entry for a regular file with mode 644. */
-function file(path: string, pieces: readonly Buffer[]): TarEntry {
+function tarFile(path: string, pieces: readonly Buffer[]): TarEntry {
   return { path, mode: 0o644, content: { file: pieces } };
 }
 

@@ -34,14 +34,14 @@ export function parseArguments(argv: readonly string[]): Invocation {
 }
 
 /** The leading `--help` and `--name` options of `npm run cluster`, and the arguments after them. */
-interface Options {
+interface LeadingOptions {
   readonly help: boolean;
   readonly name?: string;
   readonly rest: readonly string[];
 }
 
 /** Parses leading `--help` and `--name` options, up to the first other argument. */
-function takeOptions([word = '', ...others]: readonly string[]): Options {
+function takeOptions([word = '', ...others]: readonly string[]): LeadingOptions {
   if (word === '--help' || word === '-h') return { ...takeOptions(others), help: true };
   if (word === '--name') return { name: others[0] ?? '', ...takeOptions(others.slice(1)) };
   if (word.startsWith('--name=')) return { name: word.slice('--name='.length), ...takeOptions(others) };

@@ -7,7 +7,7 @@ import { ensureImage, imageNames } from '../build/images.ts';
 import { helpOf } from '../help.mjs';
 import { parseArguments, type CommandWithoutArgs, type CommandWithArgs } from './arguments.ts';
 import { attachCluster, startCluster, type Cluster } from './cluster.ts';
-import { endRun, isAlive, readRun, sweepDeadRuns } from './runs.ts';
+import { endRun, isAlive, readRunRecord, sweepDeadRuns } from './runs.ts';
 import { clusterStatus, formatStatus } from './status.ts';
 
 /** Runs `npm run cluster` with these arguments, and resolves to the exit code. */
@@ -46,7 +46,7 @@ async function up(name: string): Promise<number> {
 
 /** The subcommand `down`: stops the local Kubernetes cluster, and removes what dead clusters have left. */
 async function down(name: string): Promise<number> {
-  const ran = isAlive((await readRun(name))?.owner);
+  const ran = isAlive((await readRunRecord(name))?.owner);
   await endRun(name);
   for (const swept of await sweepDeadRuns()) console.log(`removed what the ended cluster ${swept} had left`);
   console.log(ran ? `the cluster ${name} has ended` : `the cluster ${name} wasn't running`);

@@ -12,7 +12,7 @@ import { checkName, defaultName, notRunningMessage } from './names.ts';
 import { linkCommand } from './network.ts';
 import { importCommand } from './node.ts';
 import type { RunConfig } from './run-config.ts';
-import { endRun, runFolderOf, isAlive, readRun } from './runs.ts';
+import { endRun, runFolderOf, isAlive, readRunRecord } from './runs.ts';
 import { startRun, type StartOptions } from './start.ts';
 
 /** A handle on a running local Kubernetes cluster: runs kubectl and commands in it, loads images, injects faults, and stops it. */
@@ -70,7 +70,7 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
 export async function attachCluster(name: string = defaultName): Promise<Cluster> {
   checkName(name);
   if (process.env[insideClusterVariable] === name) return clusterAt(runFolder, undefined);
-  const record = await readRun(name);
+  const record = await readRunRecord(name);
   if (record === undefined || !isAlive(record.owner) || record.init === undefined)
     throw new Error(notRunningMessage(name));
   return clusterAt(runFolderOf(name), record.init.pid);

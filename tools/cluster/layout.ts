@@ -49,7 +49,7 @@ export const apiserver = {
 };
 
 /** The folder with the local cluster's certificates, keys and component kubeconfigs. */
-export const pki = `${runFolder}/pki`;
+export const pkiFolder = `${runFolder}/pki`;
 
 /** The path of the admin kubeconfig for processes inside the local cluster's Linux namespaces. */
 export const insideKubeconfig = `${runFolder}/inside.kubeconfig`;
@@ -58,7 +58,7 @@ export const hostKubeconfig = `${runFolder}/kubeconfig`;
 
 /** The path of the kubeconfig of a local cluster's component or node. */
 export function kubeconfigOf(user: string): string {
-  return `${pki}/${user}.kubeconfig`;
+  return `${pkiFolder}/${user}.kubeconfig`;
 }
 
 /** The local cluster's node of this name. Throws if there is none. */

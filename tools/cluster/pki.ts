@@ -12,7 +12,7 @@ import {
   insideKubeconfig,
   kubeconfigOf,
   nodes,
-  pki,
+  pkiFolder,
   type ClusterNode,
 } from './layout.ts';
 
@@ -42,7 +42,7 @@ export function identities(): Identity[] {
 
 /** Makes every certificate, the key that signs service account tokens, and a kubeconfig for each client. */
 export async function makePki(relayPort: number): Promise<void> {
-  const ca = ['-subj', '/CN=kubernetes', '-keyout', `${pki}/ca.key`, '-out', `${pki}/ca.crt`];
+  const ca = ['-subj', '/CN=kubernetes', '-keyout', `${pkiFolder}/ca.key`, '-out', `${pkiFolder}/ca.crt`];
   await exec('openssl', [...newCertificateArgs, ...ca]);
   await Promise.all([...identities().map(issueCertificate), makeServiceAccountKey()]);
   const kubeconfigs: [string, string, string][] = identities()
@@ -80,22 +80,24 @@ function nodeUser(node: ClusterNode): string {
 
 /** Writes a key and a certificate for one identity, signed by the local cluster's CA. */
 async function issueCertificate({ file, subject, names }: Identity): Promise<void> {
-  const issuer = ['-CA', `${pki}/ca.crt`, '-CAkey', `${pki}/ca.key`, '-subj', subject];
+  const issuer = ['-CA', `${pkiFolder}/ca.crt`, '-CAkey', `${pkiFolder}/ca.key`, '-subj', subject];
   const use = ['-addext', 'basicConstraints=critical,CA:FALSE', '-addext', 'extendedKeyUsage=serverAuth,clientAuth'];
   const serves = names === undefined ? [] : ['-addext', `subjectAltName=${names}`];
-  const files = ['-keyout', `${pki}/${file}.key`, '-out', `${pki}/${file}.crt`];
+  const files = ['-keyout', `${pkiFolder}/${file}.key`, '-out', `${pkiFolder}/${file}.crt`];
   await exec('openssl', [...newCertificateArgs, ...issuer, ...use, ...serves, ...files]);
 }
 
 /** Writes a new key for signing the local cluster's ServiceAccount tokens. */
 async function makeServiceAccountKey(): Promise<void> {
   const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
-  await writeFile(`${pki}/service-account.key`, privateKey.export({ type: 'sec1', format: 'pem' }), { mode: 0o600 });
+  await writeFile(`${pkiFolder}/service-account.key`, privateKey.export({ type: 'sec1', format: 'pem' }), {
+    mode: 0o600,
+  });
 }
 
 /** Writes a kubeconfig with the CA and the user's client certificate embedded. */
 async function writeKubeconfig(path: string, user: string, server: string): Promise<void> {
-  const data = (file: string): string => readFileSync(`${pki}/${file}`).toString('base64');
+  const data = (file: string): string => readFileSync(`${pkiFolder}/${file}`).toString('base64');
   const cluster = { server, 'certificate-authority-data': data('ca.crt') };
   const credentials = { 'client-certificate-data': data(`${user}.crt`), 'client-key-data': data(`${user}.key`) };
   const kubeconfig = {

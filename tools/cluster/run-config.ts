@@ -1,6 +1,6 @@
 // The configuration and messages between the process that starts a run and the run's keeper. Types only.
 import type { Programs } from './control-plane.ts';
-import type { HostFacts, Settings } from './settings.ts';
+import type { HostFacts, HostSettings } from './settings.ts';
 
 /** An image that is preloaded on every node of a local cluster: its short name, reference and archive. */
 export interface RunImage {
@@ -18,7 +18,7 @@ export interface RunConfig {
   /** Whether the run ends with the process that started it. */
   readonly endWithCaller: boolean;
   readonly found: HostFacts;
-  readonly settings: Settings;
+  readonly settings: HostSettings;
   readonly programs: Programs;
   /** What every node holds from the start. */
   readonly images: readonly RunImage[];

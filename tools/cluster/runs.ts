@@ -31,7 +31,7 @@ export function runFolderOf(name: string): string {
 }
 
 /** Reads the record (run.json) of the local cluster of this name. Undefined if there is none. */
-export async function readRun(name: string): Promise<RunRecord | undefined> {
+export async function readRunRecord(name: string): Promise<RunRecord | undefined> {
   const text = await readFile(recordFile(runFolderOf(name)), 'utf8').catch(() => undefined);
   if (text === undefined) return undefined;
   const record: RunRecord = JSON.parse(text);
@@ -57,8 +57,8 @@ export async function claimRun(name: string): Promise<boolean> {
 }
 
 /** Changes fields in the record (run.json) of a local cluster. Throws if the record is gone. */
-export async function updateRun(name: string, change: Partial<RunRecord>): Promise<void> {
-  const before = await readRun(name);
+export async function updateRunRecord(name: string, change: Partial<RunRecord>): Promise<void> {
+  const before = await readRunRecord(name);
   if (before === undefined) throw new Error(`the run ${name} has lost its folder ${runFolderOf(name)}`);
   await writeRecord(runFolderOf(name), { ...before, ...change });
 }
@@ -88,7 +88,7 @@ export function parseStartTime(stat: string): string {
 
 /** Kills a local cluster, waits until its processes are gone, and removes its cgroups and folder. */
 export async function endRun(name: string): Promise<void> {
-  const record = await readRun(name);
+  const record = await readRunRecord(name);
   if (record !== undefined) await endProcesses(name, record);
   await removeLeftovers(name);
 }
@@ -108,7 +108,7 @@ export async function sweepDeadRuns(): Promise<string[]> {
   const swept: string[] = [];
   const entries = await readdir(runsFolder()).catch(() => []);
   for (const entry of entries) {
-    const record = await readRun(entry);
+    const record = await readRunRecord(entry);
     if (record === undefined || isAlive(record.owner) || isAlive(record.init)) continue;
     await removeLeftovers(entry);
     swept.push(entry);

@@ -9,7 +9,7 @@ export interface HostFacts {
 }
 
 /** The settings of kubelet, containerd and kube-proxy that depend on the host machine. */
-export interface Settings {
+export interface HostSettings {
   /** Fields of a KubeletConfiguration. */
   readonly kubelet: Readonly<Record<string, unknown>>;
   readonly containerd: { readonly restrictOomScoreAdj: boolean };
@@ -18,7 +18,7 @@ export interface Settings {
 }
 
 /** Derives the settings of kubelet, containerd and kube-proxy from the host's cgroup version and capabilities. */
-export function settingsFor(found: HostFacts): Settings {
+export function settingsFor(found: HostFacts): HostSettings {
   const oom = found.sysResource ? {} : { oomScoreAdj: 0 };
   return {
     kubelet: {

@@ -16,9 +16,9 @@ import {
   runFolderOf,
   isAlive,
   processId,
-  readRun,
+  readRunRecord,
   sweepDeadRuns,
-  updateRun,
+  updateRunRecord,
 } from './runs.ts';
 import { settingsFor } from './settings.ts';
 import { ensureArtifacts } from './artifacts.ts';
@@ -68,7 +68,7 @@ export async function startRun(options: StartOptions): Promise<void> {
 
 /** Whether the local cluster of this name is up. Removes a dead one, and throws if another process is still starting it. */
 async function isRunning(name: string): Promise<boolean> {
-  const record = await readRun(name);
+  const record = await readRunRecord(name);
   if (record === undefined) return false;
   if (!isAlive(record.owner)) {
     // Its outer process is gone, but something of it was still ending when we swept.
@@ -90,10 +90,10 @@ async function bootOrClean(config: RunConfig, server: Server, report: (line: str
     outer.send('relay', server);
     await recordProcesses(config.name, outer);
     await keeperIsReady;
-    await updateRun(config.name, { ready: true });
+    await updateRunRecord(config.name, { ready: true });
     detachKeeper(outer, config.endWithCaller);
   } catch (error) {
-    const record = await readRun(config.name);
+    const record = await readRunRecord(config.name);
     if (record !== undefined) await endProcesses(config.name, record);
     // Without processes it is only a folder of logs, which the next start or stop sweeps; the error names them.
     await markRunDead(config.name);
@@ -163,7 +163,7 @@ async function recordProcesses(name: string, outer: ChildProcess): Promise<void>
   const init = await until('the first process of the namespace', 10, () => Promise.resolve(firstChild(outerPid)));
   const owner = processId(outerPid);
   if (owner === undefined) throw new Error('the outer process ended at once');
-  await updateRun(name, { owner, init });
+  await updateRunRecord(name, { owner, init });
 }
 
 /** The PID and start time of a process's first child. Undefined if it has none. */
@@ -182,7 +182,7 @@ function detachKeeper(outer: ChildProcess, endWithCaller: boolean): void {
 /** Records that a local cluster has no processes, and keeps its logs. Ends the run if that cannot be recorded. */
 async function markRunDead(name: string): Promise<void> {
   const gone = { pid: 0, startTime: '0' };
-  await updateRun(name, { owner: gone, init: gone }).catch(() => endRun(name));
+  await updateRunRecord(name, { owner: gone, init: gone }).catch(() => endRun(name));
 }
 
 /** The path of config.json in a local cluster's folder. */

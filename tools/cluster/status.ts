@@ -6,7 +6,7 @@ import { attachCluster } from './cluster.ts';
 import { readComponents } from './components.ts';
 import { parseNodeReadiness, type NodeReadiness } from './inside-api.ts';
 import { notRunningMessage } from './names.ts';
-import { runFolderOf, isAlive, readRun } from './runs.ts';
+import { runFolderOf, isAlive, readRunRecord } from './runs.ts';
 
 /** The state of a local Kubernetes cluster: node readiness, daemons, memory use, and the paths of its kubeconfig and logs. */
 export interface ClusterStatus {
@@ -23,7 +23,7 @@ export interface ClusterStatus {
 
 /** Collects the state of the local Kubernetes cluster of this name. Undefined if it is not running. */
 export async function clusterStatus(name: string): Promise<ClusterStatus | undefined> {
-  const record = await readRun(name);
+  const record = await readRunRecord(name);
   if (record?.init === undefined || !isAlive(record.owner)) return undefined;
   const folder = runFolderOf(name);
   const proc = `/proc/${record.init.pid}/root/proc`;

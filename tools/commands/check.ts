@@ -6,9 +6,9 @@ import { formatSummary } from '../testing/tally.ts';
 /** The command-line arguments of `npm run check`. */
 const args = process.argv.slice(2);
 /** The arguments that `npm run check` does not accept. */
-const unknown = args.filter((arg) => arg !== '--write');
-if (unknown.length > 0) {
-  console.error(`check takes no ${unknown.join(' ')}: see npm run check -- --help`);
+const unknownArgs = args.filter((arg) => arg !== '--write');
+if (unknownArgs.length > 0) {
+  console.error(`check takes no ${unknownArgs.join(' ')}: see npm run check -- --help`);
   process.exit(2);
 }
 

@@ -10,14 +10,14 @@ import { formatSummary } from '../testing/tally.ts';
 try {
   const { schedules, print } = parseRobustnessArguments(process.argv.slice(2));
   if (print) process.stdout.write(schedules.map(formatSchedule).join('---\n'));
-  else await runAll(schedules);
+  else await runSchedules(schedules);
 } catch (error) {
   console.error(`${errorMessage(error)}\nSee npm run robustness -- --help`);
   process.exitCode = 2;
 }
 
 /** Runs each fault schedule of `npm run robustness` as an end-to-end scenario, prints the result, and sets the exit code. */
-async function runAll(schedules: readonly Schedule[]): Promise<void> {
+async function runSchedules(schedules: readonly Schedule[]): Promise<void> {
   const scenarios = schedules.map(robustnessScenario);
   const builds = scenarios[0]?.builds ?? [];
   await ensureBinaries(builds, console.log);

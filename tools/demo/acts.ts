@@ -11,7 +11,7 @@ import type { Screen } from './screen.ts';
 import { repeatInBackground } from './story.ts';
 
 /** The name of the demo's EtcdCluster. */
-const cluster = 'etcd';
+const clusterName = 'etcd';
 /** The path of the sample EtcdCluster manifest that the demo applies. */
 const sample = 'manifests/samples/cluster.yaml';
 
@@ -35,7 +35,7 @@ export async function runDemoSteps(run: ScenarioRun, screen: Screen): Promise<vo
 async function createThreeMemberCluster(run: ScenarioRun, screen: Screen): Promise<void> {
   screen.chapter('A cluster of three members, each with a volume of its own');
   await runKubectl(run, screen, ['apply', '-f', sample], ['apply', '--filename', join(checkout, sample)]);
-  const { status } = await waitUntilSettled(run, cluster);
+  const { status } = await waitUntilSettled(run, clusterName);
   screen.done(
     `Three voters of etcd ${status?.version} serve after ${screen.seconds().toFixed(1)} s; one of them may fail.`,
   );
@@ -44,7 +44,7 @@ async function createThreeMemberCluster(run: ScenarioRun, screen: Screen): Promi
 /** Demo step: starts the client that writes 200 keys a second and records each answer. */
 async function startWriting(run: ScenarioRun, screen: Screen): Promise<Writer> {
   screen.chapter('Four clients write 200 times a second through the Service, and note every answer');
-  const writer = await startWriter(run, cluster, { rate: 200 });
+  const writer = await startWriter(run, clusterName, { rate: 200 });
   screen.done(`It writes: ${formatWriterProgress(await writer.progress())}.`);
   return writer;
 }
@@ -52,8 +52,8 @@ async function startWriting(run: ScenarioRun, screen: Screen): Promise<Writer> {
 /** Demo step: scales the etcd cluster to five members under writes, and waits until it has settled. */
 async function growToFive(run: ScenarioRun, writer: Writer, screen: Screen): Promise<void> {
   screen.chapter('Growing to five, while it writes');
-  await runKubectl(run, screen, ['scale', 'etcdclusters.etcdoperator.dev', cluster, '--replicas=5']);
-  await waitUntilSettled(run, cluster);
+  await runKubectl(run, screen, ['scale', 'etcdclusters.etcdoperator.dev', clusterName, '--replicas=5']);
+  await waitUntilSettled(run, clusterName);
   screen.done(`Five voters after ${screen.seconds().toFixed(1)} s; two of them may fail.`);
   await writer.waitForWrites(100);
   screen.done(`So far ${formatWriterProgress(await writer.progress())}.`);
@@ -62,7 +62,7 @@ async function growToFive(run: ScenarioRun, writer: Writer, screen: Screen): Pro
 /** Demo step: deletes the Pod of the etcd leader under writes, and waits until the cluster has recovered. */
 async function killLeader(run: ScenarioRun, writer: Writer, screen: Screen): Promise<void> {
   screen.chapter('The Pod of the leader is deleted, while it writes');
-  const leader = (await getCluster(run, cluster)).status?.leader ?? '';
+  const leader = (await getCluster(run, clusterName)).status?.leader ?? '';
   const at = { namespace: run.namespace, name: leader };
   const { uid } = (await run.api.get(podKind, at)).metadata;
   await runKubectl(run, screen, ['delete', 'pod', leader], ['delete', 'pod', leader, '--wait=false']);
@@ -70,7 +70,7 @@ async function killLeader(run: ScenarioRun, writer: Writer, screen: Screen): Pro
     const pod = await run.api.get(podKind, at);
     return pod.metadata.uid !== uid && isReady(pod) ? { is: true } : { seen: `not yet, ${pod.status?.phase}` };
   });
-  await waitUntilSettled(run, cluster);
+  await waitUntilSettled(run, clusterName);
   screen.done(`Healed after ${screen.seconds().toFixed(1)} s: the same member on the same volume, in a new Pod.`);
   await writer.waitForWrites(100);
   screen.done(`So far ${formatWriterProgress(await writer.progress())}.`);
@@ -80,7 +80,7 @@ async function killLeader(run: ScenarioRun, writer: Writer, screen: Screen): Pro
 async function verifyWrites(run: ScenarioRun, writer: Writer, screen: Screen): Promise<void> {
   screen.chapter('The writing ends. Is every acknowledged write on every member?');
   const verdict = await writer.verify(5);
-  const found = await memberPods(run, cluster);
+  const found = await memberPods(run, clusterName);
   for (const { endpoint, keys = 0, revision = 0 } of verdict.members) {
     const pod = found.find(({ metadata }) => endpoint.includes(`//${metadata.name}.`));
     const what = `${keys.toLocaleString('en')} keys at revision ${revision.toLocaleString('en')}`;
@@ -94,7 +94,7 @@ async function verifyWrites(run: ScenarioRun, writer: Writer, screen: Screen): P
     `${maybe} ${maybe === 1 ? 'write' : 'writes'} got no answer and may have happened (on all members, or on none).`,
   );
   screen.line(`The longest time without an acknowledged write was ${longestGap.ms} ms.`);
-  await run.api.delete(podKind, { namespace: run.namespace, name: `${cluster}-writer` });
+  await run.api.delete(podKind, { namespace: run.namespace, name: `${clusterName}-writer` });
 }
 
 /** One line with the numbers of acknowledged and unanswered writes, and the longest gap. */

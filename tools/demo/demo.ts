@@ -7,7 +7,7 @@ import { saveDiagnostics } from '../../test/support/e2e/diagnostics.ts';
 import { createNamespace, removeNamespace } from '../../test/support/e2e/namespace.ts';
 import type { ScenarioRun } from '../../test/support/e2e/scenario.ts';
 import { defaultName } from '../cluster/names.ts';
-import { existingImages, existingOptions, type Images } from '../existing-images.ts';
+import { existingImages, existingOptions, type ExistingClusterImages } from '../existing-images.ts';
 import { openExistingEnv, startLocalEnv, type OwnedEnv } from '../test-env.ts';
 import { runDemoSteps } from './acts.ts';
 import { record } from './record.ts';
@@ -20,7 +20,7 @@ export interface DemoOptions {
   /** Make the recording of the README instead of the show. */
   readonly record?: boolean | undefined;
   /** Given: the cluster of the KUBECONFIG at hand, with images that it can pull. */
-  readonly existing?: Images | undefined;
+  readonly existing?: ExistingClusterImages | undefined;
 }
 
 /** Parses the arguments. Throws a message for the user if one is invalid. */

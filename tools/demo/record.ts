@@ -17,41 +17,41 @@ import { renderAnimatedSvg, type Frame } from '../site/terminal.ts';
 import type { Screen } from './screen.ts';
 
 /** The name of the EtcdCluster in the README's recording. */
-const cluster = 'shop';
+const clusterName = 'shop';
 /** The path of the README's animated terminal recording. */
-const file = 'docs/recording.svg';
+const recordingFile = 'docs/recording.svg';
 
 /** Records the README's animated SVG: `kubectl etcdc status` while a client writes, a volume is lost, and the cluster grows. */
 export async function record(run: ScenarioRun, screen: Screen): Promise<void> {
-  screen.chapter(`The recording for ${file}`);
-  const { writer } = await createClusterWithWriter(run, cluster, { size: 3 }, { rate: 200 });
+  screen.chapter(`The recording for ${recordingFile}`);
+  const { writer } = await createClusterWithWriter(run, clusterName, { size: 3 }, { rate: 200 });
   const texts: string[] = [];
   /** Looks each second, until the cluster is healthy as it should be. */
   const show = async (title: string, isDone: (status: EtcdCluster['status']) => boolean): Promise<void> => {
     let found: EtcdCluster;
     do {
-      found = await getCluster(run, cluster);
+      found = await getCluster(run, clusterName);
       texts.push(await frameText(title, found, writer));
       await sleep(1000);
     } while (found.status?.phase !== 'Healthy' || !isDone(found.status));
   };
   await show('Three members, and a client that writes', () => texts.length > 3);
 
-  const { leader } = (await getCluster(run, cluster)).status ?? {};
-  const [follower] = (await memberPods(run, cluster)).filter(({ metadata }) => metadata.name !== leader);
+  const { leader } = (await getCluster(run, clusterName)).status ?? {};
+  const [follower] = (await memberPods(run, clusterName)).filter(({ metadata }) => metadata.name !== leader);
   if (follower === undefined) throw new Error('all members lead');
   const { name } = follower.metadata;
   await loseClaim(run, follower);
   await show(`The volume of ${name} is lost`, (now) => now?.members?.every((member) => member.name !== name) === true);
 
-  await applyCluster(run, cluster, { size: 5 });
+  await applyCluster(run, clusterName, { size: 5 });
   await show('From three members to five', (now) => now?.membersReady === '5/5');
 
   const { acknowledged } = await writer.verify(5);
   const verdict = `Each of ${acknowledged.toLocaleString('en')} acknowledged writes is on each member.`;
   texts.push(`${texts.at(-1) ?? ''}\n${paint('green', verdict)}`);
-  await writeFile(join(checkout, file), renderAnimatedSvg(framesOf(texts)));
-  screen.done(`${file} has ${String(texts.length)} pictures.`);
+  await writeFile(join(checkout, recordingFile), renderAnimatedSvg(framesOf(texts)));
+  screen.done(`${recordingFile} has ${String(texts.length)} pictures.`);
 }
 
 /** Colours a text with ANSI codes, also when the output is not a terminal. */
@@ -63,7 +63,7 @@ async function frameText(title: string, found: EtcdCluster, writer: Writer): Pro
   const now = Date.now();
   const written = `${acknowledged.toLocaleString('en')} writes acknowledged, longest gap ${String(longestGap.ms)} ms`;
   return `${paint('bold', `# ${title}`)}
-$ kubectl etcdc status ${cluster}
+$ kubectl etcdc status ${clusterName}
 ${status(found, { now, paint })}
 ${paint('bold', 'CLIENT')}  ${written}`;
 }

@@ -1,11 +1,11 @@
 // What `kubectl get` shows of each kind.
-import type { Column } from './crd.ts';
+import type { PrinterColumn } from './crd.ts';
 
 /** The JSONPath of the Ready condition, for printer columns. */
 const readyCondition = '.status.conditions[?(@.type=="Ready")]';
 
 /** The columns that `kubectl get` shows for EtcdClusters. */
-export const clusterColumns: readonly Column[] = [
+export const clusterColumns: readonly PrinterColumn[] = [
   { name: 'Ready', type: 'string', jsonPath: `${readyCondition}.status`, description: 'Whether the spec is applied.' },
   { name: 'Members', type: 'string', jsonPath: '.status.membersReady', description: 'Healthy and wanted voters.' },
   {
@@ -36,7 +36,7 @@ export const clusterColumns: readonly Column[] = [
 ];
 
 /** The columns that `kubectl get` shows for EtcdOperations. */
-export const operationColumns: readonly Column[] = [
+export const operationColumns: readonly PrinterColumn[] = [
   { name: 'Type', type: 'string', jsonPath: '.spec.type', description: 'What the operation does.' },
   { name: 'Cluster', type: 'string', jsonPath: '.spec.clusterName', description: 'The cluster of the operation.' },
   {
@@ -57,7 +57,7 @@ export const operationColumns: readonly Column[] = [
 ];
 
 /** The columns that `kubectl get` shows for EtcdSnapshots. */
-export const snapshotColumns: readonly Column[] = [
+export const snapshotColumns: readonly PrinterColumn[] = [
   { name: 'Cluster', type: 'string', jsonPath: '.spec.clusterName', description: 'The cluster of the snapshot.' },
   {
     name: 'Ready',
@@ -81,7 +81,7 @@ export const snapshotColumns: readonly Column[] = [
 ];
 
 /** The columns that `kubectl get` shows for EtcdSnapshotSchedules. */
-export const scheduleColumns: readonly Column[] = [
+export const scheduleColumns: readonly PrinterColumn[] = [
   { name: 'Cluster', type: 'string', jsonPath: '.spec.clusterName', description: 'The cluster of the schedule.' },
   { name: 'Schedule', type: 'string', jsonPath: '.spec.schedule', description: 'When a snapshot is due.' },
   {
@@ -115,7 +115,7 @@ export const scheduleColumns: readonly Column[] = [
 ];
 
 /** The columns that `kubectl get` shows for EtcdUsers. */
-export const userColumns: readonly Column[] = [
+export const userColumns: readonly PrinterColumn[] = [
   { name: 'Cluster', type: 'string', jsonPath: '.spec.cluster.name', description: 'The cluster of the user.' },
   { name: 'Ready', type: 'string', jsonPath: `${readyCondition}.status`, description: 'Whether the login works.' },
   { name: 'Status', type: 'string', jsonPath: `${readyCondition}.reason`, description: 'The state in one word.' },

@@ -12,11 +12,11 @@ export interface CrdOptions {
   readonly labels?: Readonly<Record<string, string>>;
   readonly schema: TSchema;
   readonly scale?: Readonly<Record<string, string>>;
-  readonly columns: readonly Column[];
+  readonly columns: readonly PrinterColumn[];
 }
 
 /** An entry of a CRD's `additionalPrinterColumns`. */
-export interface Column {
+export interface PrinterColumn {
   readonly name: string;
   readonly type: 'string' | 'integer' | 'date';
   readonly jsonPath: string;

@@ -2,7 +2,7 @@
 // This file writes nothing: `npm run check` compares, and `npm run check -- --write` writes.
 import type { TSchema } from '@sinclair/typebox';
 import { stringify } from 'yaml';
-import type { Defaults } from '../../src/crd/defaults.ts';
+import type { SchemaDefaults } from '../../src/crd/defaults.ts';
 import { etcdCluster } from '../../src/crd/schema/etcdcluster.ts';
 import { etcdOperation } from '../../src/crd/schema/etcdoperation.ts';
 import { etcdSnapshot } from '../../src/crd/schema/etcdsnapshot.ts';
@@ -81,7 +81,7 @@ function defaultList(spec: TSchema): string {
 }
 
 /** The tree of a schema's defaults. Undefined if it has none at any depth. */
-function defaultsOf({ default: value, properties = {}, items }: Defaults): object | undefined {
+function defaultsOf({ default: value, properties = {}, items }: SchemaDefaults): object | undefined {
   const inner = Object.entries(properties).map(([name, schema]) => [name, defaultsOf(schema)]);
   return omitIfEmpty({
     default: value,

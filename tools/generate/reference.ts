@@ -38,7 +38,7 @@ ${table(status)}`;
 
 /** A Markdown table of all fields of a schema, for the API reference. */
 function table(schema: TSchema): string {
-  const rows = fields(schema, '').map(({ path, type, text }) => `| \`${path}\` | ${type} | ${text} |\n`);
+  const rows = flattenFields(schema, '').map(({ path, type, text }) => `| \`${path}\` | ${type} | ${text} |\n`);
   return `| field | type | meaning |\n|---|---|---|\n${rows.join('')}`;
 }
 
@@ -50,13 +50,13 @@ interface Field {
 }
 
 /** Lists all fields of a schema recursively, as rows of the API reference. */
-function fields(schema: TSchema, prefix: string): Field[] {
+function flattenFields(schema: TSchema, prefix: string): Field[] {
   return Object.entries(propertiesOf(schema)).flatMap(([name, field]) => {
     const items: TSchema | undefined = field['items'];
     const path = `${prefix}${name}${items === undefined ? '' : '[]'}`;
     return [
       { path, type: typeOf(field), text: escapePipes(field.description ?? '') },
-      ...fields(items ?? field, `${path}.`),
+      ...flattenFields(items ?? field, `${path}.`),
     ];
   });
 }

@@ -5,14 +5,14 @@ import { parse } from 'yaml';
 import { checkout } from '../build/catalog.mjs';
 
 /** The path of the Helm chart's values.yaml, from which docs/values.md is generated. */
-const source = 'charts/etcd-operator/values.yaml';
+const valuesFile = 'charts/etcd-operator/values.yaml';
 
 /** Generates docs/values.md: each value of the Helm chart with its default and comment. */
 export function valuesPage(): string {
-  const text = readFileSync(join(checkout, source), 'utf8');
+  const text = readFileSync(join(checkout, valuesFile), 'utf8');
   return `# Chart values
 
-<!-- Generated from ${source} by \`npm run check -- --write\`. Change it there. -->
+<!-- Generated from ${valuesFile} by \`npm run check -- --write\`. Change it there. -->
 
 The options of the Helm chart. Set one with \`--set replicas=1\`, or several in a file with \`--values\`.
 

@@ -37,7 +37,7 @@ const describeCommand = '`kubectl -n NAMESPACE describe etcdclusters.etcdoperato
 const operatorLogCommand =
   '`kubectl -n etcd-operator-system logs -l app.kubernetes.io/name=etcd-operator --prefix --tail=-1`';
 /** The runbook sentence that tells the reader to follow `status.plan.action`. */
-const followPlan = `Follow \`status.plan.action\`: ${describeCommand} shows it.`;
+const followPlanAdvice = `Follow \`status.plan.action\`: ${describeCommand} shows it.`;
 
 /** The alerts for an etcd cluster that accepts no writes, is unreachable, or has diverging data. */
 const availabilityAlerts: readonly Alert[] = [
@@ -54,7 +54,7 @@ const availabilityAlerts: readonly Alert[] = [
     meaning: 'The quorum is lost, an alarm of etcd stops writes, or clients cannot use any member yet.',
     impact: 'Applications cannot write. Without a quorum, most reads fail too.',
     diagnosis: `${describeCommand} names the members that are down, and why.`,
-    mitigation: `${followPlan} If data is lost, see [lost quorum](lost-quorum.md). Do not delete PVCs.`,
+    mitigation: `${followPlanAdvice} If data is lost, see [lost quorum](lost-quorum.md). Do not delete PVCs.`,
   },
   {
     name: 'EtcdClusterUnreachable',
@@ -102,7 +102,7 @@ const memberAlerts: readonly Alert[] = [
     meaning: 'A member has been down for half an hour, and no new member has replaced it.',
     impact: 'The cluster still works. The next failure stops all writes.',
     diagnosis: `${describeCommand} says what the replacement waits for: mostly a node, a volume or an image.`,
-    mitigation: `${followPlan} Drain no node until then.`,
+    mitigation: `${followPlanAdvice} Drain no node until then.`,
   },
   {
     name: 'EtcdMemberDown',
@@ -129,7 +129,7 @@ const changeAlerts: readonly Alert[] = [
     meaning: 'The operator cannot continue without you. [Reasons](reasons.md) explains the label `reason`.',
     impact: 'A repair or a change waits. EtcdClusterNoWrites says whether applications are affected.',
     diagnosis: `${describeCommand} shows the cause in \`status.plan\`.`,
-    mitigation: followPlan,
+    mitigation: followPlanAdvice,
   },
   {
     name: 'EtcdClusterChangeTakesLong',
@@ -156,7 +156,7 @@ const changeAlerts: readonly Alert[] = [
     impact:
       'The source works as before, but a Switch cannot begin. When the source compacts, the standby begins again.',
     diagnosis: `${describeCommand} shows the cause in \`status.plan\`.`,
-    mitigation: `${followPlan} The standby then catches up by itself.`,
+    mitigation: `${followPlanAdvice} The standby then catches up by itself.`,
   },
   {
     name: 'EtcdClusterPaused',
@@ -186,7 +186,7 @@ const dataAlerts: readonly Alert[] = [
     meaning: 'The database file is nearly as large as etcd allows, and the operator could not free enough space.',
     impact: 'At 100 %, etcd accepts no more writes.',
     diagnosis: `${describeCommand} shows \`dbSize\` and \`dbSizeInUse\` of each member. The difference is free space.`,
-    mitigation: `${followPlan} Without an action, create an EtcdOperation of type Defragment. See [storage](storage.md).`,
+    mitigation: `${followPlanAdvice} Without an action, create an EtcdOperation of type Defragment. See [storage](storage.md).`,
   },
   {
     name: 'EtcdDatabaseNeedsSpace',
@@ -197,7 +197,7 @@ const dataAlerts: readonly Alert[] = [
     meaning: 'Live keys fill most of the database quota.',
     impact: 'etcd still accepts writes.',
     diagnosis: `${describeCommand} shows the size in \`status.neededStorageSize\`.`,
-    mitigation: `${followPlan} With a larger quota, the members restart one after another.`,
+    mitigation: `${followPlanAdvice} With a larger quota, the members restart one after another.`,
   },
   {
     name: 'EtcdSnapshotTooOld',

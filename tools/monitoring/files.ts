@@ -6,22 +6,22 @@ import { alertsPage, prometheusRule, rulesFile } from './rules.ts';
 import { scrapeFile } from './scrape.ts';
 
 /** The folder of the monitoring manifests. */
-const manifests = 'manifests/monitoring';
+const manifestsFolder = 'manifests/monitoring';
 /** The folder in the Helm chart that gets copies of the alert rules and dashboards. */
-const chart = 'charts/etcd-operator/files';
+const chartFilesFolder = 'charts/etcd-operator/files';
 
 /** The Grafana dashboards, each with its file name and JSON. The JSON in manifests/monitoring is the source: change a dashboard there. */
 export const dashboards = ['etcd-fleet.json', 'etcd-cluster.json'].map((file) => ({
   file,
-  json: readFileSync(join(checkout, manifests, file), 'utf8'),
+  json: readFileSync(join(checkout, manifestsFolder, file), 'utf8'),
 }));
 
 /** The path and content of each generated monitoring file: alert rules, scrape configuration, dashboard copies and docs/alerts.md. */
 export const monitoringFiles = (): readonly (readonly [string, string])[] => [
-  [`${manifests}/prometheusrule.yaml`, prometheusRule()],
-  [`${manifests}/rules.yaml`, rulesFile()],
-  [`${chart}/rules.yaml`, rulesFile()],
-  [`${manifests}/scrape.yaml`, scrapeFile()],
-  ...dashboards.map(({ file, json }) => [`${chart}/${file}`, json] as const),
+  [`${manifestsFolder}/prometheusrule.yaml`, prometheusRule()],
+  [`${manifestsFolder}/rules.yaml`, rulesFile()],
+  [`${chartFilesFolder}/rules.yaml`, rulesFile()],
+  [`${manifestsFolder}/scrape.yaml`, scrapeFile()],
+  ...dashboards.map(({ file, json }) => [`${chartFilesFolder}/${file}`, json] as const),
   ['docs/alerts.md', alertsPage()],
 ];

@@ -25,13 +25,13 @@ const withAlertLabels = (text: string): string =>
   text.replaceAll('NAMESPACE', '{{ $labels.namespace }}').replaceAll('NAME', '{{ $labels.name }}');
 
 /** The Prometheus rule groups: one, with all alerts. */
-const groups = [{ name: 'etcd-operator', rules: alerts.map(ruleOf) }];
+const ruleGroups = [{ name: 'etcd-operator', rules: alerts.map(ruleOf) }];
 
 /** Serializes a value as YAML, below the comment that marks the file as generated. */
 const yaml = (value: unknown): string => `${generatedHeader('#')}\n${stringify(value, { lineWidth: 0 })}`;
 
 /** The alerts as a file for `rule_files` of Prometheus. */
-export const rulesFile = (): string => yaml({ groups });
+export const rulesFile = (): string => yaml({ groups: ruleGroups });
 
 /** The alerts as a PrometheusRule, for the Prometheus operator. */
 export const prometheusRule = (): string =>
@@ -43,7 +43,7 @@ export const prometheusRule = (): string =>
       namespace: 'etcd-operator-system',
       labels: { 'app.kubernetes.io/name': 'etcd-operator', 'app.kubernetes.io/instance': 'etcd-operator' },
     },
-    spec: { groups },
+    spec: { groups: ruleGroups },
   });
 
 /** Generates docs/alerts.md: an overview table, and the runbook of each alert. */

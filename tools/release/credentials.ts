@@ -20,7 +20,7 @@ interface DockerConfig {
 
 /** The credentials that `docker login` has stored for a registry. Undefined if there are none. */
 export async function credentialsFor(registry: string): Promise<Credentials | undefined> {
-  const { auths = {}, credHelpers = {}, credsStore } = await readConfig();
+  const { auths = {}, credHelpers = {}, credsStore } = await readDockerConfig();
   // Docker Hub has kept the name of its first API.
   const key = registry === 'docker.io' ? 'https://index.docker.io/v1/' : registry;
   const { auth } = auths[key] ?? {};
@@ -30,7 +30,7 @@ export async function credentialsFor(registry: string): Promise<Credentials | un
 }
 
 /** Reads Docker's config.json. Empty if the file is missing. */
-async function readConfig(): Promise<DockerConfig> {
+async function readDockerConfig(): Promise<DockerConfig> {
   const file = join(process.env['DOCKER_CONFIG'] ?? join(homedir(), '.docker'), 'config.json');
   const config: DockerConfig = existsSync(file) ? JSON.parse(await readFile(file, 'utf8')) : {};
   return config;

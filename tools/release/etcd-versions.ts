@@ -4,7 +4,7 @@ import { isVersionAtLeast, parseVersion } from '../../src/etcd/versions.ts';
 import { minorOf } from '../build/kubernetes.mjs';
 
 /** One minor version of etcd, with the newest patch that the operator knows and the newest that is published. */
-interface Row {
+interface MinorVersionRow {
   readonly minor: string;
   readonly known: string;
   /** Undefined: the list has no release of this minor. */
@@ -13,7 +13,7 @@ interface Row {
 
 /** The proposed update of the operator's table of etcd versions: patches by minor, new minors, and pre-releases. */
 export interface Proposal {
-  readonly rows: readonly Row[];
+  readonly rows: readonly MinorVersionRow[];
   /** The newest release of each minor above the table. */
   readonly newMinors: readonly string[];
   /** Only those that lead to a version that is not released yet. */
@@ -50,14 +50,14 @@ export function formatProposal({ rows, newMinors, preReleases }: Proposal): stri
 }
 
 /** A minor version of etcd that has a published patch newer than the known one. */
-type RowWithNewerPatch = Row & { readonly published: string };
+type RowWithNewerPatch = MinorVersionRow & { readonly published: string };
 
 /** Whether a minor version of etcd has a published patch newer than the known one. */
-const hasNewer = (row: Row): row is RowWithNewerPatch =>
+const hasNewer = (row: MinorVersionRow): row is RowWithNewerPatch =>
   row.published !== undefined && !isVersionAtLeast(row.known, row.published);
 
 /** The text in the column "proposed" for a minor version of etcd: the newer patch, "no change", or why it is unknown. */
-function proposedFor({ known, published }: Row): string {
+function proposedFor({ known, published }: MinorVersionRow): string {
   if (published === undefined) return "unknown: Go lists no release of this minor. Look at etcd's own list of releases";
   if (published === known) return 'no change';
   return isVersionAtLeast(published, known) ? published : `unknown: the list of your module proxy ends at ${published}`;

@@ -25,7 +25,7 @@ interface PlatformImage {
 }
 
 /** The operator's multi-platform image: the OCI index, the image of each architecture, and the bundled npm packages. */
-export interface Images {
+export interface MultiPlatformImage {
   /** Names the image of each processor, so that one name works on every node. */
   readonly index: Content;
   readonly images: readonly PlatformImage[];
@@ -38,7 +38,7 @@ export async function releaseImages(
   base: BaseImageSource,
   architectures: readonly string[],
   report: Report,
-): Promise<Images> {
+): Promise<MultiPlatformImage> {
   report('bundling the operator');
   return withBundledFiles(async (files, packages) => {
     const layer = await layerOf(files);

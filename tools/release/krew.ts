@@ -3,12 +3,12 @@ import { stringify } from 'yaml';
 import { operatorVersion } from '../../src/version.ts';
 
 /** Matches the file name of a kubectl plugin archive, and captures its operating system and architecture. */
-const archive = /^kubectl-etcdc-(?<os>\w+)-(?<arch>\w+)\.tar\.gz$/;
+const archiveNamePattern = /^kubectl-etcdc-(?<os>\w+)-(?<arch>\w+)\.tar\.gz$/;
 
 /** Generates the krew manifest of the kubectl plugin. `sums` has the SHA-256 of each file of the release. */
 export function krewManifest(github: string, sums: ReadonlyMap<string, string>): string {
   const platforms = [...sums].flatMap(([file, sha256]) => {
-    const { os, arch } = archive.exec(file)?.groups ?? {};
+    const { os, arch } = archiveNamePattern.exec(file)?.groups ?? {};
     if (os === undefined || arch === undefined) return [];
     const uri = `https://github.com/${github}/releases/download/v${operatorVersion}/${file}`;
     const bin = os === 'windows' ? 'kubectl-etcdc.exe' : 'kubectl-etcdc';

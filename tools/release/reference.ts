@@ -10,17 +10,17 @@ export interface ImageReference {
 }
 
 /** Matches the registry's host and port in an image reference. */
-const registry = /(?<registry>localhost|[\w-]+(?=[.:])[\w.-]*)(?<port>:\d+)?/;
+const registryPattern = /(?<registry>localhost|[\w-]+(?=[.:])[\w.-]*)(?<port>:\d+)?/;
 /** Matches the repository path in an image reference. */
-const repository = /(?<repository>[a-z0-9]+(?:[._/-]+[a-z0-9]+)*)/;
+const repositoryPattern = /(?<repository>[a-z0-9]+(?:[._/-]+[a-z0-9]+)*)/;
 /** Matches the optional tag and digest in an image reference. */
-const version = /(?::(?<tag>[\w.-]+))?(?:@(?<digest>sha256:[0-9a-f]{64}))?/;
+const versionPattern = /(?::(?<tag>[\w.-]+))?(?:@(?<digest>sha256:[0-9a-f]{64}))?/;
 /** Matches a complete image reference: registry, repository, and optional tag and digest. */
-const pattern = new RegExp(`^${registry.source}/${repository.source}${version.source}$`);
+const referencePattern = new RegExp(`^${registryPattern.source}/${repositoryPattern.source}${versionPattern.source}$`);
 
 /** Parses an image name. Throws if the registry is left out: there is no default. */
 export function parseImageReference(text: string): ImageReference {
-  const parts = pattern.exec(text)?.groups;
+  const parts = referencePattern.exec(text)?.groups;
   if (parts === undefined) {
     throw new Error(`${text} is no complete name of an image, such as registry.example.com/team/image:1.0`);
   }

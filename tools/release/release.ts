@@ -8,7 +8,7 @@ import { archiveOf } from '../build/oci.ts';
 import { operatorObjects, withImages, yamlOf } from '../install.ts';
 import { openBaseImage } from './base.ts';
 import { packagedChart, packagedCRDs, type ReleasedImage } from './chart.ts';
-import { allArchitectures, releaseImages, type Images } from './images.ts';
+import { allArchitectures, releaseImages, type MultiPlatformImage } from './images.ts';
 import { krewManifest } from './krew.ts';
 import { nameWithDigest, publish, type Publication } from './publish.ts';
 import { billOfMaterials } from './sbom.ts';
@@ -116,7 +116,7 @@ async function writeChecksums(folder: string, options: ReleaseOptions): Promise<
 }
 
 /** The operator's image as tar archives, for nodes without a registry. One for each architecture, because Docker reads only such archives. */
-function imageArchivesOf({ images }: Images, { repository }: ReleasedImage): Files {
+function imageArchivesOf({ images }: MultiPlatformImage, { repository }: ReleasedImage): Files {
   const name = `${repository}:${operatorVersion}`;
   return Object.fromEntries(
     images.map(({ platform, image }) => [

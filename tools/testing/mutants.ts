@@ -12,7 +12,7 @@ export interface MutantOptions {
 }
 
 /** The result of simulating a mutant or the real rules: whether it went as expected, a summary, and the number of states explored. */
-interface Result {
+interface MutationResult {
   readonly isRight: boolean;
   readonly summary: string;
   readonly worlds: number;
@@ -34,7 +34,7 @@ export async function runMutants({ only = '' }: MutantOptions, log: (line: strin
 }
 
 /** Runs the real plan in a scenario. A violation there would also be reported for a mutant, and so prove nothing. */
-function runBaseline(place: ScenarioName): Result {
+function runBaseline(place: ScenarioName): MutationResult {
   const { found, worlds } = runScenario(place, rules);
   const isRight = found.length === 0;
   const summary = `${isRight ? 'clean   ' : 'FAULTY  '} the real plan in the scenario "${place}": ${formatViolations(found)}`;
@@ -42,7 +42,7 @@ function runBaseline(place: ScenarioName): Result {
 }
 
 /** Simulates one deliberately broken version of the rules. Passes if the expected invariant reports it. */
-export function runMutant({ breaks, by, in: place, found: sentence }: Mutant): Result {
+export function runMutant({ breaks, by, in: place, found: sentence }: Mutant): MutationResult {
   const { found, worlds } = runScenario(place, by(rules), sentence);
   const hit = found.find((what) => what.startsWith(sentence));
   if (hit !== undefined) return { isRight: true, summary: `noticed  ${breaks}: ${hit}`, worlds };

@@ -1,6 +1,6 @@
 // The options of `npm test`.
 import { parseArgs } from 'node:util';
-import { existingImages, existingOptions, type Images } from '../existing-images.ts';
+import { existingImages, existingOptions, type ExistingClusterImages } from '../existing-images.ts';
 
 /** The parsed command line of `npm test`. */
 export interface TestOptions {
@@ -9,7 +9,7 @@ export interface TestOptions {
   /** Those of the level `full` as well. */
   readonly all?: boolean | undefined;
   /** Given: the cluster of the KUBECONFIG at hand, with images that it can pull. */
-  readonly existing?: Images | undefined;
+  readonly existing?: ExistingClusterImages | undefined;
 }
 
 /** The `parseArgs` definitions of the options of `npm test`. */

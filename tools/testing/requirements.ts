@@ -20,7 +20,7 @@ export interface TestNeeds {
 }
 
 /** The wording of each machine requirement in the message about a skipped test. */
-const descriptions: Readonly<Record<Requirement, string>> = {
+const requirementDescriptions: Readonly<Record<Requirement, string>> = {
   root: 'root',
   nodes: 'the programs of a local cluster, which apt-get installs',
   go: 'Go',
@@ -36,7 +36,9 @@ export function skipReason({ builds, needs = [] }: TestNeeds, machine: Capabilit
     ...(builds.some((name) => machine.compiled.includes(name)) ? (['go'] as const) : []),
   ];
   const missing = [...new Set([...implied, ...needs])].filter((requirement) => !machine[requirement]);
-  return missing.length === 0 ? undefined : `needs ${missing.map((each) => descriptions[each]).join(' and ')}`;
+  return missing.length === 0
+    ? undefined
+    : `needs ${missing.map((each) => requirementDescriptions[each]).join(' and ')}`;
 }
 
 /** A test that this machine cannot run, with the reason. */

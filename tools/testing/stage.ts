@@ -1,5 +1,5 @@
 // A stage of a run with a name and a wall time, so that every line of `npm run check` and `npm test` looks alike.
-import { oneFailure, sum, type Count } from './tally.ts';
+import { oneFailure, sum, type TestCount } from './tally.ts';
 
 /** A named step of `npm run check` or `npm test`, such as lint or e2e. */
 export interface Step {
@@ -8,7 +8,7 @@ export interface Step {
 }
 
 /** The result of a check or test step: the numbers passed and failed, and details of the failures. */
-export interface StepResult extends Count {
+export interface StepResult extends TestCount {
   /** For a person: what is wrong and what to do. Empty when nothing is. */
   readonly details: string;
 }
@@ -17,7 +17,7 @@ export interface StepResult extends Count {
 export type Steps = readonly (Step | readonly Step[])[];
 
 /** Runs steps one after another, also after one that failed; a step that throws has failed. Tells each one's time, and all again at the end. */
-export async function runSteps(steps: Steps, log: (line: string) => void): Promise<Count> {
+export async function runSteps(steps: Steps, log: (line: string) => void): Promise<TestCount> {
   const results: ReportedResult[] = [];
   for (const group of steps) results.push(...(await Promise.all([group].flat().map((step) => runStep(step, log)))));
   // What matters has scrolled away by now.

@@ -1,16 +1,16 @@
 // Counts what passed and failed over all stages of a run, and formats it. The last line is for machines as well: `N passed, N failed`.
 
 /** The numbers of passed and failed tests. */
-export interface Count {
+export interface TestCount {
   readonly passed: number;
   readonly failed: number;
 }
 
 /** The test count of a step that failed as a whole: none passed, one failed. */
-export const oneFailure: Count = { passed: 0, failed: 1 };
+export const oneFailure: TestCount = { passed: 0, failed: 1 };
 
 /** Adds up the numbers of passed and failed tests. */
-export function sum(counts: readonly Count[]): Count {
+export function sum(counts: readonly TestCount[]): TestCount {
   return counts.reduce((a, b) => ({ passed: a.passed + b.passed, failed: a.failed + b.failed }), {
     passed: 0,
     failed: 0,
@@ -18,7 +18,7 @@ export function sum(counts: readonly Count[]): Count {
 }
 
 /** The last line of a test run: `N passed, N failed`. */
-export function formatSummary({ passed, failed }: Count): string {
+export function formatSummary({ passed, failed }: TestCount): string {
   return `${passed} passed, ${failed} failed`;
 }
 
@@ -39,7 +39,7 @@ export interface JestResult {
 }
 
 /** Counts Jest's results. A skipped test proves nothing, so it counts as failed; so does a file that could not be run. */
-export function countOfJest(result: JestResult): Count {
+export function countOfJest(result: JestResult): TestCount {
   const { numFailedTests, numPendingTests, numTodoTests, numRuntimeErrorTestSuites } = result;
   return {
     passed: result.numPassedTests,

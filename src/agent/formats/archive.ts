@@ -26,7 +26,7 @@ interface ArchiveEntry {
 }
 
 /** The most files besides the etcd database that a tar or zip archive to restore can have. */
-const maxEntries = 10_000;
+const maxOtherArchiveFiles = 10_000;
 
 /** The most unpacked bytes that a tar or zip archive to restore can have besides the etcd database. */
 const maxOtherBytes = 2 ** 30;
@@ -36,14 +36,14 @@ const preallocatedBytes = 2 ** 24;
 
 /** Extracts the one etcd database from a tar archive, as a stream. */
 export const databaseInTar = (archive: ByteStream, { quota }: ArchiveSpace): ByteStream =>
-  onlyDatabase(tarEntries(archive), quota);
+  extractOnlyDatabase(tarEntries(archive), quota);
 
 /** Extracts the one etcd database from a zip archive, as a stream. */
 export const databaseInZip = (archive: ByteStream, space: ArchiveSpace): ByteStream =>
-  onlyDatabase(zipEntries(archive, space), space.quota);
+  extractOnlyDatabase(zipEntries(archive, space), space.quota);
 
 /** Yields the bytes of the one bbolt database among an archive's entries. Throws if there is none, or several, or if it is too large. */
-async function* onlyDatabase(entries: AsyncIterable<ArchiveEntry>, quota: number): ByteStream {
+async function* extractOnlyDatabase(entries: AsyncIterable<ArchiveEntry>, quota: number): ByteStream {
   let found: string | undefined;
   const others = { count: 0, bytes: 0 };
   for await (const { name, size, content } of entries) {
@@ -51,7 +51,7 @@ async function* onlyDatabase(entries: AsyncIterable<ArchiveEntry>, quota: number
     if (!isDatabase(head)) {
       others.count += 1;
       others.bytes += size;
-      if (others.count > maxEntries || others.bytes > maxOtherBytes) throw tooLargeError();
+      if (others.count > maxOtherArchiveFiles || others.bytes > maxOtherBytes) throw archiveTooLargeError();
       for await (const _ of whole) continue;
       continue;
     }
@@ -69,8 +69,10 @@ const unusableArchiveError = (what: string): AgentError =>
   new AgentError('SnapshotDamaged', `The archive has ${what}. Set \`location.file\` to one snapshot.`);
 
 /** The error for an archive that has too many files or bytes besides the etcd database. */
-const tooLargeError = (): AgentError =>
-  unusableArchiveError(`more than ${maxEntries} other files, or more than ${formatBytes(maxOtherBytes)} of them`);
+const archiveTooLargeError = (): AgentError =>
+  unusableArchiveError(
+    `more than ${maxOtherArchiveFiles} other files, or more than ${formatBytes(maxOtherBytes)} of them`,
+  );
 
 /** Yields the files of a streamed tar archive, each with its name, size and content. */
 async function* tarEntries(archive: ByteStream): AsyncGenerator<ArchiveEntry> {

@@ -18,7 +18,7 @@ import { listOnceCaughtUp, historyCatalogOf, type KeysTools } from './own-histor
 type ListedChange = KeyChangesStatus['items'][number];
 
 /** The most changes of one etcd key that the task ListChanges reports. The answer of an agent has 4,096 bytes. */
-const maxChanges = 25;
+const maxListedKeyChanges = 25;
 
 /** Runs the task ListChanges: finds the newest puts and deletes of one key in the history. */
 export async function listKeyChanges(task: ListChangesTask, tools: KeysTools): Promise<AgentAnswer> {
@@ -38,11 +38,11 @@ export async function listKeyChanges(task: ListChangesTask, tools: KeysTools): P
     report({ done, unit: 'Revisions' });
   };
   for (const hour of hours) {
-    if (found.length > maxChanges) break;
+    if (found.length > maxListedKeyChanges) break;
     found.push(...(await readChanges(catalog, hour, task, { ...tools, onRead })).toReversed());
   }
-  const items = found.slice(0, maxChanges);
-  const hasOlder = found.length > maxChanges;
+  const items = found.slice(0, maxListedKeyChanges);
+  const hasOlder = found.length > maxListedKeyChanges;
   const from = (hasOlder ? items.at(-1)?.time : undefined) ?? rfc3339(first.timeline.from);
   const until = rfc3339(Math.min(last.timeline.until, timeLimitOf(task)));
   return { ok: true, changes: { from, until, items, ...(hasOlder ? { hasOlder } : {}) } };
@@ -90,7 +90,7 @@ async function readChanges(
     const items = entries
       .filter(counts)
       .flatMap((entry) => Array.from(range.changesIn(entry), (each) => toListedChange(entry, each)));
-    found = [...found, ...items].slice(-maxChanges - 1);
+    found = [...found, ...items].slice(-maxListedKeyChanges - 1);
     if (!entries.every(counts)) break;
   }
   return found;

@@ -35,16 +35,16 @@ export interface BatchCalls {
 export const maxReadBytes = 8 * 2 ** 20;
 
 /** The reused buffer in which the etcd requests of a key restore are encoded. */
-const writer = new ByteWriter();
+const requestWriter = new ByteWriter();
 
 /** Reads the current values of these keys from the running cluster, in one transaction. Can throw `ResponseTooLarge`. */
 export async function readLiveKeys(
   { connection, deadline }: BatchCalls,
   keys: readonly HistoricalKey[],
 ): Promise<LiveValues> {
-  for (const { key } of keys) writeKeyOperation(writer, 'get', key);
+  for (const { key } of keys) writeKeyOperation(requestWriter, 'get', key);
   const maxResponseBytes = keys.length > 1 ? maxReadBytes : Infinity;
-  const { revision, reader } = await connection.sendRaw('KV/Txn', writer.take(), { deadline, maxResponseBytes });
+  const { revision, reader } = await connection.sendRaw('KV/Txn', requestWriter.take(), { deadline, maxResponseBytes });
   const values: (KeyValueView | undefined)[] = [];
   // `responses[].response_range.kvs[0]` of the TxnResponse.
   while (seekField(reader, bytesTag(3), reader.len)) {
@@ -84,9 +84,9 @@ export async function writeKeysIfUnchanged(
   writes: readonly ConditionalWrite[],
 ): Promise<bigint | undefined> {
   for (const write of writes) writeComparison(write);
-  for (const write of writes) writePut(writer, write.key, write);
+  for (const write of writes) writePut(requestWriter, write.key, write);
   try {
-    const { revision, reader } = await connection.sendRaw('KV/Txn', writer.take(), { deadline });
+    const { revision, reader } = await connection.sendRaw('KV/Txn', requestWriter.take(), { deadline });
     const succeeded = seekField(reader, varintTag(2), reader.len) && reader.bool();
     return succeeded ? revision : undefined;
   } catch (error) {
@@ -97,8 +97,8 @@ export async function writeKeysIfUnchanged(
 
 /** Appends a Compare with `target`, `key` and `mod_revision` to a TxnRequest. */
 function writeComparison({ key, modRevision }: ConditionalWrite): void {
-  writer.beginField(1, 2 + fieldSize(key.length) + int64FieldSize(modRevision));
-  writer.uint(varintTag(2)).uint(Target.MOD).bytesField(3, key).uint(varintTag(6)).int64(modRevision);
+  requestWriter.beginField(1, 2 + fieldSize(key.length) + int64FieldSize(modRevision));
+  requestWriter.uint(varintTag(2)).uint(Target.MOD).bytesField(3, key).uint(varintTag(6)).int64(modRevision);
 }
 
 /**

@@ -11,7 +11,7 @@ import { chooseRestore, filterByClusterID, type RestoreChoice } from './choose.t
 import { assertContinuesOthers } from './lineage.ts';
 
 /** What a backup store has that its listing leaves out: unusable snapshot manifests, and segments without an index. */
-interface Unlisted {
+interface UnlistedBackupObjects {
   /** The manifests that cannot be restored, the newest first. No late object repairs one with a `defect`. */
   readonly unusable: readonly { readonly name: string; readonly defect: string | undefined }[];
   /** There are segments without their markers. */
@@ -21,11 +21,11 @@ interface Unlisted {
 /** Chooses the snapshot and replay for `bootstrap.fromBackup`. Throws an `AgentError` if the backup still grows, is ambiguous, or is incomplete. */
 export function chooseFromBackup(
   listing: HistoryListing,
-  { unusable, lacksIndex }: Unlisted,
+  { unusable, lacksIndex }: UnlistedBackupObjects,
   replay: ReplayOptions,
 ): RestoreChoice {
   const clusters = backupsByCluster(listing);
-  assertSilent(clusters, listing.now, replay);
+  assertBackupNotGrowing(clusters, listing.now, replay);
   const chosen = clusters.findLast(({ snapshots }) => snapshots.length > 0);
   const snapshot = chosen?.snapshots[0];
   if (chosen === undefined || snapshot === undefined)
@@ -34,7 +34,7 @@ export function chooseFromBackup(
   const choice = hasBase(chosen)
     ? chooseRestore(filterByClusterID(listing, chosen.clusterID), { ...replay, acceptLoss: true })
     : { snapshot };
-  const end = endOf(choice);
+  const end = restoreEndPointOf(choice);
   const cutOff = clusters
     .slice(clusters.indexOf(chosen))
     .filter((each) => (each === chosen ? hasWritesAfter(each, end.revision) : hasWrites(each)));
@@ -51,7 +51,7 @@ export function chooseFromBackup(
  * Throws BackupStillGrowing if the original cluster possibly still writes its backup. A running recorder stores a segment at least once a minute, or once in
  * its interval.
  */
-function assertSilent(clusters: readonly ClusterBackups[], now: number, { fromBackup }: ReplayOptions): void {
+function assertBackupNotGrowing(clusters: readonly ClusterBackups[], now: number, { fromBackup }: ReplayOptions): void {
   // The times of a cluster leave out a recorder whose clock is ahead. Those of a range do not.
   const until = Math.max(0, ...clusters.flatMap((each) => [each.until, each.ranges.at(-1)?.until ?? 0]));
   if (until - now > maxSegmentDistanceMs)
@@ -71,7 +71,7 @@ export const stillGrowingError = (when: string): AgentError =>
 function assertLossAccepted(
   { acceptLoss }: ReplayOptions,
   complete: string,
-  later?: Unlisted['unusable'][number],
+  later?: UnlistedBackupObjects['unusable'][number],
 ): void {
   if (acceptLoss === true) return;
   const cause =
@@ -80,13 +80,16 @@ function assertLossAccepted(
 }
 
 /** The time and revision that a chosen restore reaches: the end of its replay, or else those of its snapshot. */
-const endOf = ({ snapshot, restorePlan }: RestoreChoice) =>
+const restoreEndPointOf = ({ snapshot, restorePlan }: RestoreChoice) =>
   restorePlan === undefined
-    ? pointOf(snapshot)
+    ? snapshotPointOf(snapshot)
     : { time: rfc3339(restorePlan.range.until), revision: restorePlan.range.last };
 
 /** The start time and the revision of a snapshot, from its manifest. */
-const pointOf = ({ manifest }: ListedSnapshot) => ({ time: manifest.startTime, revision: BigInt(manifest.revision) });
+const snapshotPointOf = ({ manifest }: ListedSnapshot) => ({
+  time: manifest.startTime,
+  revision: BigInt(manifest.revision),
+});
 
 /** Whether the continuous backup of this etcd cluster has a base snapshot to replay on. */
 const hasBase = ({ ranges }: ClusterBackups): boolean => ranges.some(({ bases }) => bases.length > 0);
@@ -100,7 +103,7 @@ function hasWritesAfter({ ranges, snapshots }: ClusterBackups, revision: bigint)
   const based = ranges.findLast(({ bases }) => bases.length > 0)?.timeline ?? timeline;
   if (timeline === undefined) return false;
   const isSaved = snapshots.some(
-    (each) => pointOf(each).revision === revision && Date.parse(pointOf(each).time) > timeline.from,
+    (each) => snapshotPointOf(each).revision === revision && Date.parse(snapshotPointOf(each).time) > timeline.from,
   );
   return timeline.last > revision || (based !== timeline && !isSaved);
 }

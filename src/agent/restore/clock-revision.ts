@@ -14,7 +14,7 @@ import { readNewestMeta, readPage, readRootBucketPages } from '../formats/databa
 import { editBuckets, pageValue, writePage } from './edit-database.ts';
 
 /** The start of 2026: the time from which a restore's clock-derived etcd revision is counted. */
-const epochMs = Date.parse('2026-01-01T00:00:00Z');
+const clockRevisionEpochMs = Date.parse('2026-01-01T00:00:00Z');
 
 /**
  * How fast a restore's clock-derived revision grows: faster than any etcd writes. For 30 years, the revisions have at most 14 digits, which clients in Lua
@@ -27,7 +27,7 @@ const revisionsPerMs = 100;
  * earlier one was. Pure.
  */
 export function clockRevision(ofData: bigint, nowMs: number): bigint | undefined {
-  const revision = BigInt(Math.floor(nowMs - epochMs) * revisionsPerMs);
+  const revision = BigInt(Math.floor(nowMs - clockRevisionEpochMs) * revisionsPerMs);
   return revision > ofData + 1n ? revision : undefined;
 }
 

@@ -6,7 +6,7 @@ import { maxHashBytesOnLeader } from '../snapshot/member.ts';
 import { abortableSleep } from '../waiting.ts';
 
 /** The backoff before a source's large leader is hashed again after a hash without a good result: a multiple of the time that all such hashes took. */
-const backOff = { factor: 10, maxMs: 3_600_000 };
+const leaderHashBackOff = { factor: 10, maxMs: 3_600_000 };
 
 /** Whether this member of the source is the leader, with a database so large that a HashKV stops its clients for a noticeable time. */
 export async function isLargeLeader(connection: MemberConnection): Promise<boolean> {
@@ -47,7 +47,7 @@ export class LeaderHashes {
       return await calls();
     } finally {
       this.#spentMs += performance.now() - start;
-      this.#notBefore = performance.now() + Math.min(backOff.maxMs, backOff.factor * this.#spentMs);
+      this.#notBefore = performance.now() + Math.min(leaderHashBackOff.maxMs, leaderHashBackOff.factor * this.#spentMs);
     }
   }
 

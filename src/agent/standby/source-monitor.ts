@@ -23,7 +23,13 @@ import { abortableSleep } from '../waiting.ts';
  * How often the feeder runs each of its checks of the source cluster. Each survey opens a connection to each address, and each comparison makes each member
  * read all its keys.
  */
-const intervalsMs = { look: 1_000, survey: 3_000, surveyInSwitch: 500, findings: 10_000, members: 3_600_000 };
+const sourceCheckIntervalsMs = {
+  look: 1_000,
+  survey: 3_000,
+  surveyInSwitch: 500,
+  findings: 10_000,
+  members: 3_600_000,
+};
 
 /** What the checks before a cutover need of the standby. */
 type MonitoredStandby = Pick<StandbySession, 'copy' | 'leaderHashes'>;
@@ -115,20 +121,20 @@ export class SourceMonitor {
       tick(),
       repeat(
         () => this.poll(),
-        () => intervalsMs.look,
+        () => sourceCheckIntervalsMs.look,
       ),
       repeat(
         () => this.#survey(),
         () =>
           this.#context.isSwitching()
-            ? intervalsMs.surveyInSwitch
+            ? sourceCheckIntervalsMs.surveyInSwitch
             : this.#answering === undefined
-              ? intervalsMs.look
-              : intervalsMs.survey,
+              ? sourceCheckIntervalsMs.look
+              : sourceCheckIntervalsMs.survey,
       ),
       repeat(
         () => this.#checkObstacles(),
-        () => (this.#hasFindings ? intervalsMs.findings : intervalsMs.look),
+        () => (this.#hasFindings ? sourceCheckIntervalsMs.findings : sourceCheckIntervalsMs.look),
       ),
     ]);
   }
@@ -240,7 +246,11 @@ export class SourceMonitor {
       const all = await compareWithLeaderOnce(connections, leaderHashes);
       if (all === undefined) return before?.all;
       // Somebody is possibly replacing the odd member.
-      this.#differences = { base, all, until: performance.now() + intervalsMs.members / (all.length === 0 ? 1 : 60) };
+      this.#differences = {
+        base,
+        all,
+        until: performance.now() + sourceCheckIntervalsMs.members / (all.length === 0 ? 1 : 60),
+      };
       return all;
     } finally {
       for (const connection of connections) connection[Symbol.dispose]();

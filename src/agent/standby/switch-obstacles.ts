@@ -81,14 +81,15 @@ export async function findMissingNames({
   };
   const [before, after] = await Promise.all([certificatesAt(urls), certificatesAt(members)]);
   const has = (name: string) => (each: X509Certificate) =>
-    namesOf(each).includes(name) || each.checkHost(name, { subject: 'never' }) !== undefined;
-  return [...new Set(before.flatMap(namesOf))]
+    subjectAltNamesOf(each).includes(name) || each.checkHost(name, { subject: 'never' }) !== undefined;
+  return [...new Set(before.flatMap(subjectAltNamesOf))]
     .filter((name) => !['localhost', '127.0.0.1', '::1', ...clientNames].includes(name) && !after.every(has(name)))
     .slice(0, maxMissingNames);
 }
 
 /** The subject alternative names of an X.509 certificate. */
-const namesOf = ({ subjectAltName = '' }: X509Certificate): readonly string[] => parseAltNames(subjectAltName);
+const subjectAltNamesOf = ({ subjectAltName = '' }: X509Certificate): readonly string[] =>
+  parseAltNames(subjectAltName);
 
 /** Whether a URL has https. */
 const isSecure = (url: string): boolean => url.startsWith('https:');

@@ -10,18 +10,25 @@ export interface AgentSpec extends Pick<EtcdClusterSpec, 'pod' | 'backup'> {
 }
 
 /** The field types of labels and annotations, as a part of `agentSpecShape`. */
-const metadata = { labels: 'map', annotations: 'map' };
+const metadataShape = { labels: 'map', annotations: 'map' };
 /** The field types of the scheduling settings and the ServiceAccount, as a part of `agentSpecShape`. */
-const place = { nodeSelector: 'map', tolerations: 'list', priorityClassName: 'text', serviceAccountName: 'text' };
+const placementShape = {
+  nodeSelector: 'map',
+  tolerations: 'list',
+  priorityClassName: 'text',
+  serviceAccountName: 'text',
+};
 /** The field types of the security settings, as a part of `agentSpecShape`. */
-const security = { securityProfile: 'text', securityContext: 'map', containerSecurityContext: 'map' };
+const securityShape = { securityProfile: 'text', securityContext: 'map', containerSecurityContext: 'map' };
 
 /** The names and JSON types of the EtcdCluster spec fields that agent Pods use. Kubernetes checks what is in the maps and lists when it gets the Pod. */
 const agentSpecShape = {
-  inheritedMetadata: metadata,
+  inheritedMetadata: metadataShape,
   image: { pullSecrets: 'list' },
-  pod: { ...metadata, ...place, ...security, runtimeClassName: 'text' },
-  backup: { agent: { ...metadata, ...place, env: 'list', resources: { requests: 'map', limits: 'map' } } },
+  pod: { ...metadataShape, ...placementShape, ...securityShape, runtimeClassName: 'text' },
+  backup: {
+    agent: { ...metadataShape, ...placementShape, env: 'list', resources: { requests: 'map', limits: 'map' } },
+  },
 };
 
 /** Copies from an EtcdCluster's spec only the fields that agent Pods use. */

@@ -19,7 +19,10 @@ export interface ReloadDeadline {
 }
 
 /** Whether the user's annotation holds this step of a CA rotation now. */
-export const isHeld = ({ cluster, now }: ObservedCertificates, deadline: ReloadDeadline | undefined): boolean =>
+export const isRotationStepHeld = (
+  { cluster, now }: ObservedCertificates,
+  deadline: ReloadDeadline | undefined,
+): boolean =>
   deadline !== undefined &&
   isCARotationHeld(cluster) &&
   sidesInUse(cluster).includes('client') &&

@@ -8,7 +8,7 @@ import { rfc3339 } from '../../values/time.ts';
 import {
   copyDeadline,
   forgetDeadline,
-  isHeld,
+  isRotationStepHeld,
   reissueDeadline,
   switchDeadline,
   type ReloadDeadline,
@@ -28,7 +28,7 @@ export function rotationNoticeOf(o: ObservedCertificates): RotationNotice | unde
 
 /** Whether the user's hold of a CA rotation gives applications more time to reload than they have anyway. */
 const isPostponed = (o: ObservedCertificates, deadline: ReloadDeadline): boolean =>
-  isHeld(o, deadline) && deadline.holdLimit > deadline.dueAt;
+  isRotationStepHeld(o, deadline) && deadline.holdLimit > deadline.dueAt;
 
 /** The status notice that an annotation holds the CA rotation, with the command to continue it. */
 const rotationHeldNotice = (o: ObservedCertificates, { file, holdLimit }: ReloadDeadline): RotationNotice => ({

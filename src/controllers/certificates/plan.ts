@@ -13,7 +13,14 @@ import { renewalReasonOf, type RenewalReason } from '../../pki/renewal.ts';
 import { deepEqual } from '../../values/same.ts';
 import { rfc3339 } from '../../values/time.ts';
 import { createdAt, isExternallyIssued, isNoBetter, renewBeforeMs } from './assess.ts';
-import { copyDeadline, distributionMs, forgetDeadline, isHeld, reissueDeadline, switchDeadline } from './deadlines.ts';
+import {
+  copyDeadline,
+  distributionMs,
+  forgetDeadline,
+  isRotationStepHeld,
+  reissueDeadline,
+  switchDeadline,
+} from './deadlines.ts';
 import { rotationNoticeOf } from './notice.ts';
 import type { ObservedLeaf, ObservedCertificates, PublishedTrust } from './observed.ts';
 import { haveClientsReloaded, nextPropagationEnd, secretPropagationMs } from './propagation.ts';
@@ -93,7 +100,7 @@ function authoritySteps(o: ObservedCertificates, side: TlsSide): readonly Certif
     trusted: o.trusted[side],
     isAsked: isRotationRequested(o, authority),
     isNextKnown: isNextAuthorityDistributed(o, side) && !isSwitchHeld(o, authority),
-    isFormerInUse: isAnyFormerInUse(o) || isHeld(o, forgetDeadline(o)),
+    isFormerInUse: isAnyFormerInUse(o) || isRotationStepHeld(o, forgetDeadline(o)),
   });
   if (step !== undefined && (step !== 'Switch' || isPublished)) return [{ kind: 'ChangeAuthority', side, step }];
   return hasOwners(o, authority.owners) ? [] : [{ kind: 'KeepAuthority', side }];
@@ -101,7 +108,7 @@ function authoritySteps(o: ObservedCertificates, side: TlsSide): readonly Certif
 
 /** Whether the user holds the switch to the next CA. Never after the loss of a key: nothing could renew the certificates. */
 const isSwitchHeld = (o: ObservedCertificates, { issuer }: CAState): boolean =>
-  issuer !== undefined && isHeld(o, switchDeadline(o));
+  issuer !== undefined && isRotationStepHeld(o, switchDeadline(o));
 
 /** Whether a RotateCertificates operation is newer than the CA that issues now. */
 const isRotationRequested = ({ rotationAskedAt = 0 }: ObservedCertificates, { issuer }: CAState): boolean =>
@@ -202,7 +209,9 @@ function formerIssuer(o: ObservedCertificates): string | undefined {
   const { client } = o.authorities;
   const issuer = o.leaves.server?.certificate?.issuer;
   const isFormer = client.former.some(({ subject }) => subject === issuer);
-  return isFormer && (o.now < (client.formerUntil ?? 0) || isHeld(o, reissueDeadline(o))) ? issuer : undefined;
+  return isFormer && (o.now < (client.formerUntil ?? 0) || isRotationStepHeld(o, reissueDeadline(o)))
+    ? issuer
+    : undefined;
 }
 
 /** Whether the server Secret has the current revocation list. A list that was deleted still counts. */
@@ -224,7 +233,8 @@ function copyIfDue(o: ObservedCertificates, leaf: DesiredLeafSecret): NextPairSt
   const shown = leaves.server?.certificate;
   if (issued === undefined || isNoBetter(issued, leaves.server, now)) return undefined;
   const isUseless = shown === undefined || shown.endsAt <= now;
-  const isKnown = issued.locksNobodyOut || (isKnownToClients(o, issued.bundle) && !isHeld(o, copyDeadline(o)));
+  const isKnown =
+    issued.locksNobodyOut || (isKnownToClients(o, issued.bundle) && !isRotationStepHeld(o, copyDeadline(o)));
   return isUseless || isKnown ? { kind: 'Copy', leaf } : undefined;
 }
 

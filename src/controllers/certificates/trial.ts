@@ -91,7 +91,7 @@ function evaluateTrial(
   { member, candidate }: CertificateTrial,
 ): CertificateTrialStep<never> | undefined {
   const { now, leaves, members } = o;
-  const { connection } = members.find(({ name }) => name === member) ?? { connection: silent };
+  const { connection } = members.find(({ name }) => name === member) ?? { connection: unansweredProbe };
   if (connection.kind === 'Refused')
     return { kind: 'EndTrial', member, failed: { of: nextCertificateId(o), at: now, member, why: connection.why } };
   if (connection.kind === 'Answered' && connection.shows === candidate.certificate?.digest)
@@ -103,7 +103,7 @@ function evaluateTrial(
 }
 
 /** The TLS probe result of a member that has not answered. */
-const silent = { kind: 'Silent' } as const;
+const unansweredProbe = { kind: 'Silent' } as const;
 
 /** Whether a canary that timed out passes anyway: members have no certificate, or its renewal is overdue and no canary of the next has failed. */
 const isUrgent = (o: ObservedCertificates, shown: CertificateFacts | undefined): boolean =>

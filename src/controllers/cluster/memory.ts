@@ -235,7 +235,7 @@ export class ClusterMemory {
     // A transient failure does not show that a refusal has ended.
     if (own.length > 0) return own.find((each) => each?.degrades === true) ?? own[0];
     const isCurrent =
-      (failingSince !== undefined && passesToNextAct(refusal)) || held.some((h) => h.reason === refusal.plan);
+      (failingSince !== undefined && carriesRefusalOver(refusal)) || held.some((h) => h.reason === refusal.plan);
     return refusal.degrades && isCurrent ? refusal : undefined;
   }
 
@@ -333,7 +333,7 @@ export class ClusterMemory {
  * Whether a recorded refusal by Kubernetes carries over to the next plan, which can meet it too: another rule finishes a half-done act.
  * Refused image checks are skipped instead.
  */
-const passesToNextAct = ({ isRefused, plan }: RecordedFailure): boolean =>
+const carriesRefusalOver = ({ isRefused, plan }: RecordedFailure): boolean =>
   isRefused === true && plan !== 'PullingImages';
 
 /** The addresses of the queried members. */

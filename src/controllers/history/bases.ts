@@ -64,7 +64,7 @@ export function isBaseDue(o: ObservedHistory): boolean {
     o.others.some((other) => isUpcomingBase(o, other))
   )
     return false;
-  return needsOf(o).some((need) => need.since <= o.now && !isMet(o, need));
+  return needsOf(o).some((need) => need.since <= o.now && !isBaseNeedMet(o, need));
 }
 
 /** Whether this running snapshot of a schedule or of a person will probably serve as a base snapshot of the history (continuous backup). */
@@ -118,7 +118,7 @@ const wholeSeconds = (time: string): number => Math.floor(parseTimeMs(time) / 10
  * Whether an existing snapshot meets this need for a new base snapshot.
  * If the recorder does not find it, another one follows, after a back-off that doubles up to 5 hours.
  */
-function isMet(o: ObservedHistory, { since, isOfRecorder }: BaseNeed): boolean {
+function isBaseNeedMet(o: ObservedHistory, { since, isOfRecorder }: BaseNeed): boolean {
   const known = isOfRecorder && stateForCurrentCluster(o)?.newestBase?.manifest;
   const ends = [...o.bases, ...o.others]
     .filter(

@@ -51,9 +51,9 @@ export function restoreTestPods(input: RestoreTestInput): PodVariants {
 }
 
 /** Where a restore test downloads its files, on the temporary volume. */
-const folder = `${scratchDataMount.mountPath}/restore`;
+const restoreTestFolder = `${scratchDataMount.mountPath}/restore`;
 /** The data directory of the temporary etcd into which a restore test replays the writes. */
-const copy = `${scratchDataMount.mountPath}/copy`;
+const replayDataDir = `${scratchDataMount.mountPath}/copy`;
 /** The etcd data directory that a restore test's tasks name as their target, on the temporary volume. */
 const dataDir = `${scratchDataMount.mountPath}/data`;
 
@@ -66,18 +66,25 @@ function restoreTestPodSpec(input: RestoreTestInput): Raw<V1PodSpec> {
   const mounts = [scratchDataMount, ...mounted.map(({ mount }) => mount)];
   const agent = (step: string, task: AgentTask) => agentContainerOf({ name: step, program, spec, task, mounts });
   const quota = wholeQuantity(cluster.status?.quota ?? '') ?? Number.MAX_SAFE_INTEGER;
-  const both = { destination, folder, dataDir, quota, acceptsAuth: true };
-  const replay = { target: 'Newest', copy, trialMs: replayWindowMs } as const;
+  const both = { destination, folder: restoreTestFolder, dataDir, quota, acceptsAuth: true };
+  const replay = { target: 'Newest', copy: replayDataDir, trialMs: replayWindowMs } as const;
   const fetching: FetchTask = { kind: 'Fetch', ...both, cluster: { namespace, name }, version, replay };
-  const replaying: ReplayTask = { kind: 'Replay', ...both, copy };
+  const replaying: ReplayTask = { kind: 'Replay', ...both, copy: replayDataDir };
   return {
     volumes: [...mounted.map(({ volume }) => volume), scratchDataVolume(cluster)],
     initContainers: [
       agent('fetch', fetching),
-      etcdToolContainer(input, 'prepare', replayPrepareCommand({ version, folder, copy })),
+      etcdToolContainer(
+        input,
+        'prepare',
+        replayPrepareCommand({ version, folder: restoreTestFolder, copy: replayDataDir }),
+      ),
       // With this policy, etcd runs beside the agent, and ends with it.
       {
-        ...etcdToolContainer(input, verificationContainerName, { program: 'etcd', ...replayCommand({ copy }) }),
+        ...etcdToolContainer(input, verificationContainerName, {
+          program: 'etcd',
+          ...replayCommand({ copy: replayDataDir }),
+        }),
         restartPolicy: 'Always',
       },
     ],

@@ -154,7 +154,7 @@ function whyNoPod(o: ObservedHistory, { CreateRecorder: refusal }: StepRefusals)
 }
 
 /** Formats a Pod as `Pod NAME`, for a message. */
-const nameOf = ({ metadata }: Pod): string => `Pod ${metadata?.name ?? ''}`;
+const formatPodName = ({ metadata }: Pod): string => `Pod ${metadata?.name ?? ''}`;
 
 /** The cause for a recorder that does not run because it lacks memory. */
 function whyOutOfMemory(pod: Pod): Cause | undefined {
@@ -169,8 +169,8 @@ function whyNotRunning({ now }: ObservedHistory, pod: Pod): Cause | undefined {
   const { state = {}, lastState = {} } = currentContainer(pod, [agentContainer]) ?? {};
   if (state.running !== undefined) return undefined;
   const end = state.terminated ?? lastState.terminated;
-  if (end !== undefined) return notStarted(`${nameOf(pod)} has ended: ${whyEnded(end)}`);
-  return notStarted(`${nameOf(pod)} does not run yet${formatWaitProblem(pod, now)}`);
+  if (end !== undefined) return notStarted(`${formatPodName(pod)} has ended: ${whyEnded(end)}`);
+  return notStarted(`${formatPodName(pod)} does not run yet${formatWaitProblem(pod, now)}`);
 }
 
 /** Describes the exit of the recorder's container, with advice. */
@@ -187,12 +187,18 @@ function formatWaitProblem(pod: Pod, now: number): string {
 /** Why a recorder that runs is late, or why the operator cannot tell. */
 function whyLagging(o: ObservedHistory, pod: Pod): Cause {
   if (o.logError !== undefined)
-    return { reason: 'HistoryUnknown', message: `The operator cannot read the log of ${nameOf(pod)}: ${o.logError}` };
+    return {
+      reason: 'HistoryUnknown',
+      message: `The operator cannot read the log of ${formatPodName(pod)}: ${o.logError}`,
+    };
   const { trouble, completeTime } = currentRecorderState(o) ?? {};
   if (trouble !== undefined) return causeFromError(o, trouble);
   return completeTime === undefined
-    ? notStarted(`${nameOf(pod)} is starting`)
-    : { reason: 'HistoryLate', message: `${nameOf(pod)} is behind. If this lasts, raise backup.agent.resources` };
+    ? notStarted(`${formatPodName(pod)} is starting`)
+    : {
+        reason: 'HistoryLate',
+        message: `${formatPodName(pod)} is behind. If this lasts, raise backup.agent.resources`,
+      };
 }
 
 /** Which spec field to check, by the reason of the recorder's error. */

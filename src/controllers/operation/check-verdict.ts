@@ -22,19 +22,23 @@ export function performanceVerdictOf(
 ): VerdictWithAdvice {
   const { lost } = measured;
   if (lost !== undefined && lost > 0) return { verdict: 'WritesLost', advice: writesLostAdvice };
-  if (lost === undefined) return unclear('No voter answered after the test. status.plan of the EtcdCluster says why.');
+  if (lost === undefined)
+    return unclearVerdict('No voter answered after the test. status.plan of the EtcdCluster says why.');
   const missed = missedThresholds(asked, measured);
   // An agent that is late makes figures worse, and never better.
   const certain = missed.find(({ figure, late }) => late <= figure / 10);
-  if (certain !== undefined) return { verdict: 'Slow', advice: `${certain.message} ${remedy(asked, measured)}` };
-  if (missed.length > 0) return unclear(cpuStarvedAdvice);
-  if (ending !== undefined) return unclear(faultNotSeenAdvice(ending));
+  if (certain !== undefined)
+    return { verdict: 'Slow', advice: `${certain.message} ${slowClusterAdvice(asked, measured)}` };
+  if (missed.length > 0) return unclearVerdict(cpuStarvedAdvice);
+  if (ending !== undefined) return unclearVerdict(faultNotSeenAdvice(ending));
   const left = asked.faults.slice(happened);
-  return left.length === 0 ? { verdict: 'Good' } : unclear(`${formatList(left)} did not happen: ${faultSkippedAdvice}`);
+  return left.length === 0
+    ? { verdict: 'Good' }
+    : unclearVerdict(`${formatList(left)} did not happen: ${faultSkippedAdvice}`);
 }
 
 /** The verdict of an inconclusive performance test, with advice. */
-const unclear = (advice: string): VerdictWithAdvice => ({ verdict: 'Unclear', advice });
+const unclearVerdict = (advice: string): VerdictWithAdvice => ({ verdict: 'Unclear', advice });
 
 /** The advice text for a performance test that has lost acknowledged writes. */
 const writesLostAdvice =
@@ -80,7 +84,7 @@ function missedThresholds(
 }
 
 /** The advice for a cluster that a performance test found slow, such as faster disks or more CPU. */
-function remedy({ faults }: CheckRequest, { members, gaveUp }: CheckResult): string {
+function slowClusterAdvice({ faults }: CheckRequest, { members, gaveUp }: CheckResult): string {
   if (gaveUp === true)
     return 'The agent stopped, because etcd accepted no write for 30 s. status.history of the EtcdCluster says why.';
   const slow = members.filter(hasSlowDisk).map(({ name }) => name);

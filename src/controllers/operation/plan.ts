@@ -49,7 +49,7 @@ export type OperationPlan =
 type ProgressFunction = (o: ObservedOperation, cluster: EtcdCluster) => OperationProgress;
 
 /** For each type of EtcdOperation, the function that computes its progress. */
-const operationTypes: Readonly<Record<OperationType, ProgressFunction>> = {
+const progressFunctionByType: Readonly<Record<OperationType, ProgressFunction>> = {
   CheckIntegrity: checkIntegrityProgress,
   CheckPerformance: checkProgress,
   Defragment: defragmentProgress,
@@ -64,7 +64,7 @@ const operationTypes: Readonly<Record<OperationType, ProgressFunction>> = {
   Switch: switchProgress,
 };
 /** `operationTypes`, typed for a lookup by any string: a newer CRD can have types that this operator does not know. */
-const progressByType: Readonly<Partial<Record<string, ProgressFunction>>> = operationTypes;
+const progressByType: Readonly<Partial<Record<string, ProgressFunction>>> = progressFunctionByType;
 
 /** Decides what a reconcile does for an EtcdOperation: computes its progress, or keeps or deletes a finished one. */
 export function planOperation(o: ObservedOperation): OperationPlan {

@@ -13,12 +13,14 @@ export function switchProgress(o: ObservedOperation, cluster: EtcdCluster): Oper
   const asking = operationIdentityOf(o.operation);
   const note = cluster.status?.switch;
   if (note !== undefined && isOwnSwitch(note, asking))
-    return note.cause === undefined ? cutoverProgress(cluster, note) : rollbackProgress(cluster, note, note.cause);
+    return note.cause === undefined
+      ? switchCutoverProgress(cluster, note)
+      : switchRollbackProgress(cluster, note, note.cause);
   return whyOtherCluster(o, cluster) ?? permanentRefusal(cluster, asking) ?? progressBeforeBegin(o, cluster);
 }
 
 /** The progress of a Switch operation whose cutover to the standby has begun: in progress, or succeeded. */
-function cutoverProgress(cluster: EtcdCluster, note: SwitchStatus): OperationProgress {
+function switchCutoverProgress(cluster: EtcdCluster, note: SwitchStatus): OperationProgress {
   if (note.takeoverTime === undefined) return progressWithClusterPlan(cluster, 'Switching', 'The switch has begun.');
   const done = `This cluster has taken over at revision ${String(note.revision)}.`;
   if (note.completionTime === undefined) return progressWithClusterPlan(cluster, 'Switching', done);
@@ -26,7 +28,11 @@ function cutoverProgress(cluster: EtcdCluster, note: SwitchStatus): OperationPro
 }
 
 /** The progress of a Switch operation whose cutover has failed: being rolled back, and then refused. */
-function rollbackProgress(cluster: EtcdCluster, { completionTime }: SwitchStatus, cause: string): OperationProgress {
+function switchRollbackProgress(
+  cluster: EtcdCluster,
+  { completionTime }: SwitchStatus,
+  cause: string,
+): OperationProgress {
   if (completionTime === undefined) return progressWithClusterPlan(cluster, 'TakingBack', cause);
   const message = `The switch has failed, and the operator has taken it back. ${cause} To try again, create another operation.`;
   return { kind: 'refused', reason: 'TakenBack', message };

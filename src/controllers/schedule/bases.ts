@@ -75,17 +75,17 @@ function isWithinBaseInterval(cluster: EtcdCluster, from: EtcdSnapshot, to: Etcd
 const revisionOf = ({ status }: EtcdSnapshot): number => Number(status?.revision ?? 0);
 
 /** The tolerance for comparing the times of snapshots with the recovery window: the status is up to a minute old, and clocks differ. */
-const marginMs = 300_000;
+const windowToleranceMs = 300_000;
 
 /** The bases up to where the recovery window should begin. The recorder moves on to the next base by itself, and possibly has done so. */
 const basesAroundWindowStart = (bases: readonly EtcdSnapshot[], { until = '' }: BackupStatus, keepMs: number) =>
-  bases.filter((each) => snapshotTakenAt(each) <= parseTimeMs(until) - keepMs + marginMs);
+  bases.filter((each) => snapshotTakenAt(each) <= parseTimeMs(until) - keepMs + windowToleranceMs);
 
 /** The base snapshots from which the recovery window possibly continues after a gap in the history. */
 const basesAfterInterruptions = (bases: readonly EtcdSnapshot[], { interruptions = [] }: BackupStatus) =>
   interruptions.flatMap(({ from, until }) => {
-    const since = bases.filter((each) => snapshotTakenAt(each) >= parseTimeMs(from) - marginMs);
+    const since = bases.filter((each) => snapshotTakenAt(each) >= parseTimeMs(from) - windowToleranceMs);
     if (until === undefined) return since;
-    const near = since.filter((each) => Math.abs(snapshotTakenAt(each) - parseTimeMs(until)) <= marginMs);
+    const near = since.filter((each) => Math.abs(snapshotTakenAt(each) - parseTimeMs(until)) <= windowToleranceMs);
     return [...near, ...since.filter((each) => snapshotTakenAt(each) <= parseTimeMs(until)).slice(-1)];
   });

@@ -68,9 +68,9 @@ interface Replay {
 }
 
 /** The lowest measured speed at which recorded writes are replayed, in transactions per millisecond. */
-const transactionsPerMs = 6.4;
+const replayTransactionsPerMs = 6.4;
 /** The lowest measured speed at which recorded writes are replayed, in compressed bytes per millisecond. */
-const bytesPerMs = 10_000;
+const replayBytesPerMs = 10_000;
 /** The extra time that a replay needs for each encrypted segment of the history, because of its key exchange. */
 const encryptedSegmentMs = 4;
 
@@ -86,6 +86,6 @@ export function isReplayTooLong(cluster: EtcdCluster, { transactions, bytes, spa
   const isEncrypted = history !== undefined && (encryption?.recipients ?? []).length > 0;
   // Each interval with a write has a segment.
   const segments = isEncrypted ? Math.min(transactions, spanMs / durationMs(history.interval)) : 0;
-  const replayMs = transactions / transactionsPerMs + bytes / bytesPerMs + segments * encryptedSegmentMs;
+  const replayMs = transactions / replayTransactionsPerMs + bytes / replayBytesPerMs + segments * encryptedSegmentMs;
   return replayMs > maxReplayMsPerGigabyte * Math.max(1, databaseGigabytes(cluster));
 }

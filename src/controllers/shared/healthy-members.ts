@@ -42,7 +42,7 @@ function toHealthyMember(
   const pod = all.find(({ metadata }) => metadata?.name === name);
   const host = pod?.status?.podIP;
   if (id === undefined || version === undefined || pod === undefined || host === undefined) return undefined;
-  const hasTLS = acceptsOnlyTLS(pod);
+  const hasTLS = hasClientTLS(pod);
   return {
     name,
     id,
@@ -56,7 +56,7 @@ function toHealthyMember(
 }
 
 /** Whether the member's Pod has client TLS turned on, by its annotation. */
-const acceptsOnlyTLS = ({ metadata }: Pod): boolean =>
+const hasClientTLS = ({ metadata }: Pod): boolean =>
   (metadata?.annotations?.[annotations.clientTLS] ?? 'Off') !== 'Off';
 
 const etcdImageOf = ({ spec }: Pod): string => spec?.containers.find(({ name }) => name === 'etcd')?.image ?? '';

@@ -32,7 +32,7 @@ import {
   isNewestGoodSnapshot,
   isSnapshotFinished,
   keepsSettingsWhenFinished,
-  agentTimeoutMinutes,
+  findOrDeleteTimeoutMinutes,
 } from './assess/state.ts';
 
 /** What the EtcdSnapshot controller reads from: Kubernetes, the clock, and the source of the agent's image. */
@@ -110,7 +110,7 @@ async function mustWaitForSlot(kube: Kube, { snapshot, agents, isSought, now }: 
   const { items } = await kube.list(podKind, { namespace, labels: { [labels.name]: snapshotAppName }, cached: true });
   // A Pod that deletes data has no owner. It stays for ever if somebody removes the finalizer of its EtcdSnapshot.
   const isRecent = ({ metadata }: Pod): boolean =>
-    now - parseTimeMs(metadata?.creationTimestamp ?? '') < agentTimeoutMinutes * 60_000;
+    now - parseTimeMs(metadata?.creationTimestamp ?? '') < findOrDeleteTimeoutMinutes * 60_000;
   const isFull = items.filter((pod) => !isTerminating(pod) && isRecent(pod)).length >= maxAgentsPerNamespace;
   return isFull && (isSnapshotBeingDeleted(snapshot) || !(await isAwaitedByRestore(kube, snapshot, now)));
 }

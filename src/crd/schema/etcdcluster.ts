@@ -104,9 +104,9 @@ const inheritedMetadataSchema = object(
 );
 
 /** CEL for `etcd.backendQuota` as a string. */
-const quota = 'string(self.etcd.backendQuota)';
+const backendQuotaCEL = 'string(self.etcd.backendQuota)';
 /** CEL for `storage.size` as a string. */
-const volume = 'string(self.storage.size)';
+const storageSizeCEL = 'string(self.storage.size)';
 
 /** CEL: the spec has no `bootstrap.fromBackup` policy other than Never. */
 const withoutFromBackupCEL =
@@ -125,7 +125,7 @@ const specRules: readonly CELRule[] = [
     fieldPath: '.size',
   },
   {
-    rule: `!has(self.etcd.backendQuota) || (isQuantity(${quota}) && quantity(${quota}).compareTo(quantity('16Mi')) >= 0 && (!isQuantity(${volume}) || quantity(${quota}).isLessThan(quantity(${volume}))))`,
+    rule: `!has(self.etcd.backendQuota) || (isQuantity(${backendQuotaCEL}) && quantity(${backendQuotaCEL}).compareTo(quantity('16Mi')) >= 0 && (!isQuantity(${storageSizeCEL}) || quantity(${backendQuotaCEL}).isLessThan(quantity(${storageSizeCEL}))))`,
     message: messages.backendQuota,
     fieldPath: '.etcd.backendQuota',
   },

@@ -3,17 +3,19 @@ import { Type, type Static } from '@sinclair/typebox';
 import { integer, object, openEnum, time } from './schema.ts';
 
 /** Builds the schema of an amount of work in a progress status. It is an int64, because a number of bytes can exceed 32 bits. */
-const amount = (description: string) => Type.Unsafe<number>({ ...integer(description), format: 'int64' });
+const workAmountField = (description: string) => Type.Unsafe<number>({ ...integer(description), format: 'int64' });
 
 /** The schema of the progress of a long step in a status: amount done, total, unit and estimated time left. */
 export const progressSchema = object('How far the current step is. Absent for work that cannot be measured.', {
-  done: amount('The amount that is done.'),
-  total: Type.Optional(amount('The whole amount, where it is known.')),
+  done: workAmountField('The amount that is done.'),
+  total: Type.Optional(workAmountField('The whole amount, where it is known.')),
   unit: openEnum<'Bytes' | 'Revisions' | 'Keys' | 'Entries'>('Bytes, Revisions, Keys, or Entries of the raft log.'),
-  secondsLeft: Type.Optional(amount('Estimated time left at updateTime. Absent while the rest does not shrink.')),
+  secondsLeft: Type.Optional(
+    workAmountField('Estimated time left at updateTime. Absent while the rest does not shrink.'),
+  ),
   updateTime: time('When done or total changed last. They change at most every 5 s.'),
   startTime: time('When the measurement for the estimate began.'),
-  leftAtStart: Type.Optional(amount('The amount that was left at startTime.')),
+  leftAtStart: Type.Optional(workAmountField('The amount that was left at startTime.')),
 });
 
 /** The progress of a long step in a status: amount done, total, unit and estimated time left. */

@@ -23,7 +23,7 @@ export async function readInventory(call: Invocation, cluster: EtcdCluster): Pro
   const pod = [namespace, `pod/${metadata?.name ?? ''}`];
   call.warn(`The Pod ${metadata?.name ?? ''} reads the store.\n`);
   try {
-    await waitForSuccess(() => kubectl.json<Pod>(['get', ...pod]));
+    await waitForAgentSuccess(() => kubectl.json<Pod>(['get', ...pod]));
     const log = await kubectl.read(['logs', ...pod, `--container=${agentContainer}`]);
     const line = log.split('\n').find((each) => each.startsWith('{"inventory":'));
     if (line === undefined) throw new CliError('The log of the Pod has no list of backups.');
@@ -49,7 +49,7 @@ async function findAgentProgram({ kubectl, options }: Invocation): Promise<Agent
     '--output=json',
   ]);
   const { items }: { items: readonly Pod[] } = JSON.parse(found ?? '{"items":[]}');
-  const [program] = items.flatMap(programOf);
+  const [program] = items.flatMap(agentProgramOf);
   if (program !== undefined) return program;
   throw new CliError(
     `The plugin needs the image of the operator, and sees no Pod of it in ${String(namespace)}. Add --operator-namespace or --agent-image.`,
@@ -57,7 +57,7 @@ async function findAgentProgram({ kubectl, options }: Invocation): Promise<Agent
 }
 
 /** The agent's image, command and pull settings, taken from an operator Pod. Empty if the Pod has no operator container. */
-function programOf({ spec }: Pod): readonly AgentProgram[] {
+function agentProgramOf({ spec }: Pod): readonly AgentProgram[] {
   const { containers = [], imagePullSecrets = [] } = { ...spec };
   const pullSecrets = imagePullSecrets.flatMap(({ name }) => name ?? []);
   return containers
@@ -103,7 +103,7 @@ function inventoryPod(cluster: EtcdCluster, program: AgentProgram): Pod {
 const startTimeoutMs = 120_000;
 
 /** Polls an agent Pod until it reports success. Throws a CliError if it fails, or does not start in time. */
-async function waitForSuccess(read: () => Promise<Pod>): Promise<void> {
+async function waitForAgentSuccess(read: () => Promise<Pod>): Promise<void> {
   for (const deadline = Date.now() + startTimeoutMs; ; await delay(1_000)) {
     const { answer, end, wait } = observeAgentPod(await read(), '', [agentContainer]);
     if (answer?.ok === true) return;

@@ -12,7 +12,7 @@ export const storeOptions = {
 } as const;
 
 /** The EtcdCluster whose backup store a command reads: from the manifest in --filename, or else from Kubernetes. */
-export async function clusterWithStore(call: Invocation): Promise<EtcdCluster> {
+export async function resolveBackupCluster(call: Invocation): Promise<EtcdCluster> {
   const { filename } = call.options;
   if (typeof filename !== 'string') return namedOrOnlyCluster(call);
   const [name] = call.args;

@@ -47,7 +47,7 @@ export function selectBackup(inventory: readonly ClusterInventory[], selector: B
 /** Chooses the backup to restore among those of one etcd cluster ID. Undefined if none fits the request. */
 function selectBackupOfCluster(backups: ClusterInventory, selector: BackupSelector): SelectedBackup | undefined {
   const { clusterID = backups.clusterID, manifest } = selector;
-  const target = targetIn(backups, selector);
+  const target = recoveryTargetIn(backups, selector);
   const snapshot = backups.snapshots.find((each) =>
     manifest === undefined ? isAtOrBefore(each, target) : each.manifest === manifest,
   );
@@ -56,7 +56,7 @@ function selectBackupOfCluster(backups: ClusterInventory, selector: BackupSelect
 }
 
 /** The recovery target within one cluster's backups. The default is the newest state. Without a history, that is the newest snapshot, which needs no target. */
-function targetIn(
+function recoveryTargetIn(
   { windows, revision, snapshots }: ClusterInventory,
   { manifest, target }: BackupSelector,
 ): SelectedBackup['target'] {

@@ -5,7 +5,7 @@ import { printableLines } from '../../values/printable.ts';
 import { formatBytes } from '../../values/quantity.ts';
 import { formatTable, indented } from '../../values/table.ts';
 import { readInventory } from '../backups/read-inventory.ts';
-import { clusterWithStore, storeOptions } from '../backups/saved-cluster.ts';
+import { resolveBackupCluster, storeOptions } from '../backups/saved-cluster.ts';
 import { nothingStoredError } from '../backups/stored-restore.ts';
 import { pluginCommandFor, type Command } from '../command.ts';
 
@@ -16,13 +16,13 @@ export const backupsCommand: Command = {
   argCount: [0, 1],
   options: storeOptions,
   async run(call) {
-    const cluster = await clusterWithStore(call);
+    const cluster = await resolveBackupCluster(call);
     const inventory = await readInventory(call, cluster);
     if (inventory.length === 0) throw nothingStoredError(cluster);
     const where = cluster.metadata?.resourceVersion === undefined ? '-f FILE' : '--in-place';
     call.say(
       printableLines([
-        ...inventory.flatMap((each) => clusterLines(each, cluster)),
+        ...inventory.flatMap((each) => clusterBackupLines(each, cluster)),
         `To restore the newest state of one: ${pluginCommandFor(cluster, 'restore')} ${where} --cluster-id ID`,
         'For an earlier state, add --at TIME, or write --snapshot MANIFEST instead of --cluster-id.',
       ]),
@@ -31,7 +31,7 @@ export const backupsCommand: Command = {
 };
 
 /** The output of `kubectl etcdc backups` for one etcd cluster ID: its recovery windows and snapshots. */
-function clusterLines(
+function clusterBackupLines(
   { clusterID, revision, windows, snapshots }: ClusterInventory,
   { status }: EtcdCluster,
 ): readonly string[] {

@@ -54,7 +54,7 @@ async function getWorkingUser({ kubectl }: Invocation, word: string): Promise<Et
 }
 
 /** For each credentials file to write, by its name: its literal content, or the key of a Secret that has it. */
-function sourcesOf({ tls, login }: ConnectionInfo): Readonly<Record<string, LiteralOrSecret>> {
+function credentialSourcesOf({ tls, login }: ConnectionInfo): Readonly<Record<string, LiteralOrSecret>> {
   const keys = tls?.hasCertificate === true ? ['ca.crt', 'tls.crt', 'tls.key'] : ['ca.crt'];
   return {
     ...(tls && Object.fromEntries(keys.map((key) => [key, { secret: tls.secret, key }]))),
@@ -75,7 +75,7 @@ async function readCredentials({ kubectl }: Invocation, info: ConnectionInfo): P
     return Buffer.from(value, 'base64');
   };
   const files = new Map<string, Buffer>();
-  for (const [name, source] of Object.entries(sourcesOf(info))) files.set(name, await contentOf(source));
+  for (const [name, source] of Object.entries(credentialSourcesOf(info))) files.set(name, await contentOf(source));
   if (files.size === 0) throw new CliError(`${info.title} There is nothing to write.`);
   return files;
 }

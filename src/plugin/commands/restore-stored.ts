@@ -3,7 +3,7 @@ import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { Restore } from '../../crd/schema/restore.ts';
 import { printableLines } from '../../values/printable.ts';
 import { readInventory } from '../backups/read-inventory.ts';
-import { clusterWithStore, destinationOf } from '../backups/saved-cluster.ts';
+import { resolveBackupCluster, destinationOf } from '../backups/saved-cluster.ts';
 import { nothingStoredError, selectBackup, type SelectedBackup } from '../backups/stored-restore.ts';
 import type { Invocation } from '../command.ts';
 import { CliError } from '../kubectl.ts';
@@ -19,7 +19,7 @@ export async function resolveStoredSource(call: Invocation): Promise<CliRestoreS
   const clock = { now: Date.now(), zone: localZone };
   if (at !== undefined) rejectUnquotedTime(at, call.args, clock);
   const asked = at === undefined ? undefined : parseRecoveryTarget(at, clock);
-  const cluster = await clusterWithStore(call);
+  const cluster = await resolveBackupCluster(call);
   const inventory = await readInventory(call, cluster);
   if (inventory.length === 0) throw nothingStoredError(cluster);
   const selected = selectBackup(inventory, { clusterID, manifest, target: asked });

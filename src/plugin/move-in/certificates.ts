@@ -99,14 +99,18 @@ function findClientCertificate(
 }
 
 /** For each key of a Secret that a migration needs, the key of an existing Secret or ConfigMap with its content. */
-type Files = Readonly<Record<string, DataKeyRef | undefined>>;
+type SecretFileSources = Readonly<Record<string, DataKeyRef | undefined>>;
 
 /** Whether name and key are valid: a StatefulSet can mount ones that no object can have. Valid ones are plain text for a shell, kubectl and a Go template. */
 const canExist = (ref: DataKeyRef | undefined): ref is DataKeyRef =>
   ref !== undefined && isObjectName(ref.name) && isSecretKey(ref.key);
 
 /** A Secret that has these files under these keys. If there is none, the user gets the command that makes it. */
-function findOrProposeSecret(installation: SourceInstallation, files: Files, name: string): SpecWithNotes<string> {
+function findOrProposeSecret(
+  installation: SourceInstallation,
+  files: SecretFileSources,
+  name: string,
+): SpecWithNotes<string> {
   const wanted = Object.entries(files);
   const isIn =
     ({ kind, name, data }: DataObject) =>

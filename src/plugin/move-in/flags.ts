@@ -104,14 +104,15 @@ const droppedFlags: readonly DroppedFlags[] = [
 ];
 
 /** The name of an etcd flag without the prefix `experimental-`. */
-const stemOf = (flag: string): string => flag.replace(/^experimental-/, '');
+const withoutExperimentalPrefix = (flag: string): string => flag.replace(/^experimental-/, '');
 
 /** Whether this is an etcd flag that the migration manifest leaves out. */
-export const isDroppedFlag = (flag: string): boolean => droppedFlags.some(({ names }) => names.test(stemOf(flag)));
+export const isDroppedFlag = (flag: string): boolean =>
+  droppedFlags.some(({ names }) => names.test(withoutExperimentalPrefix(flag)));
 
 /** Whether `move-in` knows this etcd flag: it carries it over, leaves it out with a note, or ignores it. */
 export const isKnownFlag = (flag: string): boolean =>
-  isDroppedFlag(flag) || [carriedFlags, irrelevantFlags].some((names) => names.test(stemOf(flag)));
+  isDroppedFlag(flag) || [carriedFlags, irrelevantFlags].some((names) => names.test(withoutExperimentalPrefix(flag)));
 
 /**
  * Matches the source's environment variables that need no migration note: the password of root, which is carried over, and
@@ -151,7 +152,9 @@ export function flagNotes(installation: SourceInstallation, settings: SourceEtcd
   ];
   return [
     ...droppedFlags.flatMap(({ names, same, kind, text }) => {
-      const flags = given.filter(([name, value]) => names.test(stemOf(name)) && same?.test(value) !== true);
+      const flags = given.filter(
+        ([name, value]) => names.test(withoutExperimentalPrefix(name)) && same?.test(value) !== true,
+      );
       return listNote(flags.map(format), kind, (list) => `Left out: ${list}. ${text}`);
     }),
     ...noteIf(

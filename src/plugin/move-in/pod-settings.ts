@@ -4,7 +4,7 @@ import { listNote, podTemplateSpecOf, type MigrationNote, type SourceInstallatio
 import type { SourceEtcdSettings } from './settings.ts';
 
 /** Which fields of one part of the source's StatefulSet need no migration note: those that are handled, irrelevant, or the same in the new members. */
-interface FieldTable {
+interface MigratedFieldTable {
   /** Carried over, or examined part by part. */
   readonly handled: readonly string[];
   /** Serve only the old container, or what the operator does in its own way. */
@@ -14,7 +14,7 @@ interface FieldTable {
 }
 
 /** The fields of the source's Pod spec that need no migration note. */
-const podFields: FieldTable = {
+const podFields: MigratedFieldTable = {
   handled: ['nodeSelector', 'tolerations', 'priorityClassName', 'affinity', 'containers', 'volumes', 'hostNetwork'],
   irrelevant: ['restartPolicy', 'enableServiceLinks', 'automountServiceAccountToken', 'serviceAccount'],
   same: {
@@ -26,7 +26,7 @@ const podFields: FieldTable = {
 };
 
 /** The fields of the source's etcd container that need no migration note. */
-const containerFields: FieldTable = {
+const containerFields: MigratedFieldTable = {
   handled: ['command', 'args', 'env', 'envFrom', 'ports', 'resources', 'volumeMounts'],
   irrelevant: [
     'name',
@@ -41,10 +41,12 @@ const containerFields: FieldTable = {
 };
 
 /** The volume types of the source's Pods that need no migration note: they matter only through the flags that name their files. */
-const volumeFields: FieldTable = { handled: ['name', 'secret', 'configMap', 'projected', 'downwardAPI', 'emptyDir'] };
+const volumeFields: MigratedFieldTable = {
+  handled: ['name', 'secret', 'configMap', 'projected', 'downwardAPI', 'emptyDir'],
+};
 
 /** The fields of the source's PVC templates that need no migration note. */
-const claimFields: FieldTable = {
+const claimFields: MigratedFieldTable = {
   handled: ['resources', 'storageClassName'],
   irrelevant: ['name', 'dataSource', 'dataSourceRef'],
   same: { accessModes: 'ReadWriteOnce', volumeMode: 'Filesystem' },
@@ -61,9 +63,9 @@ const isEmpty = (value: unknown): boolean =>
   value === undefined || (typeof value === 'object' && Object.keys(value ?? {}).length === 0);
 
 /** The names of the fields that are set in a part of the source's StatefulSet, and that the migration leaves out. */
-const remainingFields = (
+const droppedFieldNames = (
   object: object | undefined,
-  { handled, irrelevant = [], same = {} }: FieldTable,
+  { handled, irrelevant = [], same = {} }: MigratedFieldTable,
 ): readonly string[] =>
   Object.entries(object ?? {})
     .filter(
@@ -93,29 +95,29 @@ function networkSettings({ set }: SourceInstallation, { container }: SourceEtcdS
 }
 
 /** The source's Pod settings that a migration leaves out, other than those of the network, as text. */
-function otherPodSettings({ set }: SourceInstallation, { container }: SourceEtcdSettings): readonly string[] {
+function droppedPodSettings({ set }: SourceInstallation, { container }: SourceEtcdSettings): readonly string[] {
   const pod = podTemplateSpecOf(set);
   const metadata = set.spec?.template.metadata;
   return [
-    ...remainingFields(container, containerFields),
-    ...remainingFields(container.resources, { handled: ['requests', 'limits'] }),
-    ...remainingFields(pod, podFields),
-    ...remainingFields(pod.affinity, { handled: ['nodeAffinity'] }),
-    ...remainingFields(metadata, { handled: ['annotations'], irrelevant: ['name'] }),
+    ...droppedFieldNames(container, containerFields),
+    ...droppedFieldNames(container.resources, { handled: ['requests', 'limits'] }),
+    ...droppedFieldNames(pod, podFields),
+    ...droppedFieldNames(pod.affinity, { handled: ['nodeAffinity'] }),
+    ...droppedFieldNames(metadata, { handled: ['annotations'], irrelevant: ['name'] }),
     ...Object.keys(metadata?.annotations ?? {})
       .filter((name) => !restartAnnotation.test(name) && !networkMetadata.test(name))
       .map(formatNamedObject('annotation')),
     ...(pod.volumes ?? [])
-      .filter((volume) => remainingFields(volume, volumeFields).length > 0)
+      .filter((volume) => droppedFieldNames(volume, volumeFields).length > 0)
       .map(({ name }) => formatNamedObject('volume')(name)),
   ];
 }
 
 /** The settings of the source's PVC templates that a migration leaves out, as text. */
-function claimSettings({ set }: SourceInstallation): readonly string[] {
+function droppedClaimSettings({ set }: SourceInstallation): readonly string[] {
   const templates = set.spec?.volumeClaimTemplates ?? [];
   return [
-    ...templates.flatMap(({ metadata, spec }) => remainingFields({ ...metadata, ...spec }, claimFields)),
+    ...templates.flatMap(({ metadata, spec }) => droppedFieldNames({ ...metadata, ...spec }, claimFields)),
     ...(templates.length > 1 ? ['all volumeClaimTemplates but that of the data'] : []),
   ];
 }
@@ -128,9 +130,13 @@ export const podNotes = (installation: SourceInstallation, settings: SourceEtcdS
     (list) => `Left out of the Pods: ${list}. Check whether this lets clients in, or keeps them out.`,
   ),
   ...listNote(
-    otherPodSettings(installation, settings),
+    droppedPodSettings(installation, settings),
     'Differs',
     (list) => `Left out of the Pods: ${list}. See spec.pod and spec.image.`,
   ),
-  ...listNote(claimSettings(installation), 'Differs', (list) => `Left out of the PVCs: ${list}. See spec.storage.`),
+  ...listNote(
+    droppedClaimSettings(installation),
+    'Differs',
+    (list) => `Left out of the PVCs: ${list}. See spec.storage.`,
+  ),
 ];

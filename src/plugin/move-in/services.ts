@@ -134,14 +134,14 @@ export function hostsOf({ set }: SourceInstallation, { flags }: SourceEtcdSettin
 }
 
 /** A way for the feeder to the source: the short names of its hosts, and what the user must do for it. */
-interface Route {
+interface SourceRoute {
   readonly port: number;
   readonly names: readonly string[];
   readonly notes: readonly MigrationNote[];
 }
 
 /** The route through a headless Service: by the names of the Pods if it gives them names, or else by its own, which resolves to all Pods. */
-function headlessRoute(installation: SourceInstallation, settings: SourceEtcdSettings, service: Service): Route {
+function headlessRoute(installation: SourceInstallation, settings: SourceEtcdSettings, service: Service): SourceRoute {
   const name = metadataNameOf(service);
   return {
     port: clientListener(settings).port,
@@ -161,7 +161,7 @@ export function routesToAnyMember(
   installation: SourceInstallation,
   settings: SourceEtcdSettings,
   moved: readonly Service[],
-): readonly Route[] {
+): readonly SourceRoute[] {
   const byPod = installation.services
     .filter((service) => isGoverning(service, installation))
     .map((service) => headlessRoute(installation, settings, service));
@@ -179,7 +179,7 @@ export function routesToEachMember(
   installation: SourceInstallation,
   settings: SourceEtcdSettings,
   cluster: string,
-): readonly Route[] {
+): readonly SourceRoute[] {
   const services = sourceServicesOf(installation);
   const routes = services.filter(isHeadless).map((service) => headlessRoute(installation, settings, service));
   if (routes.length > 0 || services[0] === undefined) return routes;
@@ -195,7 +195,7 @@ export function routesToEachMember(
 export function sourceURLsOf(
   installation: SourceInstallation,
   settings: SourceEtcdSettings,
-  routes: readonly Route[],
+  routes: readonly SourceRoute[],
   isCertified: (host: string) => boolean,
 ): SpecWithNotes<readonly string[]> {
   const { scheme, port } = clientListener(settings);

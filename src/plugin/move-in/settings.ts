@@ -138,15 +138,17 @@ function environmentOf(installation: SourceInstallation, container: Container) {
     const known =
       valueFrom === undefined
         ? expandKubeVariables(value, values)
-        : (textAt(installation, place) ?? fieldOf(variable, fields));
+        : (textAt(installation, place) ?? downwardAPIValueOf(variable, fields));
     values.set(name, known);
   }
   return { values, places };
 }
 
 /** The value of a downward API variable. `$(NAME)` if the field is unknown. */
-const fieldOf = ({ name, valueFrom }: NonNullable<Container['env']>[number], fields: ShellVariables): string =>
-  fields.get(valueFrom?.fieldRef?.fieldPath ?? '') ?? `$(${name})`;
+const downwardAPIValueOf = (
+  { name, valueFrom }: NonNullable<Container['env']>[number],
+  fields: ShellVariables,
+): string => fields.get(valueFrom?.fieldRef?.fieldPath ?? '') ?? `$(${name})`;
 
 /** Follows `sh -c TEXT` and scripts in mounted files, a few levels deep. */
 function expandStartScripts(

@@ -120,19 +120,19 @@ function equivalentCompaction(mode: string | undefined, retention: string): Comp
 }
 
 /** The form of a flag value that is a whole number. */
-const count = /^\d+$/;
+const wholeNumberPattern = /^\d+$/;
 /** The form of a flag value that is a Go duration. */
-const duration = /^(\d+(ms|s|m|h))+$/;
+const goDurationPattern = /^(\d+(ms|s|m|h))+$/;
 /** Flags without a spec field of their own that clients notice, and the form of their values. */
 export const clientVisibleFlags = {
-  'max-txn-ops': count,
-  'max-concurrent-streams': count,
-  'auth-token-ttl': count,
-  'grpc-keepalive-min-time': duration,
-  'grpc-keepalive-interval': duration,
-  'grpc-keepalive-timeout': duration,
-  'watch-progress-notify-interval': duration,
-  'experimental-watch-progress-notify-interval': duration,
+  'max-txn-ops': wholeNumberPattern,
+  'max-concurrent-streams': wholeNumberPattern,
+  'auth-token-ttl': wholeNumberPattern,
+  'grpc-keepalive-min-time': goDurationPattern,
+  'grpc-keepalive-interval': goDurationPattern,
+  'grpc-keepalive-timeout': goDurationPattern,
+  'watch-progress-notify-interval': goDurationPattern,
+  'experimental-watch-progress-notify-interval': goDurationPattern,
 };
 
 /** Carries the source's request size limit, raft timers and client-visible flags over to `spec.etcd`. */

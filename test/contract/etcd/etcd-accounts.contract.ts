@@ -12,7 +12,14 @@ import { EtcdError } from '../../../src/errors.ts';
 import type { AuthEntry, AuthNames, SeededPassword } from '../../../src/etcd/auth.ts';
 import type { Endpoint } from '../../../src/etcd/etcd.ts';
 import { configMapKind } from '../../../src/kube/objects.ts';
-import { addUser, delegatingAuth, grantOf, credentialsOf, nameOf, notesOf } from '../../support/loop/accounts.ts';
+import {
+  addUser,
+  delegatingAuth,
+  grantOf,
+  credentialsOf,
+  nameOf,
+  recordedGrantsOf,
+} from '../../support/loop/accounts.ts';
 import { agentSource } from '../../support/builders/agents.ts';
 import { tlsSpec } from '../../support/loop/certificates.ts';
 import { FakeKube } from '../../support/fakes/kube.ts';
@@ -145,7 +152,7 @@ export function accountsContract(name: string, prepare: () => ReturnType<typeof 
       }
       await Promise.all([write(), converge().finally(() => done.abort())]);
       expect(Date.now() - began).toBeLessThan(60_000);
-      expect((await notesOf(env))?.grants.filter(({ given }) => given !== undefined)).toHaveLength(count + 2);
+      expect((await recordedGrantsOf(env))?.grants.filter(({ given }) => given !== undefined)).toHaveLength(count + 2);
       // etcd refuses a write that it has received before a change of users, and applies after it.
       expect(['OK', 'revision of auth store is old']).toEqual(expect.arrayContaining([...answers.keys()]));
     });

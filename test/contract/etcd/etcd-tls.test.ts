@@ -12,7 +12,7 @@ import type { KeyPair } from '../../../src/pki/certificate.ts';
 import { issueAuthority, issueLeaf, issueRevocationList } from '../../../src/pki/issue.ts';
 import { readRevocationLists } from '../../../src/pki/revocation.ts';
 import type { MemberSite } from '../../support/environments/etcd.ts';
-import { pemOfList } from '../../support/builders/revocation-lists.ts';
+import { revocationListPEM } from '../../support/builders/revocation-lists.ts';
 import { lifetime, SecuredMembers } from '../../support/environments/secured-members.ts';
 
 /** The tests tell one story. */
@@ -84,7 +84,7 @@ function tlsContract(minor: Minor): void {
       await client.status(members.endpointOf(place));
       const { serialNumber } = new X509Certificate(leaf.certificate);
       const lists = [...before, [serialNumber]].map((each) => issueRevocationList(authority, Date.now(), each));
-      const file = Buffer.from((await Promise.all(lists)).map(pemOfList).join(''));
+      const file = Buffer.from((await Promise.all(lists)).map(revocationListPEM).join(''));
       await members.setRevocationList(place, (await readRevocationLists(file)) ?? file);
       client.forget(place.host);
       await expect(client.status(members.endpointOf(place))).rejects.toMatchObject({ name: 'EtcdError' });

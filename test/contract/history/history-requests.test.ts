@@ -10,7 +10,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, jest, test } from '@
 import { HistoryCatalog } from '../../../src/agent/history/catalog.ts';
 import { SegmentChain } from '../../../src/agent/history/chain.ts';
 import { hourFolder, noHash, segmentName } from '../../../src/agent/history/names.ts';
-import { megabytes } from '../../support/builders/store-bodies.ts';
+import { bytesPerMegabyte } from '../../support/builders/store-bodies.ts';
 import { startAzureTestEnv } from '../../support/environments/azure.ts';
 import { anyRequest, faultTimes, type FaultInjector } from '../../support/environments/faulty-proxy.ts';
 import { startGoogleTestEnv } from '../../support/environments/gcs.ts';
@@ -51,13 +51,16 @@ describe.each<[string, () => Promise<FaultyTestEnv>, string, string | undefined]
   beforeEach(() => bucket.proxy.reset());
   afterAll(() => bucket.close());
 
-  test.each([100, 10 * megabytes])('of %d bytes takes one request, and no infrequent-access class', async (size) => {
-    const requests = (await store(size)).map(({ method, headers }) => [
-      method,
-      headers['x-amz-storage-class'] ?? headers['x-ms-access-tier'],
-    ]);
-    expect(requests).toEqual([[upload, tier]]);
-  });
+  test.each([100, 10 * bytesPerMegabyte])(
+    'of %d bytes takes one request, and no infrequent-access class',
+    async (size) => {
+      const requests = (await store(size)).map(({ method, headers }) => [
+        method,
+        headers['x-amz-storage-class'] ?? headers['x-ms-access-tier'],
+      ]);
+      expect(requests).toEqual([[upload, tier]]);
+    },
+  );
 
   test('does not count as stored if the bucket refuses it', async () => {
     bucket.proxy.fault = ({ method }) => (method === upload ? { status: 403 } : undefined);
@@ -69,8 +72,8 @@ describe.each<[string, () => Promise<FaultyTestEnv>, string, string | undefined]
     ['a lost answer', 100, faultTimes(1, anyRequest, 'lostAnswer')],
     [
       'a proxy that limits requests',
-      10 * megabytes,
-      ({ size }) => (size > 9 * megabytes ? { status: 413 } : undefined),
+      10 * bytesPerMegabyte,
+      ({ size }) => (size > 9 * bytesPerMegabyte ? { status: 413 } : undefined),
     ],
   ])('is stored despite %s', async (_, size, fault) => {
     bucket.proxy.fault = fault;

@@ -8,7 +8,12 @@ import type { ServerHttp2Stream } from 'node:http2';
 import { expect, jest, test } from '@jest/globals';
 import { defaultRecorderIntervals } from '../../../src/agent/history/record/recorder.ts';
 import { gateway } from '../../support/environments/gateway.ts';
-import { failLeaseLookups, isLookup, startGrpcProxy, type Interceptor } from '../../support/environments/grpc-proxy.ts';
+import {
+  failLeaseLookups,
+  isLeaseLookup,
+  startGrpcProxy,
+  type Interceptor,
+} from '../../support/environments/grpc-proxy.ts';
 import { Recording } from '../../support/environments/recording.ts';
 
 jest.setTimeout(120_000);
@@ -36,7 +41,7 @@ const expectStored = (recording: Recording, revision: bigint) =>
 test('reconnects if its connection ends while a full queue waits for a lease', async () => {
   await using recording = await Recording.startWithBase('3.6');
   const held: ServerHttp2Stream[] = [];
-  using _ = await recordThroughProxy(recording, (stream, headers) => isLookup(headers) && held.push(stream) === 1);
+  using _ = await recordThroughProxy(recording, (stream, headers) => isLeaseLookup(headers) && held.push(stream) === 1);
   let revision = await putWithNewLease(recording);
   await recording.until(() => held.length > 0);
   for (let n = 0; n < 12; n += 1) revision = await recording.put('large', 'x'.repeat(1e6));

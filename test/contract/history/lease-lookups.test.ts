@@ -13,7 +13,7 @@ import { LeaseTimeToLiveResponseSchema } from '../../../src/etcd/gen/stream_pb.t
 import { toEtcdError } from '../../../src/etcd/grpc-errors.ts';
 import { withPrefix } from '../../../src/etcd/raw-grpc.ts';
 import { gateway } from '../../support/environments/gateway.ts';
-import { isLookup, startGrpcProxy } from '../../support/environments/grpc-proxy.ts';
+import { isLeaseLookup, startGrpcProxy } from '../../support/environments/grpc-proxy.ts';
 import { Recording } from '../../support/environments/recording.ts';
 
 jest.setTimeout(60_000);
@@ -35,7 +35,7 @@ afterAll(() => recording[Symbol.asyncDispose]());
 async function lookUp(answerLast?: (stream: ServerHttp2Stream) => void, timeoutMs = 30_000) {
   let lookups = 0;
   using proxy = await startGrpcProxy(recording.first.host, (stream, headers) => {
-    if (answerLast === undefined || !isLookup(headers) || ++lookups < 4) return false;
+    if (answerLast === undefined || !isLeaseLookup(headers) || ++lookups < 4) return false;
     answerLast(stream.resume());
     return true;
   });

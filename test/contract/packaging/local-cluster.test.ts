@@ -11,7 +11,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 
 import { imageReference } from '../../../tools/build/images.ts';
 import { startCluster, type Cluster } from '../../../tools/cluster/cluster.ts';
-import { readRun, sweepDeadRuns, type RunRecord } from '../../../tools/cluster/runs.ts';
+import { readRunRecord, sweepDeadRuns, type RunRecord } from '../../../tools/cluster/runs.ts';
 import { clusterStatus } from '../../../tools/cluster/status.ts';
 import { until } from '../../../tools/cluster/wait.ts';
 
@@ -76,7 +76,7 @@ test('a killed kubelet comes back', async () => {
 }, 30_000);
 
 test('when the outer process is killed, no process, namespace or mount is left, and the next sweep removes the files', async () => {
-  const record = await readRun(name);
+  const record = await readRunRecord(name);
   if (record?.init === undefined) throw new Error('the run has no record');
   const namespaces = ['pid', 'net', 'mnt'].map((kind) => readlinkSync(`/proc/${record.init?.pid}/ns/${kind}`));
   expect(processesIn(namespaces).length).toBeGreaterThan(10);

@@ -15,7 +15,7 @@ import { takeSnapshot, type SnapshotTools } from '../../../src/agent/snapshot/ta
 import type { AgentAnswer, FetchTask, SnapshotTask } from '../../../src/agent/protocol/task.ts';
 import { faultDuring, faultTimes, type RequestMatcher } from '../../support/environments/faulty-proxy.ts';
 import { s3Error, startS3TestEnv } from '../../support/environments/s3.ts';
-import { task as example, toolsWith } from '../../support/builders/snapshot-task.ts';
+import { task as example, snapshotToolsWith } from '../../support/builders/snapshot-task.ts';
 import { openStoreWith } from '../../support/environments/store.ts';
 import type { FaultyTestEnv } from './outages.contract.ts';
 
@@ -31,7 +31,7 @@ afterAll(() => env.close());
 beforeEach(async () => {
   env.proxy.reset();
   task = { ...example, destination: { ...env.destination, prefix: crypto.randomUUID() }, compression: 'None' };
-  tools = toolsWith(await openStoreWith(task.destination, env.credentials));
+  tools = snapshotToolsWith(await openStoreWith(task.destination, env.credentials));
 });
 
 /** Resolves to the name of the manifest. */

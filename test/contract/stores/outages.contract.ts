@@ -4,7 +4,14 @@ import type { RetryPolicy } from '../../../src/stores/retry.ts';
 import type { Store } from '../../../src/stores/store.ts';
 import { anyRequest, nthRequests, faultTimes } from '../../support/environments/faulty-proxy.ts';
 import type { Tampering, Fault, FaultyProxy, RequestMatcher } from '../../support/environments/faulty-proxy.ts';
-import { bytesOf, digest, storeErrorWith, megabytes, bodyOfSize, textOf } from '../../support/builders/store-bodies.ts';
+import {
+  bytesOf,
+  digest,
+  storeErrorWith,
+  bytesPerMegabyte,
+  bodyOfSize,
+  textOf,
+} from '../../support/builders/store-bodies.ts';
 import { openStoreWith, shortTimeouts, type StoreTestEnv } from '../../support/environments/store.ts';
 
 /** The destination leads through the proxy. */
@@ -18,7 +25,7 @@ export interface FaultyTestEnv extends StoreTestEnv {
   readonly isDownload: RequestMatcher;
 }
 
-const size = 20 * megabytes;
+const size = 20 * bytesPerMegabyte;
 const unavailable: Fault = { status: 503, headers: { 'content-type': 'text/html' }, body: '<html>Later<br></html>' };
 
 /** For faults that end. A silence that a busy machine causes only costs another try. */
@@ -98,7 +105,7 @@ export function outagesContract(name: string, prepare: () => Promise<FaultyTestE
     });
 
     describe('a download', () => {
-      const after = 8 * megabytes;
+      const after = 8 * bytesPerMegabyte;
 
       test.each<[string, Tampering]>([
         ['a reset', { after }],
@@ -124,7 +131,7 @@ export function outagesContract(name: string, prepare: () => Promise<FaultyTestE
       test('never joins two objects', async () => {
         const name = newName();
         await store.write(name, bodyOfSize(size));
-        proxy.fault = faultTimes(1, env.isDownload, { after: megabytes, next: 'silence' });
+        proxy.fault = faultTimes(1, env.isDownload, { after: bytesPerMegabyte, next: 'silence' });
         const reading = store.read(name)[Symbol.asyncIterator]();
         await reading.next();
         await store.delete(name);

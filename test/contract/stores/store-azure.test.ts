@@ -7,7 +7,14 @@ import { ContainerSASPermissions, generateBlobSASQueryParameters } from '@azure/
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
 import { account, startAzureTestEnv, sharedKey, type AzureTestEnv } from '../../support/environments/azure.ts';
 import { faultTimes } from '../../support/environments/faulty-proxy.ts';
-import { bytesOf, digest, storeErrorWith, megabytes, bodyOfSize, textOf } from '../../support/builders/store-bodies.ts';
+import {
+  bytesOf,
+  digest,
+  storeErrorWith,
+  bytesPerMegabyte,
+  bodyOfSize,
+  textOf,
+} from '../../support/builders/store-bodies.ts';
 import { bucket, openStoreWith } from '../../support/environments/store.ts';
 import { outagesContract } from './outages.contract.ts';
 import { storeContract } from './store.contract.ts';
@@ -35,7 +42,7 @@ describe('Azure Blob Storage', () => {
   afterAll(() => env.close());
 
   test('the parts follow the size of the database', async () => {
-    await (await open()).write('large', bodyOfSize(20 * megabytes), 100 * 2 ** 30);
+    await (await open()).write('large', bodyOfSize(20 * bytesPerMegabyte), 100 * 2 ** 30);
     expect(Math.max(...env.proxy.seen.map(({ size }) => size))).toBeGreaterThan(10 << 20);
   });
 
@@ -103,9 +110,9 @@ describe('Azure Blob Storage', () => {
   describe('a SAS token', () => {
     test.each(['', '?', 'URL?'])('after "%s" does everything', async (before) => {
       const store = await open({ sasToken: `${before.replace('URL', env.container.url)}${tokenOf('rwdl')}` });
-      await store.write('sas/db', bodyOfSize(10 * megabytes));
-      expect(await store.list('sas/')).toEqual([{ name: 'sas/db', size: 10 * megabytes }]);
-      expect(await digest(store.read('sas/db'))).toBe(await digest(bodyOfSize(10 * megabytes)));
+      await store.write('sas/db', bodyOfSize(10 * bytesPerMegabyte));
+      expect(await store.list('sas/')).toEqual([{ name: 'sas/db', size: 10 * bytesPerMegabyte }]);
+      expect(await digest(store.read('sas/db'))).toBe(await digest(bodyOfSize(10 * bytesPerMegabyte)));
       await store.delete('sas/db');
       expect(await store.list('sas/')).toEqual([]);
     });

@@ -19,7 +19,14 @@ import {
 } from '../../support/environments/faulty-proxy.ts';
 import { startForwardProxy } from '../../support/environments/forward-proxy.ts';
 import { startGoogleTestEnv, jsonResponse, podToken, type GoogleTestEnv } from '../../support/environments/gcs.ts';
-import { bytesOf, digest, storeErrorWith, megabytes, bodyOfSize, textOf } from '../../support/builders/store-bodies.ts';
+import {
+  bytesOf,
+  digest,
+  storeErrorWith,
+  bytesPerMegabyte,
+  bodyOfSize,
+  textOf,
+} from '../../support/builders/store-bodies.ts';
 import { bucket, openStoreWith, shortTimeouts } from '../../support/environments/store.ts';
 import { trustedCertificate } from '../../support/environments/trusted-certificate.ts';
 import { outagesContract } from './outages.contract.ts';
@@ -59,7 +66,7 @@ describe('Google Cloud Storage', () => {
   });
 
   test('the parts follow the size of the database', async () => {
-    await (await open()).write('large', bodyOfSize(20 * megabytes), 100 * 2 ** 30);
+    await (await open()).write('large', bodyOfSize(20 * bytesPerMegabyte), 100 * 2 ** 30);
     const [first] = env.proxy.seen.filter(env.isPart);
     expect(first?.size).toBeGreaterThan(10 << 20);
     expect((first?.size ?? 1) % (256 << 10)).toBe(0);
@@ -94,8 +101,8 @@ describe('Google Cloud Storage', () => {
   ])('the %s part is sent again if the store has kept nothing of it', async (name, number, fault) => {
     const store = await open();
     env.proxy.fault = faultTimes(1, nthRequests(env.isPart, number), fault);
-    await store.write(name, bodyOfSize(10 * megabytes));
-    expect(await digest(store.read(name))).toBe(await digest(bodyOfSize(10 * megabytes)));
+    await store.write(name, bodyOfSize(10 * bytesPerMegabyte));
+    expect(await digest(store.read(name))).toBe(await digest(bodyOfSize(10 * bytesPerMegabyte)));
   });
 
   test('an upload that the store has dropped is no refusal', async () => {

@@ -14,8 +14,16 @@ import {
   type FaultInjector,
   type ProxiedRequest,
 } from '../../support/environments/faulty-proxy.ts';
-import { isCompletion, isLast, isPart, isPut, s3At, s3Error, startS3TestEnv } from '../../support/environments/s3.ts';
-import { bytesOf, digest, storeErrorWith, megabytes, bodyOfSize } from '../../support/builders/store-bodies.ts';
+import {
+  isCompletion,
+  isFinalUploadRequest,
+  isPart,
+  isPut,
+  s3At,
+  s3Error,
+  startS3TestEnv,
+} from '../../support/environments/s3.ts';
+import { bytesOf, digest, storeErrorWith, bytesPerMegabyte, bodyOfSize } from '../../support/builders/store-bodies.ts';
 import { openStoreWith } from '../../support/environments/store.ts';
 import type { FaultyTestEnv } from './outages.contract.ts';
 import { storeContract } from './store.contract.ts';
@@ -57,7 +65,7 @@ storeContract('S3 with Object Lock and without conditional writes', async () => 
 describe('a bucket', () => {
   let env: FaultyTestEnv;
   let count = 0;
-  const size = 9 * megabytes;
+  const size = 9 * bytesPerMegabyte;
   const open = (more: Partial<S3Destination> = {}) =>
     openStoreWith(s3At(`http://127.0.0.1:${env.proxy.port}`, more), env.credentials);
 
@@ -180,7 +188,7 @@ describe('a bucket', () => {
   );
 
   test('that has lost the upload needs no person', async () => {
-    env.proxy.fault = (seen) => (isLast(seen) ? s3Error(404, 'NoSuchUpload') : undefined);
+    env.proxy.fault = (seen) => (isFinalUploadRequest(seen) ? s3Error(404, 'NoSuchUpload') : undefined);
     await expect((await open()).write('lost/db', bodyOfSize(size))).rejects.toMatchObject(
       storeErrorWith('Unreachable'),
     );

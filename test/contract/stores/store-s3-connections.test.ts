@@ -16,7 +16,7 @@ import type { Store } from '../../../src/stores/store.ts';
 import { FaultyProxy } from '../../support/environments/faulty-proxy.ts';
 import { startForwardProxy, type ForwardProxy } from '../../support/environments/forward-proxy.ts';
 import { s3At, startS3TestEnv, s3Keys } from '../../support/environments/s3.ts';
-import { digest, megabytes, bodyOfSize } from '../../support/builders/store-bodies.ts';
+import { digest, bytesPerMegabyte, bodyOfSize } from '../../support/builders/store-bodies.ts';
 import { bucket, openStoreWith } from '../../support/environments/store.ts';
 import type { FaultyTestEnv } from './outages.contract.ts';
 
@@ -68,7 +68,7 @@ const proxyURL = (secret = password) => `http://me:${encodeURIComponent(secret)}
 
 let count = 0;
 
-async function expectWorking(store: Store, size = 9 * megabytes): Promise<void> {
+async function expectWorking(store: Store, size = 9 * bytesPerMegabyte): Promise<void> {
   const name = `ways/${(count += 1)}`;
   await store.write(name, bodyOfSize(size));
   expect(await digest(store.read(name))).toBe(await digest(bodyOfSize(size)));
@@ -79,7 +79,7 @@ const naming = (code: string, field: string) => ({ code, message: expect.stringC
 
 describe('an own CA', () => {
   test('holds for large objects, which need few connections', async () => {
-    await expectWorking(await open(`https://127.0.0.1:${secure.port}`), 60 * megabytes);
+    await expectWorking(await open(`https://127.0.0.1:${secure.port}`), 60 * bytesPerMegabyte);
     expect(secure.connections).toBeLessThanOrEqual(4);
   });
 

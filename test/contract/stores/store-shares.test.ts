@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import type { Step, User, VolumeScript } from '../../support/environments/volume-user.ts';
+import type { VolumeStep, UnixUser, VolumeScript } from '../../support/environments/volume-user.ts';
 
 const run = promisify(execFile);
 const supportFile = (name: string): string => fileURLToPath(new URL(`../../support/${name}`, import.meta.url));
@@ -65,7 +65,7 @@ describe.each<[string, Refused]>([
 ])('a share: %s', (_, refused) => {
   test('keeps whole objects, and replaces none', async () => {
     const volume = await newVolume();
-    const steps: Step[] = [
+    const steps: VolumeStep[] = [
       ['write', 'prod/etcd/kept', 'first'],
       ['write', 'prod/etcd/kept', 'second'],
       ['writeAndFail', 'prod/etcd/failed'],
@@ -84,7 +84,7 @@ test('the half file of a killed agent is not listed on a share without links and
   const refused = { link: 'EPERM', rename: 'ENOSYS' } as const;
   await results({ volume, steps: [['writeAndDie', 'etcd/half']] }, refused);
   expect(await readdir(join(volume, 'etcd'))).toHaveLength(1);
-  const steps: Step[] = [
+  const steps: VolumeStep[] = [
     ['list', 'etcd/'],
     ['clean', 'etcd/'],
   ];
@@ -115,8 +115,8 @@ test.each([
 
 // Only root can become another user.
 describe('a share of other users', () => {
-  const agent: User = { uid: 65532, gid: 65532 };
-  const write: Step = ['write', 'prod/etcd/db', 'text'];
+  const agent: UnixUser = { uid: 65532, gid: 65532 };
+  const write: VolumeStep = ['write', 'prod/etcd/db', 'text'];
 
   test.each<[string, number, number[]]>([
     ['a group, as fsGroup makes it', 0o2770, [5000]],
@@ -124,7 +124,7 @@ describe('a share of other users', () => {
   ])('if it is for %s, a later agent with another user reads, writes and deletes', async (_, mode, groups) => {
     const volume = await newVolume(mode, 5000);
     await results({ volume, user: { uid: 1000, gid: 1000, groups }, steps: [write] });
-    const steps: Step[] = [
+    const steps: VolumeStep[] = [
       ['read', 'prod/etcd/db'],
       ['write', 'prod/etcd/next', 'text'],
       ['delete', 'prod/etcd/db'],
@@ -149,7 +149,7 @@ describe('a share of other users', () => {
     await mkdir(join(volume, 'prod/.snapshot'));
     await writeFile(join(volume, 'prod/.snapshot/db'), 'an old copy');
     await chown(join(volume, 'prod'), agent.uid, agent.gid);
-    const steps: Step[] = [write, ['list', 'prod/'], ['clean', 'prod/']];
+    const steps: VolumeStep[] = [write, ['list', 'prod/'], ['clean', 'prod/']];
     expect(await results({ volume, user: agent, steps })).toEqual(['done', ['prod/etcd/db'], 'done']);
   });
 
@@ -157,7 +157,7 @@ describe('a share of other users', () => {
     const volume = await newVolume(0o755, 5000);
     await mkdir(join(volume, 'closed'), 0o700);
     await writeFile(join(volume, 'db'), 'text', { mode: 0o600 });
-    const steps: Step[] = [write, ['list', 'closed/etcd/'], ['read', 'db'], ['delete', 'db']];
+    const steps: VolumeStep[] = [write, ['list', 'closed/etcd/'], ['read', 'db'], ['delete', 'db']];
     const naming = (owner: string, mode: string, advice = 'pod\\.securityContext') => ({
       code: 'Refused',
       message: expect.stringMatching(new RegExp(`65532.*65532.* ${owner} .* ${mode}\\b.*${advice}`)),

@@ -7,7 +7,7 @@ import {
   storeErrorWith,
   failingBody,
   pausedBody,
-  megabytes,
+  bytesPerMegabyte,
   bodyOfSize,
   textOf,
 } from '../../support/builders/store-bodies.ts';
@@ -31,9 +31,9 @@ export function storeContract(name: string, prepare: () => Promise<StoreTestEnv>
     const write = (name: string, text: string) => store.write(name, bytesOf(text));
 
     test('20 MB in odd pieces come back as they were', async () => {
-      await store.write('whole/db.zst', bodyOfSize(20 * megabytes));
-      expect(await store.list('whole/')).toEqual([{ name: 'whole/db.zst', size: 20 * megabytes }]);
-      expect(await digest(store.read('whole/db.zst'))).toBe(await digest(bodyOfSize(20 * megabytes)));
+      await store.write('whole/db.zst', bodyOfSize(20 * bytesPerMegabyte));
+      expect(await store.list('whole/')).toEqual([{ name: 'whole/db.zst', size: 20 * bytesPerMegabyte }]);
+      expect(await digest(store.read('whole/db.zst'))).toBe(await digest(bodyOfSize(20 * bytesPerMegabyte)));
     });
 
     test('exactly one part, and exactly two', async () => {
@@ -51,8 +51,8 @@ export function storeContract(name: string, prepare: () => Promise<StoreTestEnv>
 
     test.each([
       ['at once', 0],
-      ['in the first part', 1 * megabytes],
-      ['after several parts', 20 * megabytes],
+      ['in the first part', 1 * bytesPerMegabyte],
+      ['after several parts', 20 * bytesPerMegabyte],
     ])('a body that throws %s leaves no object, and its error is thrown', async (_, size) => {
       const failure = new TypeError('made to fail');
       await expect(store.write(`failed/${size}`, failingBody(size, failure))).rejects.toBe(failure);
@@ -62,7 +62,7 @@ export function storeContract(name: string, prepare: () => Promise<StoreTestEnv>
     test('an object is never replaced, be it small or large', async () => {
       await write('taken/small', 'first');
       await expect(write('taken/small', 'second')).rejects.toMatchObject(storeErrorWith('Exists'));
-      await expect(store.write('taken/small', bodyOfSize(20 * megabytes))).rejects.toMatchObject(
+      await expect(store.write('taken/small', bodyOfSize(20 * bytesPerMegabyte))).rejects.toMatchObject(
         storeErrorWith('Exists'),
       );
       await expect(write('taken/small', 'fir5t')).rejects.toMatchObject(storeErrorWith('Exists'));
@@ -89,7 +89,7 @@ export function storeContract(name: string, prepare: () => Promise<StoreTestEnv>
 
     test('what an interrupted write has left is not listed, and cleaned', async () => {
       await write('clean/kept', 'text');
-      const { body, reached, goOn } = pausedBody(40 * megabytes);
+      const { body, reached, goOn } = pausedBody(40 * bytesPerMegabyte);
       const written = store.write('clean/half', body).then(
         () => 'written',
         () => 'failed',
@@ -104,7 +104,7 @@ export function storeContract(name: string, prepare: () => Promise<StoreTestEnv>
     });
 
     test('what is read can be left in the middle', async () => {
-      await store.write('left/db', bodyOfSize(20 * megabytes));
+      await store.write('left/db', bodyOfSize(20 * bytesPerMegabyte));
       for await (const piece of store.read('left/db')) {
         expect(piece.length).toBeGreaterThan(0);
         break;
@@ -115,7 +115,9 @@ export function storeContract(name: string, prepare: () => Promise<StoreTestEnv>
     test('without its bucket the store refuses, and says so', async () => {
       const other = await openStoreWith(env.missing, env.credentials, { volume: `${env.volume}-missing` });
       await expect(other.write('a', bytesOf('text'))).rejects.toMatchObject(storeErrorWith('Refused'));
-      await expect(other.write('a', bodyOfSize(20 * megabytes))).rejects.toMatchObject(storeErrorWith('Refused'));
+      await expect(other.write('a', bodyOfSize(20 * bytesPerMegabyte))).rejects.toMatchObject(
+        storeErrorWith('Refused'),
+      );
       await expect(other.list('a')).rejects.toMatchObject(storeErrorWith('Refused'));
     });
 
@@ -126,7 +128,7 @@ export function storeContract(name: string, prepare: () => Promise<StoreTestEnv>
       expect(error).toMatchObject(storeErrorWith('Refused'));
       for (const value of Object.values(env.wrong)) expect(String(error)).not.toContain(value);
       // A store can answer and hang up while the body is still on its way.
-      await expect(other.write('a', bodyOfSize(8 * megabytes))).rejects.toMatchObject(storeErrorWith('Refused'));
+      await expect(other.write('a', bodyOfSize(8 * bytesPerMegabyte))).rejects.toMatchObject(storeErrorWith('Refused'));
     });
 
     test('a Secret without its keys is refused, with the name of the key', async () => {
@@ -140,7 +142,7 @@ export function storeContract(name: string, prepare: () => Promise<StoreTestEnv>
 
     test('a server that ends in the middle is unreachable', async () => {
       if (env.stop === undefined) return;
-      const { body, reached, goOn } = pausedBody(40 * megabytes);
+      const { body, reached, goOn } = pausedBody(40 * bytesPerMegabyte);
       const written = store.write('gone/db', body).catch((error: unknown) => error);
       await reached;
       await env.stop();

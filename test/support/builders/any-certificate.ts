@@ -26,7 +26,7 @@ export const extension = (id: string, value: Buffer, isCritical = false): Buffer
   sequence(objectIdentifier(id), ...(isCritical ? [der(0x01, [255])] : []), der(0x04, value));
 
 /** Builds the X.509 basicConstraints extension that marks a CA, with an optional path length limit. */
-export const isCA = (levels?: number) =>
+export const caExtension = (levels?: number) =>
   extension('2.5.29.19', sequence(der(0x01, [255]), ...(levels === undefined ? [] : [der(0x02, [levels])])), true);
 /** Builds the X.509 keyUsage extension with these bits. */
 export const keyUsage = (bits: number) => extension('2.5.29.15', der(0x03, [0, bits]), true);

@@ -16,7 +16,7 @@ export const plainTool: BackupTool = ({ metadata, spec }, changes) => {
 };
 
 /** Simulates a backup tool that also restores an object's finalizers. */
-export const withFinalizers: BackupTool = (saved, changes) =>
+export const toolKeepingFinalizers: BackupTool = (saved, changes) =>
   plainTool(saved, { finalizers: saved.metadata?.finalizers ?? [], ...changes });
 
 /** Simulates a Velero restore of an object, which adds Velero's labels. */

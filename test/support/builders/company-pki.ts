@@ -1,12 +1,12 @@
 // The CAs of a company, and certificates that they issue for members.
-import { isCA, buildCertificate, subjectAltNames, type CertificateOptions } from './any-certificate.ts';
+import { caExtension, buildCertificate, subjectAltNames, type CertificateOptions } from './any-certificate.ts';
 
 /** The DNS name of the test cluster's client Service, for which test certificates are issued. */
 export const serviceName = 'shop-client.prod.svc';
 
 /** Builds a CA certificate for tests, self-signed unless an issuer is given. */
 export const buildCA = (name: string, wishes: CertificateOptions = {}) =>
-  buildCertificate(name, { extensions: [isCA()], ...wishes });
+  buildCertificate(name, { extensions: [caExtension()], ...wishes });
 export const rootCA = buildCA('root');
 export const intermediateCA = buildCA('between', { issuer: rootCA });
 

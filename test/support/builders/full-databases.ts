@@ -47,7 +47,7 @@ export const withDatabaseSize =
 export const withdrawn = (ms = 5_000): MemberModifier => pod({ inQuorum: false, ready: false, withdrawnAt: now - ms });
 
 /** Fixture modifier: the named member is out of the client Service, so its defragmentation can begin. */
-export const withWithdrawn =
+export const withMemberWithdrawn =
   (short: string): Modifier =>
   (o) => ({
     ...o,

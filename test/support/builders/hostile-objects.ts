@@ -77,24 +77,24 @@ const user = {
 };
 
 /** The result of a RestoreKeys operation, with the hostile test string as a key name and as the warning. */
-const keys = { ...restoreKeysOutcome, missing: { count: 1, names: [hostileText] }, warning: hostileText };
+const hostileKeysOutcome = { ...restoreKeysOutcome, missing: { count: 1, names: [hostileText] }, warning: hostileText };
 /** The status of a succeeded EtcdOperation, with the hostile test string in each kind of result. */
 const finishedOperation = {
   result: 'Succeeded',
-  preview: keys,
-  restored: keys,
+  preview: hostileKeysOutcome,
+  restored: hostileKeysOutcome,
   changes: { ...keyChangesStatus, items: keyChangesStatus.items.map((item) => ({ ...item, lease: hostileText })) },
   check: { verdict: 'Good', summary: hostileText, advice: hostileText, members: [{ name: hostileText }] },
 };
 
 /** etcd's TLS file flags, with the hostile test string in their paths. */
-const files = ['cert-file', 'key-file', 'trusted-ca-file'].map((flag) => `--${flag}=/tls/${hostileText}`);
+const tlsFileFlags = ['cert-file', 'key-file', 'trusted-ca-file'].map((flag) => `--${flag}=/tls/${hostileText}`);
 
 /** A third-party etcd StatefulSet with the hostile test string in its flags, environment and Secret names. */
 const statefulSet = installation({
   owner: hostileText,
   container: {
-    args: ['--listen-client-urls=https://0.0.0.0:2379', ...files],
+    args: ['--listen-client-urls=https://0.0.0.0:2379', ...tlsFileFlags],
     envFrom: [{ configMapRef: { name: hostileText } }],
     env: [
       { name: 'ETCD_ROOT_PASSWORD', valueFrom: { secretKeyRef: { name: hostileText, key: hostileText } } },
@@ -106,7 +106,7 @@ const statefulSet = installation({
 }).set;
 
 /** The settings of the fake kubectl: the port of the operator's debug pages, and the holders of its Leases. */
-interface Settings {
+interface HostileKubectlSettings {
   /** Of the debug pages, on loopback. */
   readonly port: number;
   /** Of the Lease in the namespace. */
@@ -130,10 +130,10 @@ const finishedAgent = {
 /** A fake kubectl that records its calls and returns objects full of hostile text, to test that the plugin escapes its output. */
 export class HostileKubectl extends Kubectl {
   readonly calls: (readonly string[])[] = [];
-  readonly settings: Settings;
+  readonly settings: HostileKubectlSettings;
   #polls = 0;
 
-  constructor(settings: Settings) {
+  constructor(settings: HostileKubectlSettings) {
     super([]);
     this.settings = settings;
   }

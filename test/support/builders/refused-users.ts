@@ -3,10 +3,10 @@ import { messages } from '../../../src/crd/schema/messages.ts';
 import type { RefusedSpec, RawSpec } from './spec-types.ts';
 
 /** Builds an EtcdCluster spec with only these `auth` settings. */
-const auth = (changes: RawSpec): RawSpec => ({ auth: changes });
+const specWithAuth = (changes: RawSpec): RawSpec => ({ auth: changes });
 /** Builds an EtcdCluster spec with one etcd role that has this permission. */
-const role = (permission: RawSpec): RawSpec =>
-  auth({ roles: [{ name: 'a', permissions: [{ access: 'Read', ...permission }] }] });
+const specWithPermission = (permission: RawSpec): RawSpec =>
+  specWithAuth({ roles: [{ name: 'a', permissions: [{ access: 'Read', ...permission }] }] });
 /** Builds an EtcdCluster spec that requires client TLS, with these further client TLS settings. */
 const specWithClientTLS = (changes: RawSpec): RawSpec => ({ tls: { client: { mode: 'Require', ...changes } } });
 
@@ -24,11 +24,11 @@ const validUserNames = [
 export const acceptedUsers: readonly { readonly title: string; readonly spec: RawSpec }[] = [
   {
     title: 'users without authentication',
-    spec: auth({ enabled: false, users: [{ name: 'app.1-a', certificate: false }] }),
+    spec: specWithAuth({ enabled: false, users: [{ name: 'app.1-a', certificate: false }] }),
   },
   {
     title: 'any name that etcd takes',
-    spec: auth({
+    spec: specWithAuth({
       enabled: false,
       roles: validUserNames.map((name) => ({ name })),
       users: validUserNames.map((name) => ({ name, roles: [name], certificate: false })),
@@ -62,28 +62,28 @@ export const acceptedUsers: readonly { readonly title: string; readonly spec: Ra
 
 /** Test cases: EtcdCluster specs with invalid authentication, users or roles, which validation must reject. */
 export const refusedUsers: readonly RefusedSpec[] = [
-  { title: 'authentication without TLS', spec: auth({ enabled: true }), messages: [messages.authTLS] },
+  { title: 'authentication without TLS', spec: specWithAuth({ enabled: true }), messages: [messages.authTLS] },
   {
     title: 'authentication with TLS only for peers',
-    spec: { tls: { peer: { mode: 'Require' } }, ...auth({ enabled: true }) },
+    spec: { tls: { peer: { mode: 'Require' } }, ...specWithAuth({ enabled: true }) },
     messages: [messages.authTLS],
   },
   ...['App', 'a b', '-a', 'a:b', 'shop_rw', 'a..b', 'a.-b', 'a'.repeat(65)].map((name) => ({
     title: `the user "${name}" with a certificate`,
-    spec: auth({ users: [{ name, certificate: true }] }),
+    spec: specWithAuth({ users: [{ name, certificate: true }] }),
     messages: [messages.certificateUser],
   })),
-  { title: 'a user without a name', spec: auth({ users: [{ name: '' }] }), messages: [messages.userName] },
-  { title: 'the user root', spec: auth({ users: [{ name: 'root' }] }), messages: [messages.rootUser] },
-  { title: 'the role root', spec: auth({ roles: [{ name: 'root' }] }), messages: [messages.rootRole] },
+  { title: 'a user without a name', spec: specWithAuth({ users: [{ name: '' }] }), messages: [messages.userName] },
+  { title: 'the user root', spec: specWithAuth({ users: [{ name: 'root' }] }), messages: [messages.rootUser] },
+  { title: 'the role root', spec: specWithAuth({ roles: [{ name: 'root' }] }), messages: [messages.rootRole] },
   {
     title: 'an unknown role',
-    spec: auth({ users: [{ name: 'app', roles: ['none'] }] }),
+    spec: specWithAuth({ users: [{ name: 'app', roles: ['none'] }] }),
     messages: [messages.unknownRole],
   },
   ...[{}, { key: 'a', prefix: 'b' }, { prefix: 'a', rangeEnd: 'b' }, { key: 'b', rangeEnd: 'a' }].map((permission) => ({
     title: `a permission for ${JSON.stringify(permission)}`,
-    spec: role(permission),
+    spec: specWithPermission(permission),
     messages: [messages.permission],
   })),
 ];

@@ -10,7 +10,7 @@ export function revocationListOf(authority: KeyPair | undefined, now: number): P
 }
 
 /** Encodes a DER certificate revocation list as PEM. */
-export const pemOfList = (list: Buffer): string =>
+export const revocationListPEM = (list: Buffer): string =>
   `-----BEGIN X509 CRL-----\n${list.toString('base64')}\n-----END X509 CRL-----\n`;
 
 /** Converts a DER certificate revocation list to version 1: removes the version field, and shortens the two lengths before it. */

@@ -26,7 +26,7 @@ export const objectPrefix = 'backups/eu/prod/etcd/nightly_1a2b3c4d_';
 /** The name of the sample snapshot's compressed database in the backup store. */
 export const dataObjectName = `${objectPrefix}20261218T030000Z.db.zst`;
 /** The name of the sample snapshot's manifest in the backup store. */
-export const manifest = `${objectPrefix}20261218T030000Z.json`;
+export const manifestObjectName = `${objectPrefix}20261218T030000Z.json`;
 
 /** A sample etcd Status response of a healthy follower. */
 export const followerStatus: EtcdStatus = {
@@ -42,7 +42,7 @@ export const followerStatus: EtcdStatus = {
 };
 
 /** Builds the snapshot agent's dependencies for a test: this store, a fixed clock, and a fake healthy follower that sends a real database. */
-export const toolsWith = (store: Store): SnapshotTools => ({
+export const snapshotToolsWith = (store: Store): SnapshotTools => ({
   store,
   etcd: {
     status: async () => followerStatus,

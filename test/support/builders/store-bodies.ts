@@ -4,7 +4,7 @@ import { expect } from '@jest/globals';
 import type { StoreCode } from '../../../src/errors.ts';
 
 /** The number of bytes in one decimal megabyte. */
-export const megabytes = 1_000_000;
+export const bytesPerMegabyte = 1_000_000;
 
 /** Matches a StoreError with this code, whose message has no URL. */
 export const storeErrorWith = (code: StoreCode) => ({
@@ -20,7 +20,7 @@ export async function* bytesOf(...texts: readonly string[]): AsyncGenerator<Uint
 
 /** Streams a deterministic upload body of this many bytes. Some chunks are empty, and some larger than a part of a multipart upload. */
 export async function* bodyOfSize(size: number): AsyncGenerator<Uint8Array> {
-  const sizes = [1, 65_537, 0, 9 * megabytes, 300_001, 8 << 20];
+  const sizes = [1, 65_537, 0, 9 * bytesPerMegabyte, 300_001, 8 << 20];
   for (let [sent, turn] = [0, 0]; sent < size; turn += 1) {
     const piece = Buffer.alloc(Math.min(sizes[turn % sizes.length] ?? 1, size - sent), `piece ${turn} `);
     yield piece;

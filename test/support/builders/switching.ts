@@ -170,7 +170,7 @@ export function sourceIsEtcdCluster(changes: Partial<SourceClusterFacts> = {}): 
 }
 
 /** Fixture modifier: the source etcd's Service already selects the standby's Pods, as after a cutover. */
-export const serviceMoved = withSourceService({ selector: movedSelector(cluster) });
+export const withServiceMoved = withSourceService({ selector: movedSelector(cluster) });
 
 /** Fixture modifier: an accepted Switch EtcdOperation requests the cutover to the standby. */
 export const switchRequested =

@@ -7,7 +7,7 @@ import {
   der,
   extension,
   objectIdentifier,
-  isCA,
+  caExtension,
   keyUsage,
   buildCertificate,
   subjectAltNames,
@@ -75,7 +75,7 @@ const selfSigned = buildCertificate('server', { extensions: [subjectAltNames(ser
 const loopbackSAN = der(0x87, [127, 0, 0, 1]);
 /** Certificate options for a CA whose name constraints permit only names under `svc`, and loopback addresses. */
 const clusterNameConstraints = {
-  extensions: [isCA(), nameConstraints(der(0x82, 'svc'), der(0x87, [127, 0, 0, 0, 255, 0, 0, 0]))],
+  extensions: [caExtension(), nameConstraints(der(0x82, 'svc'), der(0x87, [127, 0, 0, 0, 255, 0, 0, 0]))],
 };
 /** Builds TLS Secret files whose server certificate is signed with RSA-PSS and this salt length. */
 const withPSS = (saltLength: number) => withIntermediate({ keys: rsaCertificate }, { saltLength });
@@ -192,7 +192,7 @@ export const refusedTLSFiles: Readonly<Record<string, readonly [ServerFiles<Buff
   'PSS with a longer salt': [withPSS(94), 'RSA-PSS'],
   'PSS with a shorter salt': [withPSS(21), 'RSA-PSS'],
   'constraints for directory names': [
-    withIntermediate({ extensions: [isCA(), nameConstraints(der(0xa4, commonName('server')))] }),
+    withIntermediate({ extensions: [caExtension(), nameConstraints(der(0xa4, commonName('server')))] }),
     'directory names',
   ],
   'PKCS#7': [tlsFiles(chain, leaf.key, pemBlock('PKCS7', pkcs7)), 'openssl pkcs7'],
@@ -206,10 +206,19 @@ export const refusedTLSFiles: Readonly<Record<string, readonly [ServerFiles<Buff
   'a critical key identifier': [withExtension(extension('2.5.29.14', der(0x04, [1]), true)), 'must not be critical'],
   'only for clients': [withExtension(onlyForClients), 'not for servers'],
   'only for signing lists': [withExtension(keyUsage(0x02)), 'digital signature'],
-  'a CA only for clients': [withIntermediate({ extensions: [isCA(), onlyForClients] }), '"CN=odd" is not for servers'],
+  'a CA only for clients': [
+    withIntermediate({ extensions: [caExtension(), onlyForClients] }),
+    '"CN=odd" is not for servers',
+  ],
   'an issuer that is no CA': [withIntermediate({ extensions: [subjectAltNames('odd')] }), 'is no CA'],
-  'a CA that cannot sign certificates': [withIntermediate({ extensions: [isCA(), keyUsage(0x80)] }), 'cert sign'],
-  'a root that allows no CA below it': [withIntermediate({}, {}, buildCA('flat', { extensions: [isCA(0)] })), 'path'],
+  'a CA that cannot sign certificates': [
+    withIntermediate({ extensions: [caExtension(), keyUsage(0x80)] }),
+    'cert sign',
+  ],
+  'a root that allows no CA below it': [
+    withIntermediate({}, {}, buildCA('flat', { extensions: [caExtension(0)] })),
+    'path',
+  ],
   'the name of the issuer in another encoding': [withLeaf({ issuerName: commonName('between', 0x13) }), 'encoding'],
   'a name outside of the constraints': [
     withIntermediate(clusterNameConstraints, { extensions: [subjectAltNames(serviceName, 'localhost')] }),

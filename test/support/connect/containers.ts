@@ -20,7 +20,11 @@ function mountSecretVolume(
 }
 
 /** Builds a kube-apiserver's etcd flags with these TLS files mounted at /tls. For Kamaji, kcp and Karmada, which choose the folder themselves. */
-export const withFiles = (files: Container['files'], servers: readonly string[], more: readonly string[]) => ({
+export const apiserverContainerWith = (
+  files: Container['files'],
+  servers: readonly string[],
+  more: readonly string[],
+) => ({
   mountPath: '/tls',
   files,
   flags: [
@@ -67,7 +71,11 @@ interface RootShard {
 /** The API server flags and TLS files that result from the kcp sample in the documentation. */
 export function kcpContainer(site: Pick<Site, 'secret'>): Container {
   const { spec }: RootShard = parse(applicationSampleOf('kcp'));
-  return withFiles(() => site.secret(spec.etcd.tlsConfig.secretRef.name), spec.etcd.endpoints, spec.extraArgs);
+  return apiserverContainerWith(
+    () => site.secret(spec.etcd.tlsConfig.secretRef.name),
+    spec.etcd.endpoints,
+    spec.extraArgs,
+  );
 }
 
 /** The name of one of Karmada's two API server components that use etcd. */
@@ -87,7 +95,7 @@ export function karmadaContainer(site: Pick<Site, 'secret'>, server: KarmadaServ
   const { spec }: Karmada = parse(applicationSampleOf('Karmada'));
   const { endpoints, secretRef } = spec.components.etcd.external;
   const more = Object.entries(spec.components[server].extraArgs).map(([flag, value]) => `--${flag}=${value}`);
-  return withFiles(() => site.secret(secretRef.name), endpoints, more);
+  return apiserverContainerWith(() => site.secret(secretRef.name), endpoints, more);
 }
 
 /** The external etcd settings of the vcluster configuration in the documentation sample. */

@@ -45,20 +45,22 @@ export async function startControlPlane(site: Site, { flags, mountPath, files }:
 }
 
 /** The API path of the Kubernetes namespace `default`. */
-const namespace = '/api/v1/namespaces/default';
+const defaultNamespacePath = '/api/v1/namespaces/default';
 
 /** Checks that a kube-apiserver can use its etcd: creates and deletes objects, watches the deletion, and reads `/readyz`. */
 async function exerciseApiserver(api: RawApi): Promise<void> {
   const name = randomUUID();
   const create = (plural: string, object: object) =>
-    expectSuccess(api.create(`${namespace}/${plural}?timeout=5s`, { metadata: { name }, ...object }));
+    expectSuccess(api.create(`${defaultNamespacePath}/${plural}?timeout=5s`, { metadata: { name }, ...object }));
   const { metadata } = await create('configmaps', {});
   // An Event has a lease.
   await create('events', { involvedObject: { namespace: 'default' } });
-  await expectSuccess(api.delete(`${namespace}/configmaps/${name}`));
+  await expectSuccess(api.delete(`${defaultNamespacePath}/configmaps/${name}`));
   // The cache that answers this has the deletion from a watch of etcd.
   const since = `resourceVersion=${String(Object(metadata).resourceVersion)}&fieldSelector=metadata.name=${name}`;
-  const { type } = await expectSuccess(api.get(`${namespace}/configmaps?watch=true&timeoutSeconds=1&${since}`));
+  const { type } = await expectSuccess(
+    api.get(`${defaultNamespacePath}/configmaps?watch=true&timeoutSeconds=1&${since}`),
+  );
   if (type !== 'DELETED') throw new Error(`the watch has ${String(type)} instead of the deletion`);
   await expectSuccess(api.get('/readyz'));
 }

@@ -17,7 +17,7 @@ export interface Guide {
 }
 
 /** Builds the test definition of a connection guide whose software is tested as a real kube-apiserver. */
-const controlPlane = (title: string, container: (site: Site) => Container | Promise<Container>): Guide => ({
+const controlPlaneGuide = (title: string, container: (site: Site) => Container | Promise<Container>): Guide => ({
   title,
   certificateNeedsRestart: false,
   start: async (site) => startControlPlane(site, await container(site)),
@@ -25,12 +25,12 @@ const controlPlane = (title: string, container: (site: Site) => Container | Prom
 
 /** The tested guides of docs/connect.md, each with a way to start its software or a stand-in for it. */
 export const guides: readonly Guide[] = [
-  controlPlane('kube-apiserver', plainContainer),
-  controlPlane('Kamaji', kamajiContainer),
-  controlPlane('kcp', kcpContainer),
-  controlPlane('Karmada', karmadaContainer),
+  controlPlaneGuide('kube-apiserver', plainContainer),
+  controlPlaneGuide('Kamaji', kamajiContainer),
+  controlPlaneGuide('kcp', kcpContainer),
+  controlPlaneGuide('Karmada', karmadaContainer),
   { title: 'APISIX', certificateNeedsRestart: true, start: (site) => startApisix(site) },
-  controlPlane('vcluster', vclusterContainer),
+  controlPlaneGuide('vcluster', vclusterContainer),
   { title: 'Milvus', certificateNeedsRestart: true, start: startLikeMilvus },
 ];
 

@@ -9,7 +9,7 @@ import type { ScenarioRun } from '../e2e/scenario.ts';
 import type { Site } from './site.ts';
 
 /** The path of the script that relays TCP connections from the host to Services of the local cluster. */
-const program = fileURLToPath(new URL('service-relay.ts', import.meta.url));
+const relayScriptPath = fileURLToPath(new URL('service-relay.ts', import.meta.url));
 
 /**
  * Gives programs on the host access to a scenario's Secrets and, through a TCP relay, its Services. `kubectl port-forward` would not do: it ends with all its
@@ -17,7 +17,7 @@ const program = fileURLToPath(new URL('service-relay.ts', import.meta.url));
  */
 export function siteOf({ api, local, namespace }: ScenarioRun): Site & AsyncDisposable {
   assertInvariant(local !== undefined, 'only a local cluster lets the host reach its Services');
-  const relay = local.run([process.execPath, program], { stdio: ['ignore', 'ignore', 'inherit', 'ipc'] });
+  const relay = local.run([process.execPath, relayScriptPath], { stdio: ['ignore', 'ignore', 'inherit', 'ipc'] });
   const open = async (service: string): Promise<string> => {
     const [host = '', port = ''] = service.split(':');
     const { spec } = await api.get(serviceKind, { namespace, name: host.replace('.default.svc', '') });

@@ -2,7 +2,7 @@
 import { createPrivateKey, KeyObject, webcrypto, X509Certificate } from 'node:crypto';
 import { parse } from 'yaml';
 import * as x509 from '../../../src/pki/x509.ts';
-import { withFiles } from './containers.ts';
+import { apiserverContainerWith } from './containers.ts';
 import type { Container } from './control-plane.ts';
 import { applicationSampleOf } from './page.ts';
 import { etcdctl, fileOf, type Files, type Site } from './site.ts';
@@ -56,7 +56,7 @@ export async function kamajiContainer(site: Site): Promise<Container> {
     return issued;
   };
   const servers = spec.endpoints.map((endpoint) => `https://${endpoint}`);
-  return withFiles(files, servers, [`--etcd-prefix=/${tenant}`, '--etcd-compaction-interval=0']);
+  return apiserverContainerWith(files, servers, [`--etcd-prefix=/${tenant}`, '--etcd-compaction-interval=0']);
 }
 
 /** The WebCrypto parameters of the 2048-bit RSA key in a Kamaji tenant's certificate. */

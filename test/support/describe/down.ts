@@ -14,7 +14,7 @@ const fatalLogLine = JSON.stringify({
 });
 
 /** Crashes the first `count` members of the simulated cluster as OOMKilled. */
-const crashAll = async (s: Scene, count: number): Promise<void> => {
+const crashMembers = async (s: Scene, count: number): Promise<void> => {
   for (const name of (await s.members()).slice(0, count)) s.env.kubelet.crash(name, oomKilledExit);
 };
 
@@ -44,12 +44,12 @@ export const outageSituations: readonly Situation[] = [
     happens: async (s) => s.env.kubelet.crash(await s.follower(), { message: fatalLogLine }),
     until: 'MemberDown',
   },
-  { title: 'two of three are down', happens: (s) => crashAll(s, 2), until: 'QuorumLost' },
-  { title: 'all three are down', happens: (s) => crashAll(s, 3), until: 'QuorumLost' },
+  { title: 'two of three are down', happens: (s) => crashMembers(s, 2), until: 'QuorumLost' },
+  { title: 'all three are down', happens: (s) => crashMembers(s, 3), until: 'QuorumLost' },
   {
     title: 'the only member is down',
     spec: { size: 1 },
-    happens: (s) => crashAll(s, 1),
+    happens: (s) => crashMembers(s, 1),
     until: 'QuorumLost',
   },
   { title: 'all Pods are deleted', happens: (s) => s.env.deletePods(), until: 'WaitingForQuorum', passes: true },

@@ -49,10 +49,10 @@ export function expectAccurateStatus(truth: ActualState, { metadata, status, spe
   expect(new Set(generations)).toEqual(new Set([metadata?.generation]));
   expectHeadline(status);
   expectWellFormedMessages(status);
-  if (status.phase === 'Healthy') expect(isTrue(status, 'Degraded')).toBe(false);
+  if (status.phase === 'Healthy') expect(isConditionTrue(status, 'Degraded')).toBe(false);
   if (status.plan?.reason === 'MissingPermission') return;
   expect({ reported: reportedHealthOf(status), truth }).toEqual({ reported: expectedReport(truth, status), truth });
-  if (isTrue(status, 'Ready') && spec.size > 0) {
+  if (isConditionTrue(status, 'Ready') && spec.size > 0) {
     expect(truth).toEqual({ hasQuorum: true, voters: spec.size, ours: spec.size, serving: spec.size, open: true });
   }
 }
@@ -60,11 +60,12 @@ export function expectAccurateStatus(truth: ActualState, { metadata, status, spe
 /** The EtcdCluster's status condition of this type, if it has one. */
 const findCondition = ({ conditions }: EtcdClusterStatus, type: string) => conditions?.find((c) => c.type === type);
 /** Whether the EtcdCluster's status condition of this type is True. */
-const isTrue = (status: EtcdClusterStatus, type: string): boolean => findCondition(status, type)?.status === 'True';
+const isConditionTrue = (status: EtcdClusterStatus, type: string): boolean =>
+  findCondition(status, type)?.status === 'True';
 
 /** Asserts that exactly one of Ready, Reconciling and Stalled is True. Allows none if the spec asks for the state, as then a member can be unhealthy. */
 function expectHeadline(status: EtcdClusterStatus): void {
-  const headlines = ['Ready', 'Reconciling', 'Stalled'].filter((type) => isTrue(status, type));
+  const headlines = ['Ready', 'Reconciling', 'Stalled'].filter((type) => isConditionTrue(status, type));
   const isOnPurpose = natureOf(status.plan?.reason ?? '') === 'purpose';
   expect({ plan: status.plan?.reason, headlines: headlines.length }).toEqual({
     plan: status.plan?.reason,
@@ -105,7 +106,7 @@ interface ReportedHealth {
 const reportedHealthOf = (status: EtcdClusterStatus): ReportedHealth => ({
   available: findCondition(status, 'Available')?.status,
   failuresTolerated: status.failuresTolerated,
-  degraded: isTrue(status, 'Degraded'),
+  degraded: isConditionTrue(status, 'Degraded'),
 });
 
 /**

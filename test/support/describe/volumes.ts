@@ -41,7 +41,7 @@ async function recreatePodWith(s: Scene, why: StartBlocker): Promise<void> {
 }
 
 /** Scales the simulated cluster to five members, and keeps the new Pods from starting for this reason. */
-async function grow(s: Scene, why: StartBlocker): Promise<void> {
+async function scaleUpWithBlockedPods(s: Scene, why: StartBlocker): Promise<void> {
   s.env.kubelet.breakNew(why);
   await s.edit({ size: 5 });
 }
@@ -230,17 +230,17 @@ export const volumeAndImageSituations: readonly Situation[] = [
   },
   {
     title: 'new members find no node',
-    happens: (s) => grow(s, { unschedulable: noNodeMessage }),
+    happens: (s) => scaleUpWithBlockedPods(s, { unschedulable: noNodeMessage }),
     until: 'WaitingForMembers',
   },
   {
     title: 'volumes of new members are not bound',
-    happens: (s) => grow(s, { unschedulable: unboundClaimMessage }),
+    happens: (s) => scaleUpWithBlockedPods(s, { unschedulable: unboundClaimMessage }),
     until: 'WaitingForMembers',
   },
   {
     title: 'volumes of new members are not attached',
-    happens: (s) => grow(s, containerCreating),
+    happens: (s) => scaleUpWithBlockedPods(s, containerCreating),
     until: 'WaitingForMembers',
   },
   {

@@ -40,7 +40,7 @@ export const blocksOf = (page: string): readonly CodeBlock[] =>
     .map(({ lang = '', text }) => ({ page, language: lang, text }));
 
 /** Matches one shell command in a code block: a line, with its backslash continuations or its here-document. */
-const command = /(?:.*<<EOF\n[^]*?\nEOF)|(?:(?:.*\\\n)*.+)/g;
+const shellCommandPattern = /(?:.*<<EOF\n[^]*?\nEOF)|(?:(?:.*\\\n)*.+)/g;
 
 /** The language tags of Markdown code blocks that count as shell commands. */
 const shellLanguages: ReadonlySet<string> = new Set(['', 'sh', 'bash', 'shell', 'console']);
@@ -48,7 +48,8 @@ const shellLanguages: ReadonlySet<string> = new Set(['', 'sh', 'bash', 'shell', 
 /** Extracts the shell commands from a Markdown code block; none for other languages. With a `$` prompt, the lines without one are output. */
 export function commandsOf({ language, text }: CodeBlock): readonly Command[] {
   if (!shellLanguages.has(language)) return [];
-  if (!text.startsWith('$ ')) return [...text.matchAll(command)].map(([found]) => ({ text: found, output: '' }));
+  if (!text.startsWith('$ '))
+    return [...text.matchAll(shellCommandPattern)].map(([found]) => ({ text: found, output: '' }));
   const parts = text.slice(2).split('\n$ ');
   return parts.map((part) => {
     const [first = '', ...output] = part.split('\n');

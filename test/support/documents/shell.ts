@@ -29,7 +29,7 @@ export async function openShell({ kubectl, kubeconfig, namespace }: ShellOptions
   const folder = await mkdtemp(join(tmpdir(), 'documents-'));
   await symlink(join(checkout, 'manifests'), join(folder, 'manifests'));
   const KUBECONFIG = join(folder, 'kubeconfig');
-  await writeFile(KUBECONFIG, inNamespace(kubeconfig, namespace), { mode: 0o600 });
+  await writeFile(KUBECONFIG, kubeconfigWithNamespace(kubeconfig, namespace), { mode: 0o600 });
   const PATH = [dirname(kubectl), process.env['PATH'] ?? ''].join(delimiter);
   const bash = (script: string) =>
     new Promise<string>((resolve, reject) => {
@@ -52,7 +52,7 @@ export async function openShell({ kubectl, kubeconfig, namespace }: ShellOptions
 }
 
 /** Returns a kubeconfig's text with this namespace set in every context. */
-function inNamespace(kubeconfig: string, namespace: string): string {
+function kubeconfigWithNamespace(kubeconfig: string, namespace: string): string {
   const { contexts, ...others }: { readonly contexts: readonly { readonly context: object }[] } = parse(kubeconfig);
   return stringify({
     ...others,

@@ -104,7 +104,7 @@ export function apiClientOver(open: OpenRequest, agent: Agent): Omit<Api, typeof
     if (answer.statusCode < 300) return answered;
     throw new ApiError(answer.statusCode, `${method} ${path}: ${answer.statusCode} ${messageOf(answered)}`);
   };
-  return { ...verbs(send), watch: (kind, at, signal) => streamWatch(open, watchPath(kind, at), signal) };
+  return { ...apiMethodsOver(send), watch: (kind, at, signal) => streamWatch(open, watchPath(kind, at), signal) };
 }
 
 /** The body, content type and timeout of a request to the Kubernetes API. */
@@ -149,7 +149,7 @@ async function* linesOf(answer: AsyncIterable<Buffer>): AsyncGenerator<string> {
 }
 
 /** Builds the Kubernetes client methods get, list, apply, create, patch, delete and raw on a function that sends requests. */
-function verbs(send: Send): Omit<Api, typeof Symbol.asyncDispose | 'watch'> {
+function apiMethodsOver(send: Send): Omit<Api, typeof Symbol.asyncDispose | 'watch'> {
   const applyType = 'application/apply-patch+yaml';
   return {
     get: async (kind, at) => JSON.parse(await send('GET', pathOf(kind, at))),

@@ -15,7 +15,7 @@ type SaveDiagnostics = (run: ScenarioRun, name: string, error: unknown) => Promi
 const scenarioTimeoutSeconds = 2400;
 
 /** Overrides for an attempt at an end-to-end scenario: how diagnostics are saved, and the timeout. */
-interface Options {
+interface AttemptOptions {
   readonly save?: SaveDiagnostics;
   readonly seconds?: number;
 }
@@ -24,7 +24,7 @@ interface Options {
 export function scenarioAttemptOn(
   env: TestEnv,
   log: (scenario: string, text: string) => void,
-  { save = saveDiagnostics, seconds = scenarioTimeoutSeconds }: Options = {},
+  { save = saveDiagnostics, seconds = scenarioTimeoutSeconds }: AttemptOptions = {},
 ): Attempt {
   return async (scenario) => {
     // What an earlier run left on a cluster of somebody's must not be in the way.

@@ -36,7 +36,7 @@ export interface RecordedConnection {
 }
 
 /** A TCP connection from conntrack, with the Kubernetes node on which it was seen. */
-interface Entry extends TrackedConnection {
+interface NodeConnection extends TrackedConnection {
   readonly node: ClusterNode;
 }
 
@@ -45,9 +45,9 @@ const sampleIntervalMs = 1_000;
 
 /** Starts recording the TCP connections to a scenario's Pods. Resolves to a function that ends the recording, and returns all connections since the start. */
 export async function recordConnections(run: ScenarioRun): Promise<() => Promise<readonly RecordedConnection[]>> {
-  const keyOf = ({ from, fromPort, to, port }: Entry): string => [from, fromPort, to, port].join();
+  const keyOf = ({ from, fromPort, to, port }: NodeConnection): string => [from, fromPort, to, port].join();
   const known = new Set((await sampleConnections(run)).map(keyOf));
-  const seen: (Entry & Pick<RecordedConnection, 'policies'>)[] = [];
+  const seen: (NodeConnection & Pick<RecordedConnection, 'policies'>)[] = [];
   const byAddress = new Map<string, Pod>();
   const ended = new AbortController();
   const note = async (): Promise<void> => {
@@ -83,9 +83,9 @@ const isOfNode = ({ address, podRange }: ClusterNode, from: string): boolean =>
   from === address || from === podRange.replace(/0\/\d+$/, '1');
 
 /** Reads the current TCP connections to Pods from conntrack, each as the node of its destination sees it. */
-async function sampleConnections({ local }: ScenarioRun): Promise<readonly Entry[]> {
+async function sampleConnections({ local }: ScenarioRun): Promise<readonly NodeConnection[]> {
   assertInvariant(local !== undefined, 'the nodes are not ours');
-  const ofNode = async (node: ClusterNode): Promise<readonly Entry[]> => {
+  const ofNode = async (node: ClusterNode): Promise<readonly NodeConnection[]> => {
     const reading = local.run(['nsenter', `--net=${node.netns}`, 'cat', '/proc/net/nf_conntrack'], { stdio: 'pipe' });
     const table = await collectOutput(reading);
     assertInvariant((await reading.exited) === 0, `cannot read the connections of ${node.name}: ${table}`);

@@ -54,10 +54,10 @@ function explainDump(dump: string): string {
 }
 
 /** Runs kubectl with these arguments, and writes its output to a diagnostics file. */
-type Save = (file: string, args: readonly string[]) => Promise<void>;
+type SaveKubectlOutput = (file: string, args: readonly string[]) => Promise<void>;
 
 /** Saves the last 3,000 log lines of each Pod in a namespace, and those of the previous container after a restart. */
-async function saveLogs({ api }: ScenarioRun, namespace: string, save: Save): Promise<void> {
+async function saveLogs({ api }: ScenarioRun, namespace: string, save: SaveKubectlOutput): Promise<void> {
   const found = await api.list(podKind, { namespace }).catch(() => []);
   for (const { metadata, status } of found) {
     const logs = ['logs', '--namespace', namespace, metadata.name, '--tail=3000'];

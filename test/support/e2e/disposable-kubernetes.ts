@@ -11,13 +11,13 @@ import { createNamespace } from './namespace.ts';
 import type { ScenarioRun } from './scenario.ts';
 
 /** Host and port of the S3 server that runs outside the disposable Kubernetes cluster. */
-const address = `${bridge.address}:7070`;
+const outsideS3Address = `${bridge.address}:7070`;
 
 /** The backup destination for an S3 bucket on the host, which outlasts the disposable Kubernetes cluster. */
 export const outsideDestination = {
   type: 'S3',
   prefix: 'git',
-  s3: { bucket: 'backups', endpoint: `http://${address}`, pathStyle: true, credentialsSecret: 'keys' },
+  s3: { bucket: 'backups', endpoint: `http://${outsideS3Address}`, pathStyle: true, credentialsSecret: 'keys' },
 } as const;
 
 /** Creates a temporary folder on the host for an S3 bucket that outlasts a Kubernetes cluster. Resolves to the folder of the store. */
@@ -40,7 +40,7 @@ export async function inNewKubernetes<T>(
     etcd: ['etcd-3.6'],
   });
   const keys = ['--access', s3Keys.accessKeyID, '--secret', s3Keys.secretAccessKey];
-  env.local?.run([await storeProgram('versitygw'), ...keys, '--port', address, '--quiet', 'posix', store], {
+  env.local?.run([await storeProgram('versitygw'), ...keys, '--port', outsideS3Address, '--quiet', 'posix', store], {
     stdio: 'ignore',
   });
   await createNamespace(env.api, scenarioRun.namespace);

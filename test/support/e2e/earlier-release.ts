@@ -52,7 +52,7 @@ export async function earlierChart(folder: string): Promise<string> {
 export async function buildEarlierRelease(report: Report, release: PinnedRelease = 'first-release'): Promise<string> {
   const commit = await commitOf(versions[release]);
   const folder = join(cacheFolder(), 'earlier', `release-${commit.slice(0, 12)}`);
-  if (!existsSync(folder)) await build(commit, folder, report);
+  if (!existsSync(folder)) await buildReleaseCommit(commit, folder, report);
   await touchAndPrune(folder);
   return folder;
 }
@@ -68,13 +68,13 @@ async function commitOf(release: string): Promise<string> {
 }
 
 /** A script that writes the etcd image archive of an earlier release. It runs in the sources of that release, whose Go module pins the version. */
-const writeEtcdImage = `
+const etcdImageScript = `
   import { rename } from 'node:fs/promises';
   import { ensureImage } from './tools/build/images.ts';
   await rename((await ensureImage('etcd-3.6', console.log)).archive, 'built/etcd.tar');`;
 
 /** Builds the bundle, etcd image and manifests of a release commit with that commit's own tools, and moves them into the cache folder. */
-async function build(commit: string, folder: string, report: Report): Promise<void> {
+async function buildReleaseCommit(commit: string, folder: string, report: Report): Promise<void> {
   report(`building the release ${commit.slice(0, 8)} and its etcd, once`);
   await mkdir(dirname(folder), { recursive: true });
   const sources = await mkdtemp(`${folder}.tmp-`);
@@ -87,7 +87,7 @@ async function build(commit: string, folder: string, report: Report): Promise<vo
     await trimToBundledDependencies(join(sources, 'package.json'));
     await run('npm', 'ci', '--ignore-scripts', '--prefer-offline', '--loglevel=error');
     await run(process.execPath, 'tools/build/bundle.ts', 'built/bundle');
-    await run(process.execPath, '--input-type=module', '--eval', writeEtcdImage);
+    await run(process.execPath, '--input-type=module', '--eval', etcdImageScript);
     await rename(join(sources, 'manifests'), join(sources, 'built/manifests'));
     // Another run can have been faster.
     if (!existsSync(folder)) await rename(join(sources, 'built'), folder);

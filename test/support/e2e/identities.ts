@@ -37,10 +37,10 @@ export class IdentityTracker {
 /** Feeds the PVCs and the members in each EtcdCluster's status to an `IdentityTracker`, until the signal aborts. */
 async function watch(run: ScenarioRun, identities: IdentityTracker, signal: AbortSignal): Promise<void> {
   await Promise.all([
-    follow(run, claimKind, signal, ({ metadata }) =>
+    watchEachObject(run, claimKind, signal, ({ metadata }) =>
       identities.record(`claim ${metadata.name}`, `UID ${metadata.uid}`),
     ),
-    follow(run, etcdClusters, signal, ({ metadata, status }) => {
+    watchEachObject(run, etcdClusters, signal, ({ metadata, status }) => {
       for (const { name, id } of status?.members ?? []) {
         if (id === undefined) continue;
         identities.record(`member ${name}`, `ID ${id}`);
@@ -51,7 +51,7 @@ async function watch(run: ScenarioRun, identities: IdentityTracker, signal: Abor
 }
 
 /** Watches one kind in the scenario's namespace, and calls `see` for each object and each change. Reconnects until the signal aborts. */
-export async function follow<T extends KubeObject>(
+export async function watchEachObject<T extends KubeObject>(
   { api, namespace }: ScenarioRun,
   kind: Kind<T>,
   signal: AbortSignal,

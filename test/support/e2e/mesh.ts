@@ -5,7 +5,7 @@ const sleepUntilSigtermScript = (code: number): string =>
   `trap 'exit ${String(code)}' TERM; busybox sleep 2147483647 & wait`;
 
 /** A CEL expression for a restricted busybox container that runs this script, for an admission policy to inject. */
-function container(list: string, name: string, image: string, script: string, more = ''): string {
+function celContainer(list: string, name: string, image: string, script: string, more = ''): string {
   const type = `Object.spec.${list}`;
   const capabilities = `${type}.securityContext.capabilities{drop: ["ALL"]}`;
   const seccomp = `${type}.securityContext.seccompProfile{type: "RuntimeDefault"}`;
@@ -21,18 +21,18 @@ const jsonPatchAdd = (path: string, value: string): string =>
 
 /** A MutatingAdmissionPolicy spec that injects sidecars and an init container, as a service mesh does, into all Pods but members. `image`: of busybox. */
 export function meshPolicy(image: string): object {
-  const native = container(
+  const native = celContainer(
     'initContainers',
     'mesh-native',
     image,
     sleepUntilSigtermScript(2),
     ', restartPolicy: "Always"',
   );
-  const init = container('initContainers', 'mesh-init', image, 'exit 0');
+  const init = celContainer('initContainers', 'mesh-init', image, 'exit 0');
   const around = `${jsonPatchAdd('initContainers/0', native)}, ${jsonPatchAdd('initContainers/-', init)}`;
   const expressions = [
     `has(object.spec.initContainers) ? [${around}] : [${jsonPatchAdd('initContainers', '[]')}, ${around}]`,
-    `[${jsonPatchAdd('containers/0', container('containers', 'mesh-classic', image, sleepUntilSigtermScript(1)))}]`,
+    `[${jsonPatchAdd('containers/0', celContainer('containers', 'mesh-classic', image, sleepUntilSigtermScript(1)))}]`,
   ];
   const isNoMember = `!has(object.metadata.labels) || !('${labels.member}' in object.metadata.labels)`;
   return {

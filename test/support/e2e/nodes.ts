@@ -38,13 +38,13 @@ export async function drain(run: ScenarioRun, node: string, which: readonly stri
   const startedAt = performance.now();
   const args = ['drain', node, ...which, '--delete-emptydir-data', `--timeout=${drainSeconds}s`];
   run.atEnd(() => setCordoned(run, false, node));
-  await localOf(run).kubectl(args, { seconds: drainSeconds + 10 });
+  await localClusterOf(run).kubectl(args, { seconds: drainSeconds + 10 });
   run.logProgress(`drained ${node} in ${((performance.now() - startedAt) / 1000).toFixed(1)} s`);
 }
 
 /** Cuts a running node off the network. Resolves to a function that reconnects it. */
 export async function partitionNode(run: ScenarioRun, node: string): Promise<() => Promise<void>> {
-  const local = localOf(run);
+  const local = localClusterOf(run);
   const join = () => local.joinNode(node);
   // Registered first, so that it is done last: before the next scenario the node has to be as it was.
   run.atEnd(() => untilReady(run, node));
@@ -59,7 +59,7 @@ export async function partitionNode(run: ScenarioRun, node: string): Promise<() 
 
 /** Simulates the permanent loss of a node: freezes its kubelet, cuts its network, and deletes its Node object. Undone when the scenario ends. */
 export async function loseNode(run: ScenarioRun, node: string): Promise<void> {
-  const local = localOf(run);
+  const local = localClusterOf(run);
   const kubelet = `kubelet-${node}`;
   run.atEnd(() => untilReady(run, node));
   run.atEnd(async () => {
@@ -85,7 +85,7 @@ async function untilReady({ api }: ScenarioRun, name: string): Promise<void> {
 }
 
 /** The local Kubernetes cluster that a scenario runs on. Fails on an external cluster, whose nodes the tests cannot control. */
-export function localOf({ local }: ScenarioRun): Cluster {
+export function localClusterOf({ local }: ScenarioRun): Cluster {
   assertInvariant(local !== undefined, 'the nodes are not ours');
   return local;
 }

@@ -15,7 +15,7 @@ export const operatorNamespace = 'etcd-operator-system';
 const debugPort = 8082;
 const requestTimeoutMs = 60_000;
 /** The namespace and name of the operator's Lease. */
-const operator = { namespace: operatorNamespace, name: 'etcd-operator' };
+const operatorLeaseRef = { namespace: operatorNamespace, name: 'etcd-operator' };
 /** The namespace and label selector of the operator's Pods. */
 const operatorPods = { namespace: operatorNamespace, labels: 'app.kubernetes.io/name=etcd-operator' };
 
@@ -69,7 +69,8 @@ export async function waitForOtherOwner(run: ScenarioRun, before: string): Promi
 }
 
 /** Reads the operator's leader election Lease. */
-export const operatorLease = ({ api }: Pick<ScenarioRun, 'api'>): Promise<Lease> => api.get(leaseKind, operator);
+export const operatorLease = ({ api }: Pick<ScenarioRun, 'api'>): Promise<Lease> =>
+  api.get(leaseKind, operatorLeaseRef);
 
 /** The Pod name in an operator replica's identity, which is that name plus eight hex digits for the process. */
 export const podOf = (identity: string): string => identity.replace(/-[0-9a-f]{8}$/, '');

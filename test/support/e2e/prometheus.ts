@@ -39,7 +39,7 @@ export async function startPrometheus(run: ScenarioRun): Promise<Prometheus> {
   assertInvariant(local !== undefined, 'the nodes are not ours');
   const program = join(await debianPrograms('prometheus'), 'prometheus');
   const folder = await mkdtemp(join(tmpdir(), 'prometheus-'));
-  await writeFile(join(folder, 'prometheus.yaml'), JSON.stringify(await configuration(run)));
+  await writeFile(join(folder, 'prometheus.yaml'), JSON.stringify(await prometheusConfiguration(run)));
   await writeFile(join(folder, 'rules.yaml'), rulesWithoutDelay());
   const options = [`--config.file=${folder}/prometheus.yaml`, `--storage.tsdb.path=${folder}/data`];
   const command = [program, ...options, `--web.listen-address=:${String(port)}`, '--log.level=warn'];
@@ -69,7 +69,7 @@ export async function startPrometheus(run: ScenarioRun): Promise<Prometheus> {
 }
 
 /** The content of prometheus.yaml: our scrape jobs and rules, run every second. */
-async function configuration(run: ScenarioRun): Promise<object> {
+async function prometheusConfiguration(run: ScenarioRun): Promise<object> {
   return {
     global: { scrape_interval: '1s', evaluation_interval: '1s' },
     rule_files: ['rules.yaml'],

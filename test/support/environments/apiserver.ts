@@ -29,11 +29,12 @@ export interface Apiserver {
 const readyWithinMs = 60_000;
 
 /** Builds the kube-apiserver and etcd binaries if they are missing, and resolves to a lookup of their paths. */
-const programs = () => ensureBinaries(['kubernetes', 'etcd-3.6'], (line) => process.stderr.write(`${line}\n`));
+const ensureApiserverBinaries = () =>
+  ensureBinaries(['kubernetes', 'etcd-3.6'], (line) => process.stderr.write(`${line}\n`));
 
 /** Starts a real kube-apiserver with its own etcd, and resolves when it answers /readyz. Builds missing binaries first. */
 export async function startApiserver(): Promise<Apiserver> {
-  const etcd = await startLocalEtcd((await programs())('etcd-3.6', 'etcd'), 1);
+  const etcd = await startLocalEtcd((await ensureApiserverBinaries())('etcd-3.6', 'etcd'), 1);
   // For a test that ends without stopping it.
   const killWithUs = () => {
     for (const member of etcd.members) member.signal('SIGKILL');
@@ -54,7 +55,7 @@ export async function startApiserver(): Promise<Apiserver> {
 
 /** Starts a real kube-apiserver on an etcd that already runs, and resolves when it is ready. */
 export async function startApiserverOver(etcdFlags: readonly string[]): Promise<Apiserver> {
-  const program = await programs();
+  const program = await ensureApiserverBinaries();
   const folder = await mkdtemp(join(tmpdir(), 'apiserver-'));
   const url = `https://127.0.0.1:${await freePort()}`;
   const args = [...etcdFlags, ...(await apiserverFlags(folder, url))];

@@ -67,11 +67,11 @@ export async function startCrdTestEnv(): Promise<CrdTestEnv> {
     await server.stop();
   };
   try {
-    await install(api, etcdClusterCrd(), clustersPath);
-    await install(api, etcdOperationCrd(), operationsPath);
-    await install(api, etcdSnapshotCrd(), snapshotsPath);
-    await install(api, etcdSnapshotScheduleCrd(), schedulesPath);
-    await install(api, etcdUserCrd(), usersPath);
+    await installCrd(api, etcdClusterCrd(), clustersPath);
+    await installCrd(api, etcdOperationCrd(), operationsPath);
+    await installCrd(api, etcdSnapshotCrd(), snapshotsPath);
+    await installCrd(api, etcdSnapshotScheduleCrd(), schedulesPath);
+    await installCrd(api, etcdUserCrd(), usersPath);
   } catch (error) {
     await stop();
     throw error;
@@ -89,7 +89,7 @@ export async function startCrdTestEnv(): Promise<CrdTestEnv> {
     patchSpec: (spec) => api.patch(`${clustersPath}/etcd?${strictValidation}`, { spec }),
     patchStatus: (status) => api.patch(`${clustersPath}/etcd/status?${strictValidation}`, { status }),
     stored: async () => (await api.get(`${clustersPath}/etcd`)).object,
-    install: (object, served = clustersPath) => install(api, object, served),
+    install: (object, served = clustersPath) => installCrd(api, object, served),
     clear: async () => {
       await Promise.all(
         [clustersPath, operationsPath, snapshotsPath, schedulesPath, usersPath].map((path) => api.delete(path)),
@@ -119,7 +119,7 @@ export async function retryUntilStatus(ask: () => Promise<ApiResponse>, status: 
 }
 
 /** Creates a CRD, or replaces the EtcdCluster CRD on a conflict, and waits until its objects are served. */
-async function install(api: RawApi, object: Record<string, unknown>, served: string): Promise<void> {
+async function installCrd(api: RawApi, object: Record<string, unknown>, served: string): Promise<void> {
   const created = await api.create(crdsPath, object);
   if (created.status === 409) {
     const { metadata } = (await api.get(clusterCrdPath)).object;

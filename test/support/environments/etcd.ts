@@ -176,7 +176,7 @@ async function realTestEnv(version: string, programs: ReadonlyMap<string, string
       if (unsupported.length > 0) throw new Error(unsupported.join('\n'));
       running.set(
         host,
-        launch(
+        spawnEtcdProcess(
           programs.get(other) ?? '',
           args,
           ticketVariables({ ...ticket, options: { ...ticket.options, ...variables } }),
@@ -221,7 +221,11 @@ interface EtcdProcess {
 }
 
 /** Spawns an etcd process that dies with the test, and records its log tail and any unexpected exit. */
-function launch(program: string, args: readonly string[], variables: Readonly<Record<string, string>>): EtcdProcess {
+function spawnEtcdProcess(
+  program: string,
+  args: readonly string[],
+  variables: Readonly<Record<string, string>>,
+): EtcdProcess {
   // It must not outlive the test, however that ends.
   const command = ['--pdeathsig', 'KILL', program, ...args];
   const child = spawn('setpriv', command, { stdio: ['ignore', 'ignore', 'pipe'], env: { ...variables } });

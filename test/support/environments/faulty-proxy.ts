@@ -94,7 +94,7 @@ export class FaultyProxy {
       await buffer(await this.#forward(seen, body));
       response.destroy();
     } else if ('status' in fault) response.writeHead(fault.status, fault.headers).end(fault.body);
-    else await answerWith(await this.#forward(fault.instead ?? seen, body), response, fault);
+    else await relayResponse(await this.#forward(fault.instead ?? seen, body), response, fault);
   }
 
   /** With the header Host of the client, which is signed. */
@@ -109,7 +109,7 @@ export class FaultyProxy {
 }
 
 /** Relays the store's response to the client, cut off as the `Tampering` says. */
-async function answerWith(answer: IncomingMessage, response: ServerResponse, change: Tampering): Promise<void> {
+async function relayResponse(answer: IncomingMessage, response: ServerResponse, change: Tampering): Promise<void> {
   const { after = Infinity, next = 'reset' } = change;
   const hidden = ['connection', ...(next === 'end' ? ['content-length'] : [])];
   response.writeHead(answer.statusCode ?? 502, omit(answer.headers, hidden));

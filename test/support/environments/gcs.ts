@@ -28,7 +28,7 @@ export const podToken = jsonResponse(
 /** Matches a request that uploads one chunk of a resumable GCS upload. */
 const isPart: RequestMatcher = ({ method }) => method === 'PUT';
 /** Matches the request that uploads the final chunk of a resumable GCS upload. */
-const isLast: RequestMatcher = (seen) => isPart(seen) && seen.headers['content-range']?.endsWith('/*') === false;
+const isFinalChunk: RequestMatcher = (seen) => isPart(seen) && seen.headers['content-range']?.endsWith('/*') === false;
 
 /** Starts a fake Google Cloud Storage server, its fault-injecting proxy and a mock metadata server, and points this process at them. */
 export async function startGoogleTestEnv(): Promise<GoogleTestEnv> {
@@ -66,7 +66,7 @@ export async function startGoogleTestEnv(): Promise<GoogleTestEnv> {
     metadata,
     port: front.port,
     isPart,
-    isLast,
+    isLast: isFinalChunk,
     isDownload: ({ url }) => url.includes('alt=media'),
   };
 }
@@ -81,7 +81,8 @@ function ignoringKnownParts(): FaultInjector {
     const [range, end] = /-(\d+)\/.+$/.exec(seen.headers['content-range'] ?? '') ?? [];
     if (range === undefined) return undefined;
     const part = `${seen.url} ${range}`;
-    if (known.has(part)) return isLast(seen) ? { status: 412 } : { status: 308, headers: { range: `bytes=0-${end}` } };
+    if (known.has(part))
+      return isFinalChunk(seen) ? { status: 412 } : { status: 308, headers: { range: `bytes=0-${end}` } };
     known.add(part);
     return undefined;
   };

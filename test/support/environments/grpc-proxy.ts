@@ -32,11 +32,11 @@ export async function startGrpcProxy(host: string, intercepts: Interceptor) {
 }
 
 /** Whether a gRPC call is etcd's LeaseTimeToLive. */
-export const isLookup = (headers: IncomingHttpHeaders) => headers[':path']?.endsWith('/LeaseTimeToLive') === true;
+export const isLeaseLookup = (headers: IncomingHttpHeaders) => headers[':path']?.endsWith('/LeaseTimeToLive') === true;
 
 /** Fails each LeaseTimeToLive call with a timeout, as a follower does that cannot reach the peer port of its leader. */
 export const failLeaseLookups: Interceptor = (stream, headers) => {
-  if (isLookup(headers))
+  if (isLeaseLookup(headers))
     stream.respond({ 'grpc-status': '14', 'grpc-message': 'etcdserver: request timed out' }, { endStream: true });
   return stream.headersSent;
 };

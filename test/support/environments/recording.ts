@@ -31,7 +31,7 @@ import { realEtcd, type MemberSite, type RealTestEnv } from './etcd.ts';
 import { base64, gateway } from './gateway.ts';
 import { flattenBatches } from '../builders/histories.ts';
 import { runTool, startStandaloneEtcd } from './restores.ts';
-import { task as snapshotTask, toolsWith } from '../builders/snapshot-task.ts';
+import { task as snapshotTask, snapshotToolsWith } from '../builders/snapshot-task.ts';
 
 /** Short intervals for the continuous backup recorder in tests, with periodic hashing turned off. */
 const fastIntervals = { lookMs: 50, firstHashMs: Infinity, hashMs: Infinity, lineMs: 50, listMs: 100, againMs: 50 };
@@ -167,7 +167,7 @@ export class Recording implements AsyncDisposable {
       compression: 'None' as const,
       startTime,
     };
-    const tools = { ...toolsWith(this.store), etcd, openSnapshot: snapshotOpener(findIdentity), now: Date.now };
+    const tools = { ...snapshotToolsWith(this.store), etcd, openSnapshot: snapshotOpener(findIdentity), now: Date.now };
     const answer = await takeSnapshot(task, tools).finally(() => etcd.close());
     return answer.ok ? (answer.manifestName ?? '') : '';
   }

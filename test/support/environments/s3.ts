@@ -14,7 +14,7 @@ export const isPut: RequestMatcher = (seen) => seen.method === 'PUT' && !isPart(
 /** Matches the S3 request that completes a multipart upload. */
 export const isCompletion: RequestMatcher = ({ method, url }) => method === 'POST' && url.includes('uploadId=');
 /** Matches the S3 request that finishes writing an object: a single PUT, or the completion of a multipart upload. */
-export const isLast: RequestMatcher = (seen) => isPut(seen) || isCompletion(seen);
+export const isFinalUploadRequest: RequestMatcher = (seen) => isPut(seen) || isCompletion(seen);
 /** Matches an S3 GetObject request. */
 const isDownload: RequestMatcher = ({ url }) => url.includes('x-id=GetObject');
 
@@ -43,7 +43,7 @@ export async function startS3TestEnv(
     cleans: true,
     proxy,
     isPart,
-    isLast,
+    isLast: isFinalUploadRequest,
     isDownload,
     stop: server.stop,
     async close() {

@@ -11,7 +11,7 @@ const operatorChart = { name: 'etcd-operator', version: operatorVersion };
 const crdChart = { name: 'etcd-operator-crds', version: operatorVersion, condition: 'etcd-operator.crds.enabled' };
 
 /** The Helm template of the umbrella chart's EtcdCluster. */
-const cluster = `{{- with .Values.cluster }}
+const etcdClusterTemplate = `{{- with .Values.cluster }}
 apiVersion: etcdoperator.dev/v1alpha1
 kind: EtcdCluster
 metadata:
@@ -25,7 +25,7 @@ spec: {{ toJson .spec }}
 export async function umbrellaChart(): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'umbrella-'));
   await mkdir(join(folder, 'templates'));
-  await writeFile(join(folder, 'templates/cluster.yaml'), cluster);
+  await writeFile(join(folder, 'templates/cluster.yaml'), etcdClusterTemplate);
   await dependOn(folder, 'both');
   const operator = { image: { repository: 'registry.example.com/etcd-operator' } };
   const values = { 'etcd-operator': operator, cluster: { spec: { size: 1 } } };

@@ -3,12 +3,12 @@ import { text } from 'node:stream/consumers';
 import { openStore } from '../../../src/stores/open.ts';
 
 /** One operation of a test script on a backup volume: write, interrupted write, read, list, delete or clean. */
-export type Step =
+export type VolumeStep =
   | readonly ['write', name: string, content: string]
   | readonly ['writeAndFail' | 'writeAndDie' | 'read' | 'list' | 'delete' | 'clean', name: string];
 
 /** The Unix user and groups as which a test process accesses a backup volume. */
-export interface User {
+export interface UnixUser {
   readonly uid: number;
   readonly gid: number;
   readonly groups?: readonly number[];
@@ -17,8 +17,8 @@ export interface User {
 /** The input of the test process that accesses a backup volume: the volume's path, the Unix user, and the operations to run. */
 export interface VolumeScript {
   readonly volume: string;
-  readonly user?: User;
-  readonly steps: readonly Step[];
+  readonly user?: UnixUser;
+  readonly steps: readonly VolumeStep[];
 }
 
 const { volume, user, steps }: VolumeScript = JSON.parse(process.argv[2] ?? '');
@@ -46,7 +46,7 @@ function fail(): never {
 }
 
 /** Runs one scripted operation on the volume's backup store, and resolves to its result. */
-function runStep([kind, name, content = '']: Step): Promise<unknown> {
+function runStep([kind, name, content = '']: VolumeStep): Promise<unknown> {
   const ways = {
     write: () => store.write(name, bodyOf(content)),
     writeAndFail: () => store.write(name, bodyOf('half', fail)),

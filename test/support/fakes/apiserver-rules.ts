@@ -105,8 +105,8 @@ function validateImmutableFields(kind: AnyKind, live: StoredObject, next: Stored
 
 /** Rejects a PVC resize as the API server does: if it is unbound, shrinks, or its StorageClass is not among the `expandable` ones. */
 export function validateExpansion(live: StoredObject, next: StoredObject, expandable: readonly string[]): void {
-  const before = requestOf(live);
-  const after = requestOf(next);
+  const before = storageRequestOf(live);
+  const after = storageRequestOf(next);
   if (live.kind !== 'PersistentVolumeClaim' || before === after) return;
   if (live.status?.['phase'] !== 'Bound')
     throw kubeRefusal(
@@ -122,7 +122,7 @@ export function validateExpansion(live: StoredObject, next: StoredObject, expand
 }
 
 /** The storage request of a PVC, in bytes. 0 if it has none. */
-function requestOf({ spec = {} }: StoredObject): number {
+function storageRequestOf({ spec = {} }: StoredObject): number {
   const requests = isObject(spec['resources']) ? spec['resources']['requests'] : undefined;
   const storage = isObject(requests) ? requests['storage'] : undefined;
   return typeof storage === 'string' ? (wholeQuantity(storage) ?? 0) : 0;

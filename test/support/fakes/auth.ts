@@ -70,7 +70,7 @@ const isPartOf = (each: AuthEntry, whole: AuthEntry): boolean =>
   (whole.kind === 'Role' && 'role' in each && each.role === whole.role);
 
 /** Builds the raft log entry for an auth change, or throws where etcd refuses it. Adds to `violations` what no operator may do. */
-export function authEntry(
+export function authLogEntry(
   run: RunningMember,
   asked: RequestedAuthChange,
   all: readonly RunningMember[],

@@ -7,7 +7,7 @@ import type { Pod } from '../../../src/kube/objects.ts';
 export const imageOf = (pod: Pod): string => pod.spec?.containers[0]?.image ?? '';
 
 /** Reads etcd's start options from a member Pod's flags and image tag: name, peer URL, version, snapshot count and quota. */
-export function argumentsOf(pod: Pod) {
+export function startOptionsFromPod(pod: Pod) {
   const { args = [], image = '' } = pod.spec?.containers?.[0] ?? {};
   const value = (flag: string) => args.find((arg) => arg.startsWith(`--${flag}=`))?.slice(flag.length + 3) ?? '';
   const version = /:v([^@]+)/.exec(image)?.[1] ?? '';
@@ -22,7 +22,7 @@ export function argumentsOf(pod: Pod) {
 }
 
 /** Reads etcd's start options, such as initial cluster, state and token, from the environment variables in a member's ticket ConfigMap. */
-export const variablesOf = (ticket: Readonly<Record<string, string>>) => ({
+export const startOptionsFromTicket = (ticket: Readonly<Record<string, string>>) => ({
   initialCluster: ticket[ticketKeys.initialCluster] ?? '',
   state: ticket[ticketKeys.state] === 'new' ? ('new' as const) : ('existing' as const),
   token: ticket[ticketKeys.token] ?? '',

@@ -136,7 +136,7 @@ function startViolations(options: StartOptions, identity: Identity, raft: FakeRa
   const found: string[] = [];
   if ([...raft.running.values()].some((run) => run.memberID === identity.memberID))
     found.push(`${who} was started twice`);
-  if (identity.name !== options.name || hostOf(identity.peerURL) !== hostOf(options.peerURL)) {
+  if (identity.name !== options.name || urlWithoutScheme(identity.peerURL) !== urlWithoutScheme(options.peerURL)) {
     found.push(`${options.name} was started on the disk of ${who}`);
   }
   const had = raft.persisted.get(identity.memberID) ?? 0;
@@ -148,7 +148,7 @@ function startViolations(options: StartOptions, identity: Identity, raft: FakeRa
 }
 
 /** A peer URL without its scheme, because a member with data can change between http and https. */
-const hostOf = (url: string): string => url.replace(/^https?:/, '');
+const urlWithoutScheme = (url: string): string => url.replace(/^https?:/, '');
 
 /** The initial state of a fake etcd process, which neither leads nor serves yet. */
 function newProcess(options: StartOptions, identity: Identity, joined: readonly MemberListEntry[]): RunningMember {

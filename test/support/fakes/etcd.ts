@@ -13,7 +13,7 @@ import type {
 import { randomPassword } from '../../../src/etcd/auth-calls.ts';
 import { EtcdError } from '../../../src/errors.ts';
 import { dataHashOf, lastCompacted, metricsOf, progressOf, statusOf } from './answers.ts';
-import { authEntriesNamed, authEntry, isAuthOn, type RequestedAuthChange } from './auth.ts';
+import { authEntriesNamed, authLogEntry, isAuthOn, type RequestedAuthChange } from './auth.ts';
 import type { LogEntry, FakeDisk, RunningMember } from './raft-log.ts';
 import { clusterVersionOf, downgradeOf, minorNumberOf } from './versions.ts';
 import { etcdRefusal, etcdTimeout } from './etcd-errors.ts';
@@ -327,7 +327,7 @@ export class FakeEtcd implements Etcd {
 
   #changeAuth(at: Endpoint, change: RequestedAuthChange): void {
     const run = this.#votingMember(at);
-    this.#propose(run, authEntry(run, change, this.#raft.connected(run), this.violations));
+    this.#propose(run, authLogEntry(run, change, this.#raft.connected(run), this.violations));
   }
 
   /** Nothing is kept here per host. */

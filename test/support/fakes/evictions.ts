@@ -6,17 +6,17 @@ import { kubeRefusal } from './apiserver-rules.ts';
 export interface BudgetUpdate {
   /** The name of the budget. */
   readonly name: string;
-  readonly status: Status;
+  readonly status: BudgetCounters;
 }
 
 /** The counters in a PodDisruptionBudget's status that decide an eviction. */
-type Status = Required<Pick<NonNullable<DisruptionBudgetObject['status']>, keyof typeof initialStatus>>;
+type BudgetCounters = Required<Pick<NonNullable<DisruptionBudgetObject['status']>, keyof typeof initialStatus>>;
 
 /** The budget's status after this Pod is evicted, or undefined if the eviction does not count. Throws if it is refused. */
 export function applyEviction(budgets: readonly DisruptionBudgetObject[], pod: Pod): BudgetUpdate | undefined {
   const [budget, second] = budgets.filter((each) => coversPod(each, pod));
   if (second !== undefined) throw kubeRefusal('Invalid', 'This pod has more than one PodDisruptionBudget');
-  if (budget === undefined || hasEnded(pod)) return undefined;
+  if (budget === undefined || bypassesBudget(pod)) return undefined;
   const status = { ...initialStatus, ...budget.status };
   const isEnough = status.desiredHealthy > 0 && status.currentHealthy >= status.desiredHealthy;
   if (!isReady(pod) && isEnough) return undefined;
@@ -30,7 +30,7 @@ export function applyEviction(budgets: readonly DisruptionBudgetObject[], pod: P
 }
 
 /** Why a PodDisruptionBudget refuses an eviction, in the API server's words. Undefined if it allows one. */
-function refusalReason({ metadata }: DisruptionBudgetObject, status: Status): string | undefined {
+function refusalReason({ metadata }: DisruptionBudgetObject, status: BudgetCounters): string | undefined {
   const { observedGeneration, currentHealthy, desiredHealthy, disruptionsAllowed } = status;
   if (observedGeneration < (metadata?.generation ?? 0)) return 'is still being processed by the server.';
   if (disruptionsAllowed > 0) return undefined;
@@ -78,5 +78,5 @@ const isReady = ({ status }: Pod): boolean =>
   status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') === true;
 
 /** Whether a Pod is terminating, Pending, Succeeded or Failed, so that its eviction ignores the PodDisruptionBudget. */
-const hasEnded = ({ metadata, status }: Pod): boolean =>
+const bypassesBudget = ({ metadata, status }: Pod): boolean =>
   metadata?.deletionTimestamp !== undefined || ['Pending', 'Succeeded', 'Failed'].includes(status?.phase ?? '');

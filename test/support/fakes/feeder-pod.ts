@@ -6,7 +6,7 @@ import type { Pod } from '../../../src/kube/objects.ts';
 export const isFeederPod = ({ metadata }: Pod): boolean => metadata?.labels?.[labels.feeds] !== undefined;
 
 /** The status that the fake kubelet reports for the running Pod of a standby's feeder. */
-export function runningFeeder({ metadata }: Pod): Pod['status'] {
+export function runningFeederStatus({ metadata }: Pod): Pod['status'] {
   const running = { startedAt: metadata?.creationTimestamp ?? '' };
   const agent = { name: 'agent', image: '', imageID: '', ready: false, restartCount: 0, state: { running } };
   return { phase: 'Running', podIP: `10.1.0.${metadata?.labels?.[labels.feeder] ?? ''}`, containerStatuses: [agent] };

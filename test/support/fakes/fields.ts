@@ -101,7 +101,7 @@ function mergeApplied(live: Json | undefined, applied: Json, field: string): Jso
 
 /** Merges an applied list into the live one by its merge key, or replaces it if it has none. Applied elements come last, in their applied order. */
 function mergeLists(live: readonly Json[], applied: Json[], field: string): Json[] {
-  if (keyOf(field, applied) === undefined) return applied;
+  if (mergeKeyOf(field, applied) === undefined) return applied;
   const isSame = (a: Json, b: Json) => elementName(field, a) === elementName(field, b);
   const others = live.filter((element) => !applied.some((own) => isSame(own, element)));
   const own = applied.map((element) =>
@@ -119,7 +119,7 @@ function collectPaths(value: Json, path: readonly string[], into: Set<string>): 
   const field = path.at(-1) ?? '';
   if (isObject(value) && keysOf(value).length > 0) {
     for (const [name, inner] of entriesOf(value)) collectPaths(inner, [...path, name], into);
-  } else if (isArray(value) && keyOf(field, value) !== undefined) {
+  } else if (isArray(value) && mergeKeyOf(field, value) !== undefined) {
     for (const element of value) {
       const inner = [...path, elementName(field, element)];
       into.add(JSON.stringify(inner));
@@ -190,7 +190,7 @@ const listKeys: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** The merge key of a list in a server-side apply. Undefined if the list is atomic. */
-function keyOf(field: string, list: readonly Json[]): readonly string[] | undefined {
+function mergeKeyOf(field: string, list: readonly Json[]): readonly string[] | undefined {
   const key = listKeys[field];
   if (key === undefined) return undefined;
   const named = (element: Json) => (key.length === 0 ? !isObject(element) : isObject(element));

@@ -59,8 +59,8 @@ export class FakeImages {
 
   /** The status of a Pod that cannot run on its node. */
   async #schedule(pod: Pod, at: { namespace: string; name: string }): Promise<object | undefined> {
-    if (pod.spec?.nodeName !== undefined) return this.areNodesFull ? rejected : undefined;
-    if (this.areNodesFull || this.areKeptApart) return unschedulable;
+    if (pod.spec?.nodeName !== undefined) return this.areNodesFull ? rejectedPodStatus : undefined;
+    if (this.areNodesFull || this.areKeptApart) return unschedulablePodStatus;
     const bound = { metadata: {}, spec: { nodeName: nodeOf(pod) } };
     await this.#kube.patch(podKind, at, bound);
     return undefined;
@@ -99,12 +99,12 @@ const requiredNodeAffinityOf = (spec: Pod['spec']) =>
   spec?.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
 
 /** The status of a Pod for which the scheduler finds no node. */
-const unschedulable = {
+const unschedulablePodStatus = {
   conditions: [{ type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message: '0/3 nodes are available' }],
 };
 
 /** The status of a Pod that its kubelet has rejected because the node is full. */
-const rejected = { phase: 'Failed', reason: 'OutOfpods', message: 'Node did not have enough resource: pods' };
+const rejectedPodStatus = { phase: 'Failed', reason: 'OutOfpods', message: 'Node did not have enough resource: pods' };
 
 /** Wraps a Pod status in a patch. */
 const patchOf = (status: object): KubeObject => {

@@ -78,7 +78,7 @@ export class FakeKube implements Kube {
   constructor(options: FakeKubeOptions = {}, server: FakeServer = new FakeServer(options)) {
     this.#options = options;
     this.#server = server;
-    this.#view = viewOf(server, 'etcd-operator', (call, change) => this.#call(call, change));
+    this.#view = clientForManager(server, 'etcd-operator', (call, change) => this.#call(call, change));
   }
 
   /** Another operator on the same server: what a restarted one sees. */
@@ -97,7 +97,7 @@ export class FakeKube implements Kube {
   }
 
   asOther(manager = 'other'): OtherClient {
-    const kube = viewOf(this.#server, manager, (_call, change) => change());
+    const kube = clientForManager(this.#server, manager, (_call, change) => change());
     return {
       ...kube,
       remove: (kind, at) => this.#server.remove(kind, at),
@@ -240,7 +240,7 @@ function matchesCall(failure: InjectedFailure, call: Call): boolean {
 }
 
 /** Creates a `Kube` client of the fake API server for one field manager. Each call goes through the interceptor. */
-function viewOf(server: FakeServer, manager: string, pass: CallInterceptor): Kube {
+function clientForManager(server: FakeServer, manager: string, pass: CallInterceptor): Kube {
   const through: CallInterceptor = (call, change) => pass(call, () => withErrorContext(call, change));
   const call = (verb: Verb, { kind }: { kind: string }, at: Partial<Name>, subresource?: Subresource): Call => ({
     verb,

@@ -15,9 +15,9 @@ import {
   type KubeObject,
   type Pod,
 } from '../../../src/kube/objects.ts';
-import { argumentsOf, imageOf, variablesOf } from './container.ts';
+import { startOptionsFromPod, imageOf, startOptionsFromTicket } from './container.ts';
 import type { FakeEtcd } from './etcd.ts';
-import { isFeederPod, runningFeeder } from './feeder-pod.ts';
+import { isFeederPod, runningFeederStatus } from './feeder-pod.ts';
 import { FakeImages, isImagePod, nodeOf } from './images.ts';
 import type { OtherClient } from './kube.ts';
 import { FakeDisk } from './raft-log.ts';
@@ -171,7 +171,7 @@ export class FakeKubelet {
   async #run(pod: Pod, disk: FakeDisk): Promise<void> {
     if (!isRestorePod(pod) && !isFeederPod(pod)) return this.#syncContainer(pod, disk);
     const status = isFeederPod(pod)
-      ? runningFeeder(pod)
+      ? runningFeederStatus(pod)
       : (this.brokenRestore ??
         this.images.pullFailureStatus(pod) ??
         restoreTo(disk, pod, await this.#survivorOf(pod), this.reached));
@@ -284,7 +284,7 @@ export class FakeKubelet {
   async #mount(pod: Pod): Promise<FakeDisk | undefined> {
     const source = pod.spec?.volumes?.find((volume) => volume.name === 'data')?.persistentVolumeClaim;
     if (source === undefined) return this.#disk(uidOf(pod));
-    const claim = await orAbsent(this.#kube, { ...namespacedNameOf(pod), name: source.claimName });
+    const claim = await getClaimIfExists(this.#kube, { ...namespacedNameOf(pod), name: source.claimName });
     if (claim === undefined) return undefined;
     const bound = claim.spec?.volumeName;
     if (bound !== undefined) return this.#disk(bound);
@@ -330,7 +330,12 @@ export class FakeKubelet {
     const crash = this.#crashes.get(sandbox.name);
     if (crash !== undefined) return enterCrashLoop(sandbox, crash);
     if (sandbox.hasRun) sandbox.last = terminatedState(exit ?? 'killed');
-    const started = this.#etcd.start({ host: sandbox.ip, disk, ...argumentsOf(pod), ...variablesOf(ticket) });
+    const started = this.#etcd.start({
+      host: sandbox.ip,
+      disk,
+      ...startOptionsFromPod(pod),
+      ...startOptionsFromTicket(ticket),
+    });
     sandbox.hasRun = true;
     sandbox.image = imageOf(pod);
     sandbox.started += 1;
@@ -366,7 +371,7 @@ const namespacedNameOf = ({ metadata }: Pod | Claim) => ({
 });
 
 /** Gets a PVC, or undefined if it does not exist. */
-async function orAbsent(kube: Kube, name: { namespace: string; name: string }): Promise<Claim | undefined> {
+async function getClaimIfExists(kube: Kube, name: { namespace: string; name: string }): Promise<Claim | undefined> {
   try {
     return await kube.get(claimKind, name);
   } catch (error) {

@@ -52,7 +52,8 @@ export class FakeLogins {
         return async (at: Endpoint, ...more: unknown[]) => {
           const token = await this.#authenticate(at, name);
           const answer = await call(at, ...more);
-          if (name !== 'authentication' && JSON.stringify(more, textOf).includes(operatorUser)) this.#session.reset();
+          if (name !== 'authentication' && JSON.stringify(more, bigintReplacer).includes(operatorUser))
+            this.#session.reset();
           return name === 'status' && token?.isStandIn === true ? { ...answer, isStandIn: true } : answer;
         };
       },
@@ -63,7 +64,7 @@ export class FakeLogins {
     const all = (await others.list(podKind, {})).items.map(podFacts);
     const pod = all.find(({ ip }) => ip === at.host);
     const log = etcd.logOf(at.host);
-    if (call === 'withoutUser') return unlessPeersUseTLS(pod);
+    if (call === 'withoutUser') return refuseIfPeersUseTLS(pod);
     if (pod?.withoutCertificates !== true || !isAuthOn(log)) return undefined;
     // Without a leader, the real client reads the metrics, and all other calls fail.
     if ((await etcd.status(at)).leader === 0n) return undefined;
@@ -95,10 +96,10 @@ export class FakeLogins {
 }
 
 /** Refuses an unauthenticated call to a fake member if its peers use TLS. Otherwise returns no token. */
-function unlessPeersUseTLS(pod: PodFacts | undefined): undefined {
+function refuseIfPeersUseTLS(pod: PodFacts | undefined): undefined {
   if (pod?.tls?.peer === 'On') throw etcdRefusal('Refused', 'peers use TLS');
   return undefined;
 }
 
 /** A `JSON.stringify` replacer that writes bigints as strings. */
-const textOf = (_: string, value: unknown): unknown => (typeof value === 'bigint' ? String(value) : value);
+const bigintReplacer = (_: string, value: unknown): unknown => (typeof value === 'bigint' ? String(value) : value);

@@ -96,7 +96,7 @@ export class FakeServer {
     if (dryRun === true) return this.#admit(kind, item);
     const { metadata } = item;
     this.#lastUid += 1;
-    if (metadata.generateName) metadata.name ??= `${metadata.generateName}${suffix(this.#lastUid)}`;
+    if (metadata.generateName) metadata.name ??= `${metadata.generateName}${generatedNameSuffix(this.#lastUid)}`;
     validateMetadata(kind, metadata);
     if (this.#stored.has(keyOf(kind, nameOf(item)))) {
       throw kubeRefusal('AlreadyExists', `${kind.plural} "${metadata.name}" already exists`);
@@ -296,6 +296,6 @@ const allowsGrowth = (item: StoredObject & { allowVolumeExpansion?: boolean }): 
   item.allowVolumeExpansion === true;
 
 /** The five characters that the fake API server appends to a `generateName`, derived from a counter. */
-function suffix(n: number): string {
+function generatedNameSuffix(n: number): string {
   return n.toString(36).padStart(5, 'x');
 }

@@ -26,7 +26,7 @@ export interface SwitchEnv {
 export const sourceLabels = { app: 'old' };
 
 /** For each cutover order, the standby phases in which the operator may send it. */
-const phaseFor = { Fence: ['Fencing'], TakeBack: ['TakingBack'], TakeOver: ['TakingOver', 'TakenOver'] };
+const allowedPhasesByOrder = { Fence: ['Fencing'], TakeBack: ['TakingBack'], TakeOver: ['TakingOver', 'TakenOver'] };
 
 /** Simulates the feeder and the source etcd during the cutover of a live migration, and records orders that the operator must not send. */
 export class FakeSwitch {
@@ -103,7 +103,7 @@ export class FakeSwitch {
     const members = await others.list(podKind, { labels: { [labels.role]: 'voter' } });
     const running = members.items.filter(({ metadata }) => metadata?.deletionTimestamp === undefined);
     const wrong = {
-      [`${kind} in the phase ${phase}`]: !phaseFor[kind].includes(phase),
+      [`${kind} in the phase ${phase}`]: !allowedPhasesByOrder[kind].includes(phase),
       [`${kind} without the finalizer`]: !new Set(its.finalizers).has(switchFinalizer),
       'TakeOver without a fence': kind === 'TakeOver' && !this.isFenced,
       'TakeOver while a PVC has the note Follows': kind === 'TakeOver' && notes.includes('Follows'),

@@ -68,14 +68,14 @@ export const grantsRef = { ...at, name: grantsConfigMapName(at.name) };
 export const seedRef = { ...at, name: passwordSeedSecretName(at.name) };
 
 /** Reads the operator's record of its grants to EtcdUsers from their ConfigMap. Undefined if there is none. */
-export async function notesOf({ others }: Pick<TestEnv, 'others'>): Promise<Grants | undefined> {
+export async function recordedGrantsOf({ others }: Pick<TestEnv, 'others'>): Promise<Grants | undefined> {
   const text = (await orAbsent(others.get(configMapKind, grantsRef)))?.data?.[grantsKey];
   return text === undefined ? undefined : JSON.parse(text);
 }
 
 /** The operator's recorded grant for the EtcdUser `namespace/name`, if any. */
 export const grantOf = async (env: Pick<TestEnv, 'others'>, key: string): Promise<Grant | undefined> =>
-  (await notesOf(env))?.grants.find(({ namespace, name }) => `${namespace}/${name}` === key);
+  (await recordedGrantsOf(env))?.grants.find(({ namespace, name }) => `${namespace}/${name}` === key);
 
 /** Derives the username and password that the Secret of an EtcdUser would have. */
 export async function credentialsOf(env: Pick<TestEnv, 'others'>, key: string) {

@@ -38,7 +38,7 @@ export const seed = Buffer.from('a seed for tests').toString('base64');
 const clusterID = 'c1';
 
 /** Builds an EtcdCluster status fragment with only the condition Available. */
-export const available = (status: 'True' | 'False', reason = 'QuorumServes') => ({
+export const availableStatus = (status: 'True' | 'False', reason = 'QuorumServes') => ({
   conditions: [{ type: 'Available', status, reason, message: '', lastTransitionTime: '2026-01-01T00:00:00Z' }],
 });
 
@@ -47,7 +47,7 @@ export const servingStatus = {
   clusterID,
   auth: { enabled: true },
   tls: { peerMode: 'Disabled', clientMode: 'Require' },
-  ...available('True'),
+  ...availableStatus('True'),
 };
 
 /** Creates or overwrites the cluster's grants ConfigMap, which records what each EtcdUser has in etcd. */

@@ -17,7 +17,7 @@ import { expectCompleteCluster, untilSettled } from './loop-end.ts';
 import { at, TestOperator, type TestEnv } from './loop.ts';
 
 /** The script of a lifecycle test: what users do between reconciles, when it is over, and its checks. Valid for every copy of the test environment. */
-export interface StoryScript {
+export interface LifecycleScript {
   /** Called after every reconcile: what a user does when something has come so far. */
   readonly meanwhile?: (env: TestEnv) => Promise<void>;
   readonly isOver: (env: TestEnv) => Promise<boolean>;
@@ -27,11 +27,11 @@ export interface StoryScript {
 /** A named test case of a cluster's lifecycle: `begin` sets up the environment and returns the script for the rest. */
 export interface LifecycleCase {
   readonly title: string;
-  readonly begin: (env: TestEnv) => Promise<StoryScript>;
+  readonly begin: (env: TestEnv) => Promise<LifecycleScript>;
 }
 
 /** Reconciles and advances the fakes until the lifecycle script is over or the operator is stopped. Throws after 150 reconciles. */
-export async function runLifecycleCase(env: TestEnv, operator: TestOperator, course: StoryScript): Promise<void> {
+export async function runLifecycleCase(env: TestEnv, operator: TestOperator, course: LifecycleScript): Promise<void> {
   const plans: string[] = [];
   while (plans.length < 150) {
     await operator.pass();

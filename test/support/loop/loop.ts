@@ -113,12 +113,12 @@ export class TestEnv {
     this.#written += 1;
     await this.etcd
       .write({ host, serverName: host, tls: 'client' }, `key-${String(this.#written)}`)
-      .catch(notAcknowledged);
+      .catch(ignoreFailedWrite);
   }
 }
 
 /** Ignores a failed write: it may or may not have been applied. */
-const notAcknowledged = (): void => undefined;
+const ignoreFailedWrite = (): void => undefined;
 
 /** Wraps every write of an operator. It may act before or after the write, or throw. */
 export type WriteInterceptor = <T>(write: string, go: () => Promise<T>) => Promise<T>;

@@ -45,7 +45,7 @@ export async function operationOf(env: TestEnv, name: string): Promise<EtcdOpera
 }
 
 /** Whether the EtcdOperation with this name has succeeded. */
-export const isDone = async (env: TestEnv, name: string): Promise<boolean> =>
+export const hasOperationSucceeded = async (env: TestEnv, name: string): Promise<boolean> =>
   (await operationOf(env, name))?.status?.result === 'Succeeded';
 
 /** Runs the EtcdOperation controller on demand. `pass` reconciles each operation once. */

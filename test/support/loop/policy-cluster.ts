@@ -54,12 +54,12 @@ const probedPorts = [80, 2379, 2380, 2381, 2390, 2391, 2399];
 /** The probed ports on which the stored NetworkPolicies admit a connection from `from` to `to`, by default a member. */
 export async function openPorts(env: TestEnv, from: Connection['from'], to?: KubeObject): Promise<readonly number[]> {
   const policies = await listAll(env, networkPolicyKind);
-  const destination = to ?? (await memberOf(env));
+  const destination = to ?? (await anyMemberPod(env));
   return probedPorts.filter((port) => admits(policies, { from, to: destination, port }));
 }
 
 /** Any member Pod of the test cluster. Throws if there is none. */
-export async function memberOf(env: TestEnv): Promise<KubeObject> {
+export async function anyMemberPod(env: TestEnv): Promise<KubeObject> {
   const found = (await listAll(env, podKind)).find(({ metadata }) => metadata?.labels?.[labels.member] !== undefined);
   if (found === undefined) throw new Error('the cluster has no member');
   return found;

@@ -15,9 +15,9 @@ import { FakeKube, type FakeKubeOptions } from '../fakes/kube.ts';
 export const leaseAt = { namespace: 'system', name: 'etcd-operator' };
 
 /** Generated namespace names, enough to find one for each shard. */
-const candidates = Array.from({ length: 3_000 }, (_, n) => `team-${String(n)}`);
+const candidateNamespaces = Array.from({ length: 3_000 }, (_, n) => `team-${String(n)}`);
 /** Maps each shard to one namespace name that hashes to it. */
-const namespaceByShard = new Map(candidates.map((namespace) => [shardOf(namespace), namespace]));
+const namespaceByShard = new Map(candidateNamespaces.map((namespace) => [shardOf(namespace), namespace]));
 
 /** One namespace of each shard. */
 export const namespaces: readonly string[] = allShards.map((share) => namespaceByShard.get(share) ?? '');

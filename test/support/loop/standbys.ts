@@ -101,12 +101,12 @@ export const withStandby = (o: Observed, changes: PartialOrUndefined<StandbyFact
 });
 
 /** Copies an observation of a standby, with changes to the state that its feeder reports. */
-export const withState = (o: Observed, changes: PartialOrUndefined<FeederState>): Observed =>
+export const withFeederState = (o: Observed, changes: PartialOrUndefined<FeederState>): Observed =>
   withStandby(o, { state: Object.assign({ number: 1, run: '', time: '' }, o.standby?.state, changes) });
 
 /** Copies an observation of a standby, with changes to what its feeder reports of the source etcd. */
 export const withSource = (o: Observed, changes: Partial<SourceState>): Observed =>
-  withState(o, { source: o.standby?.state?.source && { ...o.standby.state.source, ...changes } });
+  withFeederState(o, { source: o.standby?.state?.source && { ...o.standby.state.source, ...changes } });
 
 /** Copies an observation of a standby, with changes to each of its feeder Pods. */
 export const withFeederPod = (o: Observed, changes: PartialOrUndefined<FeederPod>): Observed =>

@@ -58,7 +58,7 @@ export async function anyMember(env: TestEnv) {
 }
 
 /** All auth entries in the fake etcd (users, roles, permissions, the enabled flag) as sorted strings, without those of root. */
-export async function usersIn(env: TestEnv): Promise<readonly string[]> {
+export async function authEntriesIn(env: TestEnv): Promise<readonly string[]> {
   const all = authOf(env.etcd.logOf((await anyMember(env)).host));
   return all
     .filter((entry) => !('user' in entry ? entry.user === 'root' : 'role' in entry && entry.role === 'root'))
@@ -68,7 +68,7 @@ export async function usersIn(env: TestEnv): Promise<readonly string[]> {
 
 export const formatAuthEntry = (entry: AuthEntry): string => Object.values(entry).join(' ');
 
-export const isAuthEnabled = async (env: TestEnv): Promise<boolean> => (await usersIn(env)).includes('Enabled');
+export const isAuthEnabled = async (env: TestEnv): Promise<boolean> => (await authEntriesIn(env)).includes('Enabled');
 
 /** The password that a user has in the fake etcd. Undefined for a random one. */
 export async function passwordOf(env: TestEnv, user: string): Promise<string | undefined> {

@@ -6,7 +6,7 @@ import type {
   SourceInstallation,
   StatefulSet,
 } from '../../../src/plugin/move-in/installation.ts';
-import { isCA, buildCertificate, subjectAltNames, onlyForClients } from '../builders/any-certificate.ts';
+import { caExtension, buildCertificate, subjectAltNames, onlyForClients } from '../builders/any-certificate.ts';
 
 /** The type of the Pod spec in a StatefulSet's template. */
 type PodSpec = NonNullable<NonNullable<StatefulSet['spec']>['template']['spec']>;
@@ -91,7 +91,7 @@ export function installation(shape: InstallationShape): SourceInstallation {
 /** The password of etcd's root user in the fixture installations. */
 export const password = 'a-password-of-root';
 /** The test CA that signs the certificates of the installations to migrate from. */
-export const sourceCA = buildCertificate('old-ca', { extensions: [isCA()] });
+export const sourceCA = buildCertificate('old-ca', { extensions: [caExtension()] });
 /** Issues a test server certificate for these names from the source's CA. */
 export const serverFor = (...names: readonly (string | Buffer)[]) =>
   buildCertificate('server', { issuer: sourceCA, extensions: [subjectAltNames(...names)] });
@@ -115,7 +115,7 @@ export function mounting(paths: Readonly<Record<string, DataObject>>, shape: Ins
 }
 
 /** The environment variable POD, which the downward API sets to the Pod's name. */
-const podName = { name: 'POD', valueFrom: { fieldRef: { fieldPath: 'metadata.name' } } };
+const podNameVariable = { name: 'POD', valueFrom: { fieldRef: { fieldPath: 'metadata.name' } } };
 /** The fixture Secret with etcd's root password, as Bitnami's chart names it. */
 const rootSecret = secret('etcd', { 'etcd-root-password': password });
 /** The environment variable ETCD_ROOT_PASSWORD, read from the Secret of Bitnami's chart. */
@@ -124,8 +124,8 @@ const rootVariable = {
   valueFrom: { secretKeyRef: { name: 'etcd', key: 'etcd-root-password' } },
 };
 /** The environment variables that Bitnami's chart gives etcd, with client URLs of this scheme. */
-const bitnami = (scheme: string) => [
-  podName,
+const bitnamiVariables = (scheme: string) => [
+  podNameVariable,
   ...env({
     BITNAMI_DEBUG: 'false',
     MY_STS_NAME: 'etcd',
@@ -143,9 +143,13 @@ const bitnami = (scheme: string) => [
 ];
 
 /** A test server certificate for the default headless and client Service names. */
-const defaultServer = serverFor('*.etcd-headless.shop.svc.cluster.local', 'etcd.shop.svc.cluster.local', 'etcd');
+const defaultServerCertificate = serverFor(
+  '*.etcd-headless.shop.svc.cluster.local',
+  'etcd.shop.svc.cluster.local',
+  'etcd',
+);
 /** A test server certificate for the three member names of Kamaji's etcd chart. */
-const kamajiServer = serverFor(...[0, 1, 2].map((i) => `etcd-${String(i)}.etcd.shop.svc.cluster.local`));
+const kamajiServerCertificate = serverFor(...[0, 1, 2].map((i) => `etcd-${String(i)}.etcd.shop.svc.cluster.local`));
 /** The etcd flags that serve TLS and require client certificates, with the files in this folder. */
 const tlsFlags = (folder: string, [certificate, key] = ['tls.crt', 'tls.key']) => [
   '--listen-client-urls=https://0.0.0.0:2379',
@@ -175,7 +179,7 @@ export const installationShapes = {
   bitnami: {
     container: {
       image: 'docker.io/bitnami/etcd:3.5.21-debian-12-r5',
-      env: [...bitnami('http'), rootVariable],
+      env: [...bitnamiVariables('http'), rootVariable],
       resources: { requests: { cpu: '250m', memory: '256Mi' }, limits: { memory: '384Mi' } },
     },
     held: [rootSecret],
@@ -184,8 +188,8 @@ export const installationShapes = {
     {
       '/opt/bitnami/etcd/secrets': rootSecret,
       '/opt/bitnami/etcd/certs/client/': secret('certs', {
-        'cert.pem': defaultServer.pem,
-        'key.pem': defaultServer.key,
+        'cert.pem': defaultServerCertificate.pem,
+        'key.pem': defaultServerCertificate.key,
         'ca.crt': sourceCA.pem,
       }),
     },
@@ -193,7 +197,7 @@ export const installationShapes = {
       container: {
         image: 'docker.io/bitnamilegacy/etcd:3.6.4-debian-12-r3',
         env: [
-          ...bitnami('https'),
+          ...bitnamiVariables('https'),
           ...env({
             ETCD_ROOT_PASSWORD_FILE: '/opt/bitnami/etcd/secrets/etcd-root-password',
             ETCD_CERT_FILE: '/opt/bitnami/etcd/certs/client/cert.pem',
@@ -222,7 +226,7 @@ export const installationShapes = {
       container: {
         image: 'docker.io/bitnami/etcd:3.4.13-debian-10-r22',
         command: ['/scripts/setup.sh'],
-        env: [...bitnami('http'), rootVariable],
+        env: [...bitnamiVariables('http'), rootVariable],
       },
       replicas: 1,
       held: [rootSecret],
@@ -232,7 +236,7 @@ export const installationShapes = {
     {
       '/etc/etcd/certs/client': secret(
         'etcd-tls',
-        { ...tlsPair(defaultServer), 'ca.crt': sourceCA.pem },
+        { ...tlsPair(defaultServerCertificate), 'ca.crt': sourceCA.pem },
         {
           'cert-manager.io/issuer-name': 'company',
           'cert-manager.io/issuer-kind': 'ClusterIssuer',
@@ -261,8 +265,8 @@ export const installationShapes = {
       '/etc/etcd/pki': secret('etcd-certs', {
         'ca.crt': sourceCA.pem,
         'ca.key': sourceCA.key,
-        'server.pem': kamajiServer.pem,
-        'server-key.pem': kamajiServer.key,
+        'server.pem': kamajiServerCertificate.pem,
+        'server-key.pem': kamajiServerCertificate.key,
       }),
     },
     {

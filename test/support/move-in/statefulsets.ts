@@ -4,7 +4,7 @@ import type { Container, StatefulSet } from '../../../src/plugin/move-in/install
 import { ensureImage, imageReference } from '../../../tools/build/images.ts';
 import {
   ecKeyPair,
-  isCA,
+  caExtension,
   buildCertificate,
   subjectAltNames,
   onlyForClients,
@@ -40,7 +40,7 @@ export const peersOf = (run: ScenarioRun) => members.map((pod) => `${pod}=http:/
 /** The restricted security context of the containers in the source etcd's Pods. */
 const securityContext = { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } };
 /** The environment variable POD, which the downward API sets to the Pod's name. */
-const podName = { name: 'POD', valueFrom: { fieldRef: { fieldPath: 'metadata.name' } } };
+const podNameVariable = { name: 'POD', valueFrom: { fieldRef: { fieldPath: 'metadata.name' } } };
 
 /**
  * Installs the source etcd as a StatefulSet with its Services and PodDisruptionBudget, and waits until it is ready.
@@ -180,7 +180,7 @@ export async function installLikeBitnami(run: ScenarioRun): Promise<Source> {
   const container = {
     image: await imageReference('etcd-3.5'),
     command: ['/tools/busybox', 'sh', '-c', startScript],
-    env: [podName, password, ...Object.entries(variables).map(([name, value]) => ({ name, value }))],
+    env: [podNameVariable, password, ...Object.entries(variables).map(([name, value]) => ({ name, value }))],
     readinessProbe: {
       httpGet: { path: '/health', port: 'client' },
       periodSeconds: 2,
@@ -206,7 +206,7 @@ export async function installLikeBitnami(run: ScenarioRun): Promise<Source> {
 export async function installWithTLS(
   run: ScenarioRun,
 ): Promise<Source & { issue(secret: string, names: readonly string[]): Promise<void> }> {
-  const authority = buildCertificate('old-ca', { extensions: [isCA()], days: [-2, 3650] });
+  const authority = buildCertificate('old-ca', { extensions: [caExtension()], days: [-2, 3650] });
   const serverFor = (names: readonly string[]) =>
     buildCertificate('server', { issuer: authority, extensions: [subjectAltNames(...names)] });
   const store = (name: string, { pem, key }: BuiltCertificate) =>
@@ -237,7 +237,7 @@ export async function installWithTLS(
   };
   await install(
     run,
-    { image: await imageReference('etcd-3.6'), command: ['etcd'], args, env: [podName], readinessProbe },
+    { image: await imageReference('etcd-3.6'), command: ['etcd'], args, env: [podNameVariable], readinessProbe },
     { 'etcd-certs': '/pki' },
   );
   return {
@@ -263,7 +263,7 @@ export async function installWithPreStopHook(run: ScenarioRun): Promise<Source> 
   const container = {
     image: await imageReference('etcd-3.6'),
     command: [...shell, `etcd ${flags.join(' ')}; exit 1`],
-    env: [podName],
+    env: [podNameVariable],
     lifecycle: { preStop: { exec: { command: [...shell, 'read id </tools/id && etcdctl member remove $id'] } } },
     readinessProbe: { httpGet: { path: '/health', port: 'client' }, periodSeconds: 2, timeoutSeconds: 5 },
   };

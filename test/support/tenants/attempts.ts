@@ -38,7 +38,7 @@ interface Attempt extends RunOptions {
 const permissionDenied = /permission denied/;
 
 /** The marker value stored under the other tenant's prefix. No output may contain it, except where the table of attempts says so. */
-const secretOf = (prefix: string): string => `only-for-${prefix.replaceAll('/', '-')}`;
+const markerValueOf = (prefix: string): string => `only-for-${prefix.replaceAll('/', '-')}`;
 
 /** Splits a command line into arguments at each space. */
 const splitArgs = (line: string): readonly string[] => line.split(' ');
@@ -94,14 +94,14 @@ const rangeAttempts = ({ own, other }: AttemptContext): readonly Attempt[] => [
     deniedAttempt(`${verb} ${own}a --from-key`),
     deniedAttempt('txn', txn('', `${verb} ${own}a ${keyAfterPrefix(own)}`)),
   ]),
-  deniedAttempt(`watch ${other} --prefix --rev=1`, { until: new RegExp(secretOf(other)) }),
-  deniedAttempt('watch / --prefix --rev=1', { until: new RegExp(secretOf(other)) }),
+  deniedAttempt(`watch ${other} --prefix --rev=1`, { until: new RegExp(markerValueOf(other)) }),
+  deniedAttempt('watch / --prefix --rev=1', { until: new RegExp(markerValueOf(other)) }),
   deniedAttempt(`watch ${own}a ${keyAfterPrefix(own)} --rev=1`, { until: /mine/ }),
   // Only this way etcdctl watches a range without an end.
   deniedAttempt('watch --interactive', {
     input: `watch ${own}a "\\x00" --rev=1\n`,
-    until: new RegExp(`denied|${secretOf(other)}`),
-    but: ['OpenEndedWatch', new RegExp(secretOf(other))],
+    until: new RegExp(`denied|${markerValueOf(other)}`),
+    but: ['OpenEndedWatch', new RegExp(markerValueOf(other))],
   }),
 ];
 
@@ -157,7 +157,7 @@ const expectedOf = ({ answer, but }: Attempt, version: string): RegExp =>
 
 /** Runs all etcdctl commands of the tenant isolation test. Returns a line for each unexpected output, and one if the other tenant's keys changed. */
 export async function findUnexpectedAnswers({ tenant, other, minor, file }: TenantPair): Promise<readonly string[]> {
-  const secret = secretOf(other.prefix);
+  const secret = markerValueOf(other.prefix);
   await other.etcdctl(['put', `${other.prefix}a`, secret]);
   const leases = {
     ownLease: await grantLease(tenant, 'leased'),

@@ -93,7 +93,7 @@ const untilWritable = (root: Etcdctl): Promise<boolean> =>
   });
 
 /** The file paths of a CA certificate, a certificate and its private key. */
-type Paths = Readonly<Record<'ca' | 'certificate' | 'key', string>>;
+type CertificatePaths = Readonly<Record<'ca' | 'certificate' | 'key', string>>;
 
 /** Creates a test CA. Returns functions that issue a certificate for a common name, as PEM texts or as files in `folder`. */
 async function certificatesIn(folder: string) {
@@ -104,7 +104,7 @@ async function certificatesIn(folder: string) {
     const { certificate, key } = await issueLeaf(authority, { commonName, names, ...lifetime });
     return { 'ca.crt': authority.certificate, 'tls.crt': certificate, 'tls.key': key };
   };
-  const pathsOf = async (commonName: string): Promise<Paths> => {
+  const pathsOf = async (commonName: string): Promise<CertificatePaths> => {
     const own = await mkdtemp(join(folder, 'files-'));
     for (const [name, text] of Object.entries(await filesOf(commonName))) await writeFile(join(own, name), text);
     return { ca: join(own, 'ca.crt'), certificate: join(own, 'tls.crt'), key: join(own, 'tls.key') };
@@ -118,7 +118,7 @@ interface EtcdSettings {
   readonly url: string;
   readonly peerPort: number;
   readonly transport: Transport;
-  readonly files: Paths;
+  readonly files: CertificatePaths;
 }
 
 /** The command line flags of a single test member of etcd on loopback. */

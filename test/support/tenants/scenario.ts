@@ -83,7 +83,7 @@ export async function startPasswordWriter(run: ScenarioRun): Promise<Writer> {
 }
 
 /** Creates a temporary folder, which is removed when the scenario ends. */
-async function folderOf(run: ScenarioRun): Promise<string> {
+async function createTempFolder(run: ScenarioRun): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'tenant-'));
   run.atEnd(() => rm(folder, { recursive: true }));
   return folder;
@@ -107,7 +107,7 @@ const fileVariables = { 'ca.crt': 'ETCDCTL_CACERT', 'tls.crt': 'ETCDCTL_CERT', '
 
 /** Returns an etcdctl that connects with these values of a Secret, also after the Secret has changed or gone. */
 export async function etcdctlWith(scenarioRun: ScenarioRun, secret: SecretValues): Promise<Etcdctl> {
-  const folder = await folderOf(scenarioRun);
+  const folder = await createTempFolder(scenarioRun);
   const files = Object.entries(fileVariables).filter(([key]) => secret[key] !== undefined);
   for (const [key] of files) await writeFile(join(folder, key), secret[key] ?? '');
   const { endpoints = '', username = '', password } = secret;
@@ -160,7 +160,7 @@ export const untilRefused = (login: TenantClient): Promise<boolean> =>
 
 /** Runs a bash script inside the local cluster, with `etcdc` as the kubectl plugin, and resolves to its output. */
 export async function runShell(scenarioRun: ScenarioRun, script: string): Promise<string> {
-  const run = await inClusterRunner(scenarioRun, await folderOf(scenarioRun), {
+  const run = await inClusterRunner(scenarioRun, await createTempFolder(scenarioRun), {
     NODE: process.execPath,
     CHECKOUT: checkout,
   });

@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
 import { issueAuthority, issueRevocationList } from '../../../src/pki/issue.ts';
 import { readRevocationLists } from '../../../src/pki/revocation.ts';
-import { pemOfList, revokedSerialsIn } from '../../support/builders/revocation-lists.ts';
+import { revocationListPEM, revokedSerialsIn } from '../../support/builders/revocation-lists.ts';
 
 const authority = await issueAuthority('CA', { startsAt: 0, endsAt: 1_000_000 });
 
@@ -12,7 +12,7 @@ test('the one list has the entries of all, whatever their numbers are', async ()
   const anyList = fc.oneof(fc.constant([]), fc.uniqueArray(serial, { maxLength: 38, size: 'max' }));
   const property = fc.asyncProperty(fc.array(anyList, { minLength: 1, maxLength: 3 }), async (serials) => {
     const lists = await Promise.all(serials.map((each) => issueRevocationList(authority, 0, each)));
-    const read = await readRevocationLists(Buffer.from(lists.map(pemOfList).join('')));
+    const read = await readRevocationLists(Buffer.from(lists.map(revocationListPEM).join('')));
     expect(revokedSerialsIn(read)).toEqual(serials.flat());
   });
   await fc.assert(property, { seed: 1, numRuns: 20, unbiased: true });

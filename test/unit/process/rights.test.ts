@@ -44,7 +44,7 @@ import {
 import {
   createOperation,
   withOperations,
-  isDone,
+  hasOperationSucceeded,
   operationOf,
   OperationControllerHarness,
 } from '../../support/loop/operations.ts';
@@ -150,7 +150,7 @@ async function changeSlowly(env: TestEnv): Promise<void> {
 async function restartAll(env: TestEnv, operator: TestOperator): Promise<void> {
   const operations = new OperationControllerHarness(env);
   await createOperation(env, 'now', { ttlAfterFinished: '1m' });
-  await passes(env, withOperations(operator, operations), () => isDone(env, 'now'));
+  await passes(env, withOperations(operator, operations), () => hasOperationSucceeded(env, 'now'));
   env.now += 120_000;
   await operations.pass();
   expect(await operationOf(env, 'now')).toBeUndefined();

@@ -4,7 +4,7 @@ import { ticketName } from '../../../src/controllers/cluster/desired/names.ts';
 import type { ConfigMap, Pod } from '../../../src/kube/objects.ts';
 import { pathOf, type Api, type Stored } from '../../../test/support/e2e/api.ts';
 import { configMapKind, podKind } from '../../../test/support/e2e/kinds.ts';
-import { argumentsOf, variablesOf } from '../../../test/support/fakes/container.ts';
+import { startOptionsFromPod, startOptionsFromTicket } from '../../../test/support/fakes/container.ts';
 import type { FakeDisk } from '../../../test/support/fakes/raft-log.ts';
 import { enterCrashLoop, statusOf, type ContainerExit, type Sandbox } from '../../../test/support/fakes/sandbox.ts';
 import { watchForever, keyOf, ignoreConflictOrNotFound, namespacedNameOf, type NamespacedName } from './api.ts';
@@ -155,7 +155,7 @@ export class FakeKubelet {
       return;
     }
     sandbox.started += 1;
-    const options = { host: sandbox.ip, disk, ...argumentsOf(pod), ...variablesOf(ticket) };
+    const options = { host: sandbox.ip, disk, ...startOptionsFromPod(pod), ...startOptionsFromTicket(ticket) };
     const message = await this.#members.start(namespace, options);
     if (message === undefined) sandbox.state = { running: {} };
     else enterCrashLoop(sandbox, { message });

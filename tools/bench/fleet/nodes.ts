@@ -15,7 +15,7 @@ export async function makeNodes(api: Api, nodeNames: readonly string[]): Promise
 /** Renews the nodes' Leases as kubelets do, or Kubernetes would take the nodes for lost. */
 export async function renewNodeLeases(api: Api, nodeNames: readonly string[]): Promise<void> {
   for await (const _ of every(renewMs)) {
-    await Promise.all(nodeNames.map((name) => renew(api, name)));
+    await Promise.all(nodeNames.map((name) => renewNodeLease(api, name)));
   }
 }
 
@@ -24,7 +24,7 @@ async function makeNode(api: Api, name: string): Promise<void> {
   const labels = { 'kubernetes.io/hostname': name, 'topology.kubernetes.io/zone': name };
   const taints = [{ key: 'etcdoperator.dev/fleet', effect: 'NoSchedule' }];
   const node: Node = { metadata: { name, labels }, spec: { taints } };
-  await renew(api, name);
+  await renewNodeLease(api, name);
   const { resourceVersion: _, ...metadata } = (await api.create(nodeKind, node)).metadata;
   const conditions = [{ type: 'Ready', status: 'True', reason: 'KubeletReady', message: 'it is not real' }];
   // Without its version: controllers write to a new node as well.
@@ -33,7 +33,7 @@ async function makeNode(api: Api, name: string): Promise<void> {
 }
 
 /** Creates or renews the heartbeat Lease of a simulated node. */
-async function renew(api: Api, name: string): Promise<void> {
+async function renewNodeLease(api: Api, name: string): Promise<void> {
   const renewTime = new Date().toISOString().replace('Z', '000Z');
   const lease: Lease = {
     metadata: { name, namespace: 'kube-node-lease' },

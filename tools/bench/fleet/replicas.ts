@@ -13,7 +13,7 @@ import { cpuSecondsByProgram, growthOf, formatCounts } from './usage.ts';
 const deployment = ['deployment/etcd-operator', '--namespace', operatorNamespace];
 
 /** Lists the Pods of the operator's replicas. */
-const podsOf = (api: Api) =>
+const listOperatorPods = (api: Api) =>
   api.list(podKind, { namespace: operatorNamespace, labels: 'app.kubernetes.io/name=etcd-operator' });
 
 /** Sets the operator's memory limit to twice the target, so that a miss is a figure and no crash. */
@@ -26,14 +26,14 @@ export async function scaleTo({ api, local }: Fleet, replicas: number): Promise<
   await local.kubectl(['scale', ...deployment, `--replicas=${replicas}`]);
   await local.kubectl(['rollout', 'status', ...deployment], { seconds: 300 });
   await until(`${replicas} replicas`, async () => {
-    const { length } = await podsOf(api);
+    const { length } = await listOperatorPods(api);
     return length === replicas ? { is: true } : { seen: `${length} Pods` };
   });
 }
 
 /** Fetches the metrics page of each operator replica from its Pod's address. */
 export async function scrapeReplicas(api: Api): Promise<MetricsByReplica> {
-  const pages = (await podsOf(api)).map(async ({ metadata, status }): Promise<[string, string]> => {
+  const pages = (await listOperatorPods(api)).map(async ({ metadata, status }): Promise<[string, string]> => {
     const answer = await fetch(`http://${status?.podIP}:8080/metrics`);
     return [metadata.name, await answer.text()];
   });

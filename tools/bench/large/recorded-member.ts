@@ -95,12 +95,15 @@ export class RecordedMember implements AsyncDisposable {
 }
 
 /** A process whose CPU time can be read. */
-interface Timed {
+interface CpuTimeSource {
   readonly cpuSeconds: () => Promise<number>;
 }
 
 /** The CPU seconds that each process uses for `work`, until all of them are about idle. */
-export async function cpuSecondsFor(processes: readonly Timed[], work: () => Promise<unknown>): Promise<number[]> {
+export async function cpuSecondsFor(
+  processes: readonly CpuTimeSource[],
+  work: () => Promise<unknown>,
+): Promise<number[]> {
   const whenIdle = async (): Promise<number[]> => {
     for (let earlier: number[] = []; ; await sleep(500)) {
       const now = await Promise.all(processes.map((each) => each.cpuSeconds()));

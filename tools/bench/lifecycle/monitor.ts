@@ -119,14 +119,14 @@ export class Monitor implements AsyncDisposable {
 const awaitedConditions = new Set(['ReadyToSwitch', 'BackedUp']);
 
 /** The message and progress fields of a plan, a condition or a status, which the benchmark prints. */
-interface Reported {
+interface ProgressStatus {
   readonly message?: string;
   readonly progressPercent?: number;
   readonly progress?: { readonly done: number; readonly total?: number; readonly unit: string };
 }
 
 /** Formats an object's status message and progress as a list of one line. Empty without a message. */
-function messageOf(name: string, { message, progress, progressPercent }: Reported = {}): string[] {
+function messageOf(name: string, { message, progress, progressPercent }: ProgressStatus = {}): string[] {
   const amount = progress === undefined ? '' : ` [${progress.done} of ${progress.total ?? '?'} ${progress.unit}]`;
   const percent = progressPercent === undefined ? '' : ` [${progressPercent} %]`;
   return message === undefined ? [] : [`${name}: ${message}${amount}${percent}`];

@@ -7,43 +7,43 @@ import type { Observed } from '../observed/observed.ts';
 import { areFirstMembersFinal } from './identity.ts';
 
 /** Whether an entry of `etcd.extraArgs` is the flag `auth-token`. */
-const isAuthToken = ([name]: readonly [string, string]): boolean => normalizeArgumentName(name) === 'auth-token';
+const isAuthTokenFlag = ([name]: readonly [string, string]): boolean => normalizeArgumentName(name) === 'auth-token';
 
 /** The value of etcd's flag `auth-token` in the spec, or the default `simple`. */
 export const authTokenOf = ({ etcd }: Pick<EtcdClusterSpec, 'etcd'>): string =>
-  Object.entries(etcd.extraArgs ?? {}).findLast(isAuthToken)?.[1] ?? 'simple';
+  Object.entries(etcd.extraArgs ?? {}).findLast(isAuthTokenFlag)?.[1] ?? 'simple';
 
 /** The token type (`simple` or `jwt`) in a value of etcd's flag `auth-token`, without its options. */
-const typeOf = (authToken: string): string => authToken.replace(/,.*/s, '');
+const authTokenTypeOf = (authToken: string): string => authToken.replace(/,.*/s, '');
 
 /** The `auth-token` of the members, if the spec asks for another type. A rollout that an earlier release has begun goes on. */
 export function pinnedAuthToken(o: Observed): string | undefined {
-  const wanted = typeOf(authTokenOf(o.cluster.spec));
+  const wanted = authTokenTypeOf(authTokenOf(o.cluster.spec));
   const running = o.members.flatMap(({ pod }) => (pod === undefined ? [] : (pod.authToken ?? 'simple')));
-  return canTypesMix(o) && running.every((each) => typeOf(each) !== wanted) ? running[0] : undefined;
+  return canTokenTypesMix(o) && running.every((each) => authTokenTypeOf(each) !== wanted) ? running[0] : undefined;
 }
 
 /**
  * Whether a rollout could run members with different auth token types together. Not if the only member restarts. Nor if the Pods cannot start, as with a wrong
  * key: an edit must correct that.
  */
-function canTypesMix(o: Observed): boolean {
+function canTokenTypesMix(o: Observed): boolean {
   const { size, rollout } = o.cluster.spec;
   const restartsAlone = size === 1 && o.members.length === 1 && rollout.onlyMember === 'Restart';
-  const isBackToLastGood = o.members.every(({ pod }) => pod?.container.state !== 'running') && hasLastGoodType(o);
+  const isBackToLastGood = o.members.every(({ pod }) => pod?.container.state !== 'running') && hasLastGoodTokenType(o);
   return areFirstMembersFinal(o) && !restartsAlone && !isBackToLastGood;
 }
 
 /** Whether the spec has the same auth token type as the last spec with which all members ran. */
-function hasLastGoodType(o: Observed): boolean {
+function hasLastGoodTokenType(o: Observed): boolean {
   const { etcd } = parseLastGoodSpec(o);
-  return etcd !== undefined && typeOf(authTokenOf({ etcd })) === typeOf(authTokenOf(o.cluster.spec));
+  return etcd !== undefined && authTokenTypeOf(authTokenOf({ etcd })) === authTokenTypeOf(authTokenOf(o.cluster.spec));
 }
 
 /** The spec problems of etcd's flag `auth-token`: its type is a variable, or changes while members run. */
 export function tokenTypeProblems(o: Observed): readonly string[] {
   // The kubelet expands it, so an edit of `pod.env` would change the type unseen.
-  if (typeOf(authTokenOf(o.cluster.spec)).includes('$('))
+  if (authTokenTypeOf(authTokenOf(o.cluster.spec)).includes('$('))
     return ['auth-token in etcd.extraArgs must begin with simple or jwt, and not with a variable.'];
   return o.cluster.spec.size === 0 || pinnedAuthToken(o) === undefined
     ? []
@@ -55,7 +55,7 @@ export function tokenTypeProblems(o: Observed): readonly string[] {
 /** The spec with this `auth-token`, unless it has that type already. */
 export function withAuthToken(spec: EtcdClusterSpec, authToken: string): EtcdClusterSpec {
   const given = Object.entries(spec.etcd.extraArgs ?? {});
-  if (typeOf(authTokenOf(spec)) === typeOf(authToken)) return spec;
-  const others = Object.fromEntries(given.filter((each) => !isAuthToken(each)));
+  if (authTokenTypeOf(authTokenOf(spec)) === authTokenTypeOf(authToken)) return spec;
+  const others = Object.fromEntries(given.filter((each) => !isAuthTokenFlag(each)));
   return { ...spec, etcd: { ...spec.etcd, extraArgs: { ...others, 'auth-token': authToken } } };
 }

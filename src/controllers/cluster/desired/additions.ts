@@ -4,12 +4,12 @@ import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
 import type { Raw } from '../../../kube/objects.ts';
 
 /** The prefix for the names of volumes from `spec.pod.volumes`, so that they never collide with the operator's own. */
-const prefix = 'user-';
+const userVolumePrefix = 'user-';
 
 /** A volume or mount from `spec.pod`, with the prefix `user-` before its name. */
 const withPrefixedName = <T extends { readonly name: string }>(each: T): T => ({
   ...each,
-  name: `${prefix}${each.name}`,
+  name: `${userVolumePrefix}${each.name}`,
 });
 
 /** The user's extra volumes for a member's Pod, from `spec.pod.volumes`, with prefixed names. */
@@ -21,4 +21,4 @@ export const addedMounts = ({ pod }: EtcdClusterSpec): readonly V1VolumeMount[] 
   (pod?.volumeMounts ?? []).map(withPrefixedName);
 
 /** Whether a Pod volume is one of the user's, from `spec.pod.volumes`. */
-export const isAddedVolume = ({ name }: Raw<V1Volume>): boolean => name.startsWith(prefix);
+export const isAddedVolume = ({ name }: Raw<V1Volume>): boolean => name.startsWith(userVolumePrefix);

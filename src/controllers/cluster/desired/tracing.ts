@@ -10,9 +10,9 @@ import type { MountedVolume } from './tls.ts';
 export const collectorCAKey = 'ca.crt';
 
 /** The name of the Pod volume with the CA of the tracing collector. */
-const name = 'collector-ca';
+const collectorCAVolumeName = 'collector-ca';
 /** Where the etcd container mounts the CA of the tracing collector. */
-const folder = '/etc/etcd/collector';
+const collectorCAFolder = '/etc/etcd/collector';
 
 /** The environment variables in a member's ticket that turn on etcd's distributed tracing. Empty without `etcd.tracing`. */
 export function ticketTracingVariables({
@@ -32,10 +32,12 @@ export function collectorVolumes({ etcd }: EtcdClusterSpec): readonly MountedVol
   const secretName = etcd.tracing?.caSecret;
   if (secretName === undefined) return [];
   const items = [{ key: collectorCAKey, path: collectorCAKey }];
-  const volume = { name, secret: { secretName, items, optional: true } };
-  return [{ volume, mount: { name, mountPath: folder, readOnly: true } }];
+  const volume = { name: collectorCAVolumeName, secret: { secretName, items, optional: true } };
+  return [{ volume, mount: { name: collectorCAVolumeName, mountPath: collectorCAFolder, readOnly: true } }];
 }
 
 /** The environment variable that points etcd to the CA of the tracing collector. Empty without `caSecret`. */
 export const collectorVariables = ({ etcd }: EtcdClusterSpec): readonly Raw<V1EnvVar>[] =>
-  etcd.tracing?.caSecret === undefined ? [] : [{ name: collectorCAVariable, value: `${folder}/${collectorCAKey}` }];
+  etcd.tracing?.caSecret === undefined
+    ? []
+    : [{ name: collectorCAVariable, value: `${collectorCAFolder}/${collectorCAKey}` }];

@@ -216,7 +216,7 @@ export const memberNameFromPeerURLs = (cluster: ClusterName, m: ListedMember): s
   m.peerURLs.map((url) => memberOfPeerURL(cluster, url)).find((name) => name !== undefined);
 
 /** The foreign Kubernetes objects that have a name which the cluster needs, each with its owner. */
-export function takenNames(
+export function nameConflictsOf(
   cluster: ClusterName,
   reads: KubeReads,
   members: readonly ObservedMember[],

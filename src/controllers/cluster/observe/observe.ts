@@ -35,7 +35,7 @@ import { observeRestoreProgress } from './restore/progress.ts';
 import type { Sources, ObservationContext } from './sources.ts';
 import { observeFence } from './standby/fence.ts';
 import { observeGrants } from './auth/grants.ts';
-import { foreignMembers, hasClusterUID, joinMembers, joinSuccessor, retainedObjects, takenNames } from './join.ts';
+import { foreignMembers, hasClusterUID, joinMembers, joinSuccessor, retainedObjects, nameConflictsOf } from './join.ts';
 import {
   deniedOrThrow,
   observeLabelled,
@@ -223,7 +223,7 @@ function buildObserved(
     foreign: foreignMembers(members, etcd.membership),
     ...configMapFacts(cluster, reads),
     services: reads.services,
-    taken: takenNames(cluster, reads, members),
+    taken: nameConflictsOf(cluster, reads, members),
     retained: retainedObjects(cluster, reads),
     nodes: reads.nodes,
     classes: reads.classes,

@@ -38,7 +38,7 @@ export function fromBackupBlockedWarning({ cluster: { spec, status } }: Observed
   const { fromBackup } = { ...spec.bootstrap };
   if (fromBackup === undefined || fromBackup.policy === 'Never' || status?.clusterID === undefined) return undefined;
   const obstacle =
-    fromBackup.policy === undefined ? missingPolicy : (otherSourceObstacle(spec) ?? decryptionObstacle(spec));
+    fromBackup.policy === undefined ? missingPolicyObstacle : (otherSourceObstacle(spec) ?? decryptionObstacle(spec));
   return (
     obstacle && {
       reason: 'FromBackupBlocked',
@@ -49,7 +49,7 @@ export function fromBackupBlockedWarning({ cluster: { spec, status } }: Observed
 }
 
 /** The cause and the advice for a `bootstrap.fromBackup` without a policy, which restores nothing. */
-const missingPolicy = { why: 'the default policy is Never', action: 'Set spec.bootstrap.fromBackup.policy.' };
+const missingPolicyObstacle = { why: 'the default policy is Never', action: 'Set spec.bootstrap.fromBackup.policy.' };
 
 /** The cause and the advice if `spec.standby` or `bootstrap.restore` takes precedence over `bootstrap.fromBackup`. */
 function otherSourceObstacle({ standby, bootstrap }: EtcdClusterSpec) {

@@ -10,7 +10,7 @@ import type { Warning } from './warning.ts';
 /** Warns that the database can become full, because the automatic growth of its volumes or its quota is blocked. */
 export function growthWarning(o: Observed): Warning | undefined {
   if (o.cluster.spec.storage.maxSize === undefined) return undefined;
-  const cause = classCause(o) ?? rolloutCause(o) ?? limitCause(o);
+  const cause = storageClassGrowthBlocker(o) ?? rolloutGrowthBlocker(o) ?? sizeLimitGrowthBlocker(o);
   return (
     cause && {
       reason: 'StorageGrowthBlocked',
@@ -21,7 +21,7 @@ export function growthWarning(o: Observed): Warning | undefined {
 }
 
 /** The cause and the advice if the StorageClass blocks the automatic growth of volumes. Reported also long before the data needs the room. */
-function classCause(o: Observed) {
+function storageClassGrowthBlocker(o: Observed) {
   const obstacle = nextVolumeSize(o.cluster.spec) && growthObstacle(o);
   if (obstacle === undefined) return undefined;
   return {
@@ -31,7 +31,7 @@ function classCause(o: Observed) {
 }
 
 /** The cause and the advice if a larger backend quota waits for a paused rollout or a maintenance window. */
-function rolloutCause(o: Observed) {
+function rolloutGrowthBlocker(o: Observed) {
   const { spec } = o.cluster;
   if (!o.members.some((m) => (reachableAnswerOf(m)?.quota ?? Infinity) < (quotaOf(spec) ?? 0))) return undefined;
   if (spec.rollout.paused)
@@ -48,7 +48,7 @@ function rolloutCause(o: Observed) {
 }
 
 /** The cause and the advice if the data fills half of the quota, and the volumes or the quota have reached their maximum. */
-function limitCause(o: Observed) {
+function sizeLimitGrowthBlocker(o: Observed) {
   const { spec } = o.cluster;
   if (!isHalfFull(o, quotaOf(spec)) || nextVolumeSize(spec) !== undefined) return undefined;
   const half = 'the data fills half of the quota or more';

@@ -63,7 +63,7 @@ export const keepsSettingsWhenFinished = ({ metadata, spec }: EtcdSnapshot): boo
   spec.deletionPolicy === 'Delete' && metadata?.labels?.[labels.schedule] === undefined;
 
 /** The longest lifetime of an agent Pod that finds or deletes snapshot data. */
-export const agentTimeoutMinutes = 15;
+export const findOrDeleteTimeoutMinutes = 15;
 
 /** The number of an EtcdSnapshot's next attempt, from 1. */
 export const nextAttemptNumber = ({ status }: EtcdSnapshot): number => (status?.lastFailure?.attempt ?? 0) + 1;

@@ -10,7 +10,7 @@ import { planAttempt, planStoreAgent, deleteAgentSteps, waitingPlan, type AgentJ
 import type { KeepDataReason, ObservedSnapshot } from '../observed.ts';
 import { chooseAccessPath, withEditAdvice } from './access-paths.ts';
 import type { SnapshotPlan, StoredSnapshot } from '../progress.ts';
-import { deletedAt, hasDeletionBegun, agentTimeoutMinutes, possibleDataLocationOf } from '../assess/state.ts';
+import { deletedAt, hasDeletionBegun, findOrDeleteTimeoutMinutes, possibleDataLocationOf } from '../assess/state.ts';
 
 export function planSnapshotDeletion(o: ObservedSnapshot): SnapshotPlan {
   const { spec } = o.snapshot;
@@ -115,7 +115,7 @@ function deletionJobOf(o: ObservedSnapshot, stored: StoredSnapshot['location']):
     kind: 'Delete',
     content: hash(hasMoved ? [location, task] : location),
     hasOtherStore,
-    limitMinutes: agentTimeoutMinutes,
+    limitMinutes: findOrDeleteTimeoutMinutes,
     reason: 'DeletingSnapshot',
     doing: 'An agent deletes the data from the store.',
     done: ({ warning = '' }) =>

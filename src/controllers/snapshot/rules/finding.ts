@@ -10,7 +10,7 @@ import { deepEqual } from '../../../values/same.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { alternativeDestination } from '../../../crd/helpers/same-store.ts';
 import { restrictionViolationOf } from '../assess/destinations.ts';
-import { agentTimeoutMinutes } from '../assess/state.ts';
+import { findOrDeleteTimeoutMinutes } from '../assess/state.ts';
 import type { ObservedSnapshot } from '../observed.ts';
 import type { SnapshotPlan, StoredSnapshot } from '../progress.ts';
 import { planAttempt, planStoreAgent, deleteAgentSteps, waitingPlan, type AgentJob } from './attempt.ts';
@@ -109,7 +109,7 @@ function findJobOf(o: ObservedSnapshot, task: FindTask): AgentJob {
   const work: AgentJob = {
     kind: 'Find',
     content: hash(task),
-    limitMinutes: agentTimeoutMinutes,
+    limitMinutes: findOrDeleteTimeoutMinutes,
     reason: 'FindingSnapshot',
     doing: `${cameBackMessage} An agent looks for its data in the store.`,
     done({ manifest, manifestName }) {

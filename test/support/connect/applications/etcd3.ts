@@ -8,7 +8,7 @@ import { installApplications } from './install.ts';
 import { callAPI, clientService, startProgram, untilShown, type LoggingApplication } from './program.ts';
 
 /** The source code of a small HTTP server for the etcd3 test program: PUT writes its path to a key, and GET returns what the watch has delivered. */
-const server = (key: string, port: number) => `
+const serverSource = (key: string, port: number) => `
 import { createServer } from 'node:http';
 let shown = '';
 follow('${key}', (kvs) => (shown = kvs[0]?.value), (kv) => (shown = kv.value));
@@ -28,7 +28,9 @@ export async function startEtcd3(site: Site, secret: string): Promise<LoggingApp
   const program = await startProgram(site, {
     secret,
     command: [process.execPath, 'app.mjs'],
-    files: { 'app.mjs': [client, applicationSampleOf('etcd3 for Node'), server(`/shop/${port}`, port)].join('\n') },
+    files: {
+      'app.mjs': [client, applicationSampleOf('etcd3 for Node'), serverSource(`/shop/${port}`, port)].join('\n'),
+    },
     env: {
       ETCDCTL_ENDPOINTS: `https://${clientService}`,
       ETCDCTL_CACERT: '/etc/etcd/ca.crt',

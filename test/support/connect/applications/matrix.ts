@@ -3,7 +3,7 @@ import { errorMessage } from '../../../../src/errors.ts';
 import { assertInvariant } from '../../e2e/failures.ts';
 import type { ScenarioRun } from '../../e2e/scenario.ts';
 import { realApplications } from './catalog.ts';
-import type { Outcome } from './monitor.ts';
+import type { ApplicationOutcome } from './monitor.ts';
 import { startApplications, type RunningApplications } from './worker-client.ts';
 
 /** Something that a test does to an etcd cluster, such as maintenance or an outage, while real applications use it. */
@@ -15,14 +15,14 @@ export interface ClusterEvent {
 }
 
 /** The no-op first event of the application test matrix, which checks that each application has started. */
-const start: ClusterEvent = { name: 'start', isOutage: true, run: () => Promise.resolve() };
+const startEvent: ClusterEvent = { name: 'start', isOutage: true, run: () => Promise.resolve() };
 
 /** Runs each cluster event while real applications use etcd, and logs a table of outcomes. Fails at the end if any outcome is unacceptable. */
 export async function runMatrix(run: ScenarioRun, events: readonly ClusterEvent[]): Promise<void> {
   await using applications = await startApplications(run);
   const rows = [['', ...realApplications.map(({ name }) => name)]];
   const failures: string[] = [];
-  for (const event of [start, ...events]) {
+  for (const event of [startEvent, ...events]) {
     const error = await event.run(run, applications).then(() => undefined, errorMessage);
     if (error !== undefined) failures.push(`${event.name} did not complete: ${error}`);
     const outcomes = await applications.assess();
@@ -39,11 +39,11 @@ export async function runMatrix(run: ScenarioRun, events: readonly ClusterEvent[
 }
 
 /** Whether an application passed a cluster event: it was undisturbed, or it recovered where a disruption is allowed. */
-function isAcceptable({ isOutage }: ClusterEvent, { application, result }: Outcome): boolean {
+function isAcceptable({ isOutage }: ClusterEvent, { application, result }: ApplicationOutcome): boolean {
   const onlyRecovers = isOutage ?? realApplications.find(({ name }) => name === application)?.onlyRecovers;
   return result === 'ok' || (result === 'disrupted' && onlyRecovers === true);
 }
 
 /** Formats an application's outcome and longest wait as a cell of the result table. */
-const formatCell = ({ result, longestWaitSeconds }: Outcome): string =>
+const formatCell = ({ result, longestWaitSeconds }: ApplicationOutcome): string =>
   result === 'down' ? result : `${result}, ${longestWaitSeconds} s`;

@@ -6,7 +6,7 @@ import type { RealApplication } from './catalog.ts';
 import type { LoggingApplication } from './program.ts';
 
 /** How an application fared during a cluster event (ok, disrupted or down), with its longest wait and its log. */
-export interface Outcome {
+export interface ApplicationOutcome {
   readonly application: string;
   /** `disrupted`: it gave up its lock or its watch, and works again. `down`: it does not work a minute after the event. */
   readonly result: 'ok' | 'disrupted' | 'down';
@@ -22,7 +22,7 @@ const probeIntervalMs = 4000;
 const recoverySeconds = 60;
 
 /** Probes one test application continuously, and reports whether a cluster event has disrupted it. */
-export class Monitor implements AsyncDisposable {
+export class ApplicationMonitor implements AsyncDisposable {
   readonly spec: RealApplication;
   readonly #application: LoggingApplication;
   readonly #probing: Promise<void>;
@@ -39,12 +39,12 @@ export class Monitor implements AsyncDisposable {
   }
 
   /** The outcome since the last call. An application that is down gets a restart, so that the next event tests it again. */
-  async assess(): Promise<Outcome> {
+  async assess(): Promise<ApplicationOutcome> {
     const works = await this.#recovers();
     const log = (await this.#application.log()).replace(this.#assessedLog, '');
     const disruption = this.spec.disruption?.exec(log)?.[0];
     const ifWorking = disruption === undefined ? 'ok' : 'disrupted';
-    const outcome: Outcome = {
+    const outcome: ApplicationOutcome = {
       application: this.spec.name,
       result: works ? ifWorking : 'down',
       longestWaitSeconds: Math.round(this.#longestWaitMs / 1000),

@@ -9,7 +9,7 @@ import { installApplications } from './install.ts';
 import { callAPI, putAs, startProgram, untilShown, type LoggingApplication } from './program.ts';
 
 /** The `unshare` command prefix that runs Patroni as `nobody` in new Linux namespaces: PostgreSQL refuses to run as root, and would outlive Patroni. */
-const inNamespaces = 'unshare --map-user=nobody --ipc --pid --kill-child --mount-proc --propagation=slave'.split(' ');
+const unshareCommand = 'unshare --map-user=nobody --ipc --pid --kill-child --mount-proc --propagation=slave'.split(' ');
 
 /** Starts a real Patroni with one PostgreSQL against the test etcd. `checkout` is a source folder to use instead of Debian's package. */
 export async function startPatroni(site: Site, secret: string, checkout?: string): Promise<LoggingApplication> {
@@ -19,7 +19,7 @@ export async function startPatroni(site: Site, secret: string, checkout?: string
   const login = await site.secret(secret);
   const program = await startProgram(site, {
     secret,
-    command: [...inNamespaces, 'python3', '-m', 'patroni', 'patroni.yaml'],
+    command: [...unshareCommand, 'python3', '-m', 'patroni', 'patroni.yaml'],
     files: {
       'patroni.yaml': stringify({ ...parse(applicationSampleOf('Patroni')), scope, ...nodeConfig(api, database) }),
     },

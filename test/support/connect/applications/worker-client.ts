@@ -8,7 +8,7 @@ import { secretAt } from '../../tenants/scenario.ts';
 import { secretOf } from '../page.ts';
 import { mountFiles, type Files } from '../site.ts';
 import { realApplications, type TLSFile } from './catalog.ts';
-import type { Outcome } from './monitor.ts';
+import type { ApplicationOutcome } from './monitor.ts';
 
 /** An IPC request to the process that runs the test applications: report their outcomes, or restart some of them. */
 export type WorkerRequest = { readonly kind: 'Assess' } | { readonly kind: 'Restart'; readonly file: TLSFile };
@@ -16,7 +16,7 @@ export type WorkerRequest = { readonly kind: 'Assess' } | { readonly kind: 'Rest
 /** A scenario's handle on the real etcd client applications that run in a worker process. */
 export interface RunningApplications extends AsyncDisposable {
   /** How each has fared since the last call. */
-  assess(): Promise<readonly Outcome[]>;
+  assess(): Promise<readonly ApplicationOutcome[]>;
   /** Restarts those that read this file only when they start. */
   restartFor(file: TLSFile): Promise<unknown>;
 }
@@ -25,7 +25,7 @@ export interface RunningApplications extends AsyncDisposable {
 export const applicationSecrets = [...new Set(realApplications.map(({ user }) => secretOf(user)))];
 
 /** The path of the worker script that runs the test applications. */
-const program = fileURLToPath(new URL('worker.ts', import.meta.url));
+const workerScriptPath = fileURLToPath(new URL('worker.ts', import.meta.url));
 /** The interval at which the test applications' Secrets are copied to their mounted files. */
 const secretSyncMs = 15_000;
 
@@ -41,14 +41,14 @@ export async function startApplications(run: ScenarioRun): Promise<RunningApplic
   const { local, namespace } = run;
   assertInvariant(local !== undefined, 'the applications run inside of a local cluster');
   const secrets = await mountFiles(() => readSecrets(run));
-  const { child, exited } = local.run([process.execPath, program, namespace, secrets.folder], {
+  const { child, exited } = local.run([process.execPath, workerScriptPath, namespace, secrets.folder], {
     stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
   });
   const syncing = (async () => {
     // After an error, the files stay until the next attempt.
     for (; child.connected; await delay(secretSyncMs)) await secrets.follow().catch(() => undefined);
   })();
-  const ask = async (request: WorkerRequest): Promise<readonly Outcome[]> => {
+  const ask = async (request: WorkerRequest): Promise<readonly ApplicationOutcome[]> => {
     await secrets.follow();
     child.send(request);
     const answer = await Promise.race([once(child, 'message'), exited]);

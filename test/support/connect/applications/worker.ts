@@ -6,7 +6,7 @@ import { domain } from '../../../../tools/cluster/layout.ts';
 import { secretOf } from '../page.ts';
 import { waitUntilWorking, type Site } from '../site.ts';
 import { realApplications } from './catalog.ts';
-import { Monitor } from './monitor.ts';
+import { ApplicationMonitor } from './monitor.ts';
 import type { WorkerRequest } from './worker-client.ts';
 
 const [namespace = '', secretsFolder = ''] = process.argv.slice(2);
@@ -21,12 +21,12 @@ const site: Site = {
 
 await using running = new AsyncDisposableStack();
 /** One monitor for each running test application, which probes it continuously. */
-const monitors: Monitor[] = [];
+const monitors: ApplicationMonitor[] = [];
 for (const spec of realApplications) {
   const application = await spec.start(site, secretOf(spec.user));
   // The first outcome shows a start that has failed.
   await waitUntilWorking(application, 'at first').catch(() => undefined);
-  monitors.push(running.use(new Monitor(spec, application)));
+  monitors.push(running.use(new ApplicationMonitor(spec, application)));
 }
 
 /** Answers an IPC request of the scenario: reports each application's outcome, or restarts those that read a TLS file only at their start. */

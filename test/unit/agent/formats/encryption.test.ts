@@ -4,7 +4,7 @@ import { Decrypter, generateHybridIdentity, generateX25519Identity, identityToRe
 import { encrypt } from '../../../../src/agent/formats/encryption.ts';
 import { takeSnapshot } from '../../../../src/agent/snapshot/take-snapshot.ts';
 import { MemoryStore } from '../../../support/fakes/memory-store.ts';
-import { task, toolsWith } from '../../../support/builders/snapshot-task.ts';
+import { task, snapshotToolsWith } from '../../../support/builders/snapshot-task.ts';
 
 test.each([0, 1, 65_536, 65_537, 131_072])('a stream is encrypted in whole chunks: %i bytes', async (size) => {
   const identity = await generateX25519Identity();
@@ -32,6 +32,6 @@ test('a public key with a typing error has a reason of its own', async () => {
 test('a snapshot for post-quantum and classic keys together is taken, with a warning', async () => {
   const identities = [await generateX25519Identity(), await generateHybridIdentity()];
   const recipients = await Promise.all(identities.map((identity) => identityToRecipient(identity)));
-  const answer = await takeSnapshot({ ...task, recipients }, toolsWith(new MemoryStore()));
+  const answer = await takeSnapshot({ ...task, recipients }, snapshotToolsWith(new MemoryStore()));
   expect(answer).toMatchObject({ ok: true, warning: expect.stringContaining('`encryption.recipients`') });
 });

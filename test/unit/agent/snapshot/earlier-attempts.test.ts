@@ -4,7 +4,13 @@ import { failureAnswer } from '../../../../src/agent/failure.ts';
 import { takeSnapshot } from '../../../../src/agent/snapshot/take-snapshot.ts';
 import type { AgentAnswer, SnapshotTask } from '../../../../src/agent/protocol/task.ts';
 import { MemoryStore } from '../../../support/fakes/memory-store.ts';
-import { dataObjectName, manifest, objectPrefix, task, toolsWith } from '../../../support/builders/snapshot-task.ts';
+import {
+  dataObjectName,
+  manifestObjectName,
+  objectPrefix,
+  task,
+  snapshotToolsWith,
+} from '../../../support/builders/snapshot-task.ts';
 import {
   withFaults,
   withLoginPageFor,
@@ -16,7 +22,7 @@ let store: MemoryStore;
 beforeEach(() => void (store = new MemoryStore()));
 
 const take = (faults: StoreFaults, changes: Partial<SnapshotTask> = {}): Promise<AgentAnswer> =>
-  takeSnapshot({ ...task, ...changes }, toolsWith(withFaults(store, faults))).catch(failureAnswer);
+  takeSnapshot({ ...task, ...changes }, snapshotToolsWith(withFaults(store, faults))).catch(failureAnswer);
 
 const later = { startTime: '2026-12-18T03:10:00Z' };
 const second = { ok: true, manifestName: `${objectPrefix}20261218T031000Z.json` };
@@ -25,7 +31,7 @@ test('credentials that can only write and read take a snapshot', async () => {
   expect(await take(writeAndReadOnly(store.objects))).toEqual({
     ok: true,
     manifest: expect.anything(),
-    manifestName: manifest,
+    manifestName: manifestObjectName,
   });
 });
 
@@ -53,28 +59,32 @@ test('a finished attempt is found without the right to delete', async () => {
 
 test.each(['Refused', 'Unreachable'] as const)('a snapshot whose manifest is %s stays', async (code) => {
   await take({});
-  const answer = await take({ read: (name) => (name === manifest ? code : undefined) }, later);
+  const answer = await take({ read: (name) => (name === manifestObjectName ? code : undefined) }, later);
   expect(answer).toMatchObject({ ...second, warning: expect.stringContaining('no read') });
   expect(store.changes.filter((change) => change.startsWith('delete'))).toEqual([]);
 });
 
 test('a snapshot stays whose manifest is in the list, but is not found', async () => {
   await take({});
-  expect(await take({ read: (name) => (name === manifest ? 'NotFound' : undefined) }, later)).toMatchObject(second);
+  expect(await take({ read: (name) => (name === manifestObjectName ? 'NotFound' : undefined) }, later)).toMatchObject(
+    second,
+  );
   expect(store.changes.filter((change) => change.startsWith('delete'))).toEqual([]);
 });
 
 test('a snapshot stays if a proxy answers with a page in place of its manifest', async () => {
   await take({});
-  expect(await takeSnapshot({ ...task, ...later }, toolsWith(withLoginPageFor(manifest, store)))).toMatchObject(second);
+  expect(
+    await takeSnapshot({ ...task, ...later }, snapshotToolsWith(withLoginPageFor(manifestObjectName, store))),
+  ).toMatchObject(second);
   expect(store.changes.filter((change) => change.startsWith('delete'))).toEqual([]);
 });
 
 test.each(['', '{"format":1}'])('the manifest %j is rubbish, with its data', async (content) => {
   await take({});
-  store.objects.set(manifest, Buffer.from(content));
+  store.objects.set(manifestObjectName, Buffer.from(content));
   expect(await take({}, later)).toMatchObject(second);
-  expect([store.objects.has(manifest), store.objects.has(dataObjectName)]).toEqual([false, false]);
+  expect([store.objects.has(manifestObjectName), store.objects.has(dataObjectName)]).toEqual([false, false]);
 });
 
 test('a damaged manifest does not hide an attempt that was finished before', async () => {

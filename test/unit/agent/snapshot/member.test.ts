@@ -4,7 +4,7 @@ import { failureAnswer } from '../../../../src/agent/failure.ts';
 import { takeSnapshot } from '../../../../src/agent/snapshot/take-snapshot.ts';
 import { EtcdError } from '../../../../src/errors.ts';
 import { MemoryStore } from '../../../support/fakes/memory-store.ts';
-import { followerStatus, task, toolsWith } from '../../../support/builders/snapshot-task.ts';
+import { followerStatus, task, snapshotToolsWith } from '../../../support/builders/snapshot-task.ts';
 
 test.each([
   ['ConnectionRefused', 60_000, { ok: true }],
@@ -12,13 +12,13 @@ test.each([
   ['ConnectionRefused', 0, { reason: 'MemberChanged' }],
   ['WrongMember', 60_000, { reason: 'MemberChanged' }],
 ] as const)('the first call meets %s, and can wait %i ms for the proxy of a mesh', async (code, connectMs, answer) => {
-  const tools = toolsWith(new MemoryStore());
+  const tools = snapshotToolsWith(new MemoryStore());
   const etcd = { ...tools.etcd, status: jest.fn(tools.etcd.status).mockRejectedValueOnce(new EtcdError(code, 'no')) };
   expect(await takeSnapshot(task, { ...tools, connectMs, etcd }).catch(failureAnswer)).toMatchObject(answer);
 });
 
 test('the hash of 100 GiB gets 102 minutes, and the member gets time to catch up afterwards', async () => {
-  const tools = toolsWith(new MemoryStore());
+  const tools = snapshotToolsWith(new MemoryStore());
   const hashKV = jest.fn(tools.etcd.hashKV);
   const openSnapshot = jest.fn(tools.openSnapshot);
   const etcd = { status: async () => ({ ...followerStatus, dbSize: 100n << 30n }), hashKV };

@@ -13,7 +13,7 @@ import { databaseFile, snapshotChunks } from '../../../support/builders/database
 import { MemoryStore } from '../../../support/fakes/memory-store.ts';
 import {
   dataObjectName,
-  manifest,
+  manifestObjectName,
   objectPrefix,
   followerStatus,
   task,
@@ -94,14 +94,14 @@ describe('a snapshot', () => {
       object: { name: dataObjectName, compression: 'Zstd', recipients: [], ...object },
       verified: 'Checksum',
     };
-    expect(await take()).toEqual({ ok: true, manifest: expected, manifestName: manifest });
-    expect(JSON.parse(String(store.objects.get(manifest)))).toEqual(expected);
+    expect(await take()).toEqual({ ok: true, manifest: expected, manifestName: manifestObjectName });
+    expect(JSON.parse(String(store.objects.get(manifestObjectName)))).toEqual(expected);
     expect(zstdDecompressSync(store.objects.get(dataObjectName) ?? Buffer.alloc(0)).equals(file)).toBe(true);
   });
 
   test('has its manifest last, and releases the member', async () => {
     await take();
-    expect(store.changes).toEqual([`write ${dataObjectName}`, `write ${manifest}`]);
+    expect(store.changes).toEqual([`write ${dataObjectName}`, `write ${manifestObjectName}`]);
     expect(calls).toEqual(['status', 'hash 240', 'open', 'cancel']);
   });
 
@@ -328,16 +328,16 @@ describe('the next attempt', () => {
     await take();
     store.objects.delete(dataObjectName);
     expect(await take(later)).toMatchObject({ manifestName: `${objectPrefix}20261218T031000Z.json` });
-    expect(store.objects.has(manifest)).toBe(false);
+    expect(store.objects.has(manifestObjectName)).toBe(false);
   });
 
   test('keeps the data if only the answer to the manifest was lost', async () => {
     const write = store.write.bind(store);
     store.write = async (name, body) => {
       await write(name, body);
-      if (name === manifest) throw new StoreError('Unreachable', 'socket hang up');
+      if (name === manifestObjectName) throw new StoreError('Unreachable', 'socket hang up');
     };
     expect(await take()).toMatchObject({ reason: 'StoreUnreachable' });
-    expect(await take(later)).toMatchObject({ ok: true, manifestName: manifest });
+    expect(await take(later)).toMatchObject({ ok: true, manifestName: manifestObjectName });
   });
 });

@@ -10,7 +10,7 @@ import { secretFieldText, encodeSecretData } from '../../../../src/pki/secret-da
 import {
   der,
   extension,
-  isCA,
+  caExtension,
   subjectAltNames,
   type BuiltCertificate,
 } from '../../../support/builders/any-certificate.ts';
@@ -146,7 +146,7 @@ test('a person must act if cert-manager writes nothing for minutes', async () =>
 
 const large = (kibibytes: number) =>
   Array.from({ length: kibibytes / 10 }, (_, n) =>
-    buildCA(String(n), { extensions: [isCA(), extension('1.2.3', der(0x04, Buffer.alloc(7250)))] }),
+    buildCA(String(n), { extensions: [caExtension(), extension('1.2.3', der(0x04, Buffer.alloc(7250)))] }),
   )
     .map(({ pem }) => pem)
     .join('');

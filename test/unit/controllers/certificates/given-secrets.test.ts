@@ -6,7 +6,7 @@ import { encodeSecretData } from '../../../../src/pki/secret-data.ts';
 import { tlsSpec } from '../../../support/loop/certificates.ts';
 import { intermediateCA, rootCA } from '../../../support/builders/company-pki.ts';
 import { at, TestEnv } from '../../../support/loop/loop.ts';
-import { pemOfList, revokedSerialsIn } from '../../../support/builders/revocation-lists.ts';
+import { revocationListPEM, revokedSerialsIn } from '../../../support/builders/revocation-lists.ts';
 import { putSecret } from '../../../support/loop/users.ts';
 import { exampleSpec } from '../cluster/desired/example.ts';
 
@@ -45,6 +45,6 @@ test('no trusted CA is skipped for its label', async () => {
 test('each revocation list of a file counts', async () => {
   const authority = await issueAuthority('CA', { startsAt: 0, endsAt: 1_000_000 });
   const lists = await Promise.all([[], ['11'], ['22']].map((serials) => issueRevocationList(authority, 0, serials)));
-  const { revocationList = '' } = await given({ revocationListSecret: theirs }, lists.map(pemOfList).join(''));
+  const { revocationList = '' } = await given({ revocationListSecret: theirs }, lists.map(revocationListPEM).join(''));
   expect(revokedSerialsIn(Buffer.from(revocationList, 'base64'))).toEqual(['11', '22']);
 });

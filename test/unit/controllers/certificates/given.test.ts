@@ -12,7 +12,7 @@ import * as x509 from '../../../../src/pki/x509.ts';
 import { CertificateControllerHarness, tlsSpec } from '../../../support/loop/certificates.ts';
 import { editSpec } from '../../../support/loop/lifecycle.ts';
 import { at, TestEnv } from '../../../support/loop/loop.ts';
-import { revocationListOf, pemOfList, withoutVersion } from '../../../support/builders/revocation-lists.ts';
+import { revocationListOf, revocationListPEM, withoutVersion } from '../../../support/builders/revocation-lists.ts';
 import { truncatedCertificate, specialCertificate } from '../../../support/builders/special-certificate.ts';
 import { putSecret } from '../../../support/loop/users.ts';
 import { exampleSpec } from '../cluster/desired/example.ts';
@@ -309,12 +309,12 @@ describe('a revocation list that etcd cannot read never reaches the members', ()
     ['the certificate of a CA', () => authority],
     ['the binary certificate of a CA', () => new X509Certificate(authority).raw],
     ['an empty file', () => ''],
-    ['a list that was cut off', (good) => pemOfList(good.subarray(0, 80))],
-    ['a second list that was cut off', (good) => pemOfList(good) + pemOfList(good).slice(0, 80)],
-    ['a list of version 1', (good) => pemOfList(withoutVersion(good))],
+    ['a list that was cut off', (good) => revocationListPEM(good.subarray(0, 80))],
+    ['a second list that was cut off', (good) => revocationListPEM(good) + revocationListPEM(good).slice(0, 80)],
+    ['a list of version 1', (good) => revocationListPEM(withoutVersion(good))],
   ])('%s', async (_, wrong) => {
     const good = await revocationListOf(first, start);
-    await put('refused', encodeSecretData({ 'ca.crl': pemOfList(good) }));
+    await put('refused', encodeSecretData({ 'ca.crl': revocationListPEM(good) }));
     await create(tls);
     await untilIdle();
     await put('refused', { 'ca.crl': Buffer.from(wrong(good)).toString('base64') });
@@ -330,7 +330,7 @@ test('members always have a revocation list, and get the one of the spec in its 
   const empty = (await find('server-tls')).data?.['ca.crl'];
   expect(empty?.length).toBeGreaterThan(100);
   const list = await revocationListOf(first, start);
-  await put('refused', encodeSecretData({ 'ca.crl': pemOfList(list) }));
+  await put('refused', encodeSecretData({ 'ca.crl': revocationListPEM(list) }));
   await editSpec(env, {
     tls: tlsSpec('Require', 'Disabled', { revocationListSecret: { name: 'refused', key: 'ca.crl' } }),
   });

@@ -17,7 +17,7 @@ import {
   isAuthEnabled,
   passwordOf,
   putPassword,
-  usersIn,
+  authEntriesIn,
 } from '../../../support/loop/users.ts';
 import { exampleSpec, type SpecChanges } from './desired/example.ts';
 
@@ -76,7 +76,7 @@ describe('a new cluster', () => {
       if ((await podsNow()).some(isOpen)) expect(await isAuthEnabled(env)).toBe(true);
     });
     await untilSettled(env, careful);
-    expect(await usersIn(env)).toEqual(['Enabled', ...ofApp]);
+    expect(await authEntriesIn(env)).toEqual(['Enabled', ...ofApp]);
     expect(await passwordOf(env, 'app')).toBe('secret');
     expect(await passwordOf(env, 'root')).toBeUndefined();
     expect((await env.cluster()).status?.auth).toEqual({ enabled: true });
@@ -103,7 +103,7 @@ describe('a running cluster', () => {
     await putPassword(env, 'secret');
     await editSpec(env, { auth: authSpec() });
     const careful = checking(async () => {
-      if (await isAuthEnabled(env)) expect(await usersIn(env)).toEqual(['Enabled', ...ofApp]);
+      if (await isAuthEnabled(env)) expect(await authEntriesIn(env)).toEqual(['Enabled', ...ofApp]);
       expect((await podsNow()).filter(isOpen).length).toBeGreaterThanOrEqual(2);
     });
     await untilSettled(env, careful);
@@ -130,7 +130,7 @@ describe('a running cluster', () => {
       auth: authSpec({ enabled: false }),
     });
     await untilSettled(env, checking(knowsOperator));
-    expect(await usersIn(env)).toEqual(ofApp);
+    expect(await authEntriesIn(env)).toEqual(ofApp);
     expect((await env.cluster()).status?.endpoint).toMatch(/^http:/);
     await expectCompleteCluster(env, 3);
   });
@@ -142,7 +142,7 @@ test('two permissions for the same keys become one', async () => {
   const permissions = (['Read', 'Write', 'Read'] as const).map((access) => ({ access, prefix: '/app/' }));
   await editSpec(env, { auth: authSpec({ roles: [{ name: 'writer', permissions }] }) });
   await untilSettled(env, both);
-  expect(await usersIn(env)).toEqual(['Enabled', ...ofApp].sort());
+  expect(await authEntriesIn(env)).toEqual(['Enabled', ...ofApp].sort());
   const before = operator.writes.length;
   for (let n = 0; n < 3; n += 1) await both.pass();
   expect(operator.writes).toHaveLength(before);
@@ -207,10 +207,10 @@ describe('what others made', () => {
     const listed = { name: 'ops', roles: ['writer'], certificate: false };
     await editSpec(env, { auth: authSpec({ users: [...(authSpec().users ?? []), listed] }) });
     await untilSettled(env, both);
-    expect(await usersIn(env)).toContain('UserRole ops writer');
+    expect(await authEntriesIn(env)).toContain('UserRole ops writer');
     await editSpec(env, { auth: authSpec({ roles: [], users: [] }) });
     await untilSettled(env, both);
-    expect(await usersIn(env)).toEqual(['Enabled', ...theirs.map(formatAuthEntry)].sort());
+    expect(await authEntriesIn(env)).toEqual(['Enabled', ...theirs.map(formatAuthEntry)].sort());
   });
 
   test('authentication by hand stays on, and the operator goes on working', async () => {
@@ -247,7 +247,7 @@ test('everything that the operator has added goes with spec.auth', async () => {
   await running({ auth: authSpec() });
   await env.others.patch(etcdClusters, at, { metadata: {}, spec: { auth: null } });
   await untilSettled(env, both);
-  expect(await usersIn(env)).toEqual([]);
+  expect(await authEntriesIn(env)).toEqual([]);
 });
 
 test('a cluster that continues with the PVCs of a deleted one also removes what that one has added', async () => {
@@ -257,7 +257,7 @@ test('a cluster that continues with the PVCs of a deleted one also removes what 
   await untilGone();
   await create({ bootstrap: { retainedClaims: 'Adopt' } });
   await untilSettled(env, both);
-  expect(await usersIn(env)).toEqual([]);
+  expect(await authEntriesIn(env)).toEqual([]);
   await expectCompleteCluster(env, 3);
 });
 
@@ -292,10 +292,10 @@ describe('an operator that ends after any write', () => {
       const first = new TestOperator(env, stopAtWrite(n, 'after'));
       await untilSettled(env, first);
       await untilSettled(env, both);
-      expect(await usersIn(env)).toEqual(['Enabled', ...ofApp]);
+      expect(await authEntriesIn(env)).toEqual(['Enabled', ...ofApp]);
       await editSpec(env, { auth: authSpec({ roles: [], users: [] }) });
       await untilSettled(env, both);
-      expect(await usersIn(env)).toEqual(['Enabled']);
+      expect(await authEntriesIn(env)).toEqual(['Enabled']);
     },
   );
 });

@@ -4,7 +4,7 @@ import {
   foreignMembers,
   joinMembers,
   retainedObjects,
-  takenNames,
+  nameConflictsOf,
 } from '../../../../src/controllers/cluster/observe/join.ts';
 import { clusterLabels, peerURL } from '../../../../src/controllers/cluster/desired/names.ts';
 import { labels } from '../../../../src/crd/labels.ts';
@@ -223,7 +223,7 @@ describe('an object with a name that the cluster needs', () => {
     const service = { kind: 'Service', metadata: { name: 'shop-client', ...metadata } };
     const budget = { kind: 'PodDisruptionBudget', metadata: { name: 'shop', ...metadata } };
     const objects = ['Service/shop-client', 'PodDisruptionBudget/shop'];
-    expect(takenNames(cluster, kubeReads({ services: [service], budget }), [])).toEqual(
+    expect(nameConflictsOf(cluster, kubeReads({ services: [service], budget }), [])).toEqual(
       owner === undefined ? [] : objects.map((object) => ({ object, owner: expect.stringContaining(owner) })),
     );
   });

@@ -5,14 +5,14 @@ import type { Observed } from '../../../../src/controllers/cluster/observed/obse
 import { planCluster } from '../../../../src/controllers/cluster/plan.ts';
 import { standbyStatusOf } from '../../../../src/controllers/cluster/report/standby/standby.ts';
 import { withStatus } from '../../../support/builders/observed.ts';
-import { bootstrapObservations, withState } from '../../../support/loop/standbys.ts';
+import { bootstrapObservations, withFeederState } from '../../../support/loop/standbys.ts';
 
 const follows = (await bootstrapObservations())('Following');
 const { copy } = follows.standby?.state ?? {};
 
 /** The observation after the status has this report. Without one, the feeder is new. */
 function reported(before: Observed, leaderCheck?: string): Observed {
-  const o = withState(before, { copy: leaderCheck === undefined ? undefined : copy && { ...copy, leaderCheck } });
+  const o = withFeederState(before, { copy: leaderCheck === undefined ? undefined : copy && { ...copy, leaderCheck } });
   const standby = standbyStatusOf(o, planCluster(o));
   return withStatus({ ...(standby && { standby }) })(o);
 }

@@ -11,7 +11,11 @@ import { fromSnapshot } from '../../../support/builders/from-snapshot.ts';
 import { clusterOf, editSpec, deleteCluster } from '../../../support/loop/lifecycle.ts';
 import { untilSettled, reconcileUntil } from '../../../support/loop/loop-end.ts';
 import { at, type TestEnv } from '../../../support/loop/loop.ts';
-import { createOperation, isDone, OperationControllerHarness } from '../../../support/loop/operations.ts';
+import {
+  createOperation,
+  hasOperationSucceeded,
+  OperationControllerHarness,
+} from '../../../support/loop/operations.ts';
 import { loginSecret, PasswordOnlyCluster } from '../../../support/loop/password-only.ts';
 import { addOperatorPod, addSnapshot } from '../../../support/loop/restored.ts';
 import { anyMember, authSpec, putPassword } from '../../../support/loop/users.ts';
@@ -165,7 +169,7 @@ test('after a lost quorum, the operator gets into the recovered data without its
   await createOperation(env, 'go-on', { type: 'RecoverQuorum', clusterID });
   const operations = new OperationControllerHarness(env);
   await reconcileUntil(env, { isStopped: false, pass: () => all.pass().then(() => operations.pass()) }, () =>
-    isDone(env, 'go-on'),
+    hasOperationSucceeded(env, 'go-on'),
   );
   await untilSettled(env, all);
   expect((await all.pods()).map((pod) => pod.withoutCertificates)).toEqual([true, true, true]);
@@ -211,7 +215,7 @@ describe.each<[string, readonly AuthEntry[]]>([
     await createOperation(env, 'back', { type: 'Restore', clusterID, restore: fromSnapshot });
     const operations = new OperationControllerHarness(env);
     await reconcileUntil(env, { isStopped: false, pass: () => all.pass().then(() => operations.pass()) }, () =>
-      isDone(env, 'back'),
+      hasOperationSucceeded(env, 'back'),
     );
     await untilSettled(env, all);
     const log = env.etcd.logOf((await anyMember(env)).host);

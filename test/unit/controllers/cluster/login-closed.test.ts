@@ -6,7 +6,11 @@ import { fromSnapshot } from '../../../support/builders/from-snapshot.ts';
 import { editSpec } from '../../../support/loop/lifecycle.ts';
 import { untilSettled, reconcileUntil } from '../../../support/loop/loop-end.ts';
 import { at, type TestEnv } from '../../../support/loop/loop.ts';
-import { createOperation, isDone, OperationControllerHarness } from '../../../support/loop/operations.ts';
+import {
+  createOperation,
+  hasOperationSucceeded,
+  OperationControllerHarness,
+} from '../../../support/loop/operations.ts';
 import { clientTLS, loginSecret, PasswordOnlyCluster } from '../../../support/loop/password-only.ts';
 import { addOperatorPod, addSnapshot } from '../../../support/loop/restored.ts';
 import { authSpec, putPassword } from '../../../support/loop/users.ts';
@@ -72,7 +76,7 @@ describe('a snapshot without authentication', () => {
     await createOperation(env, 'back', { type: 'Restore', clusterID, restore: fromSnapshot });
     const operations = new OperationControllerHarness(env);
     await reconcileUntil(env, { isStopped: false, pass: () => all.pass().then(() => operations.pass()) }, () =>
-      isDone(env, 'back'),
+      hasOperationSucceeded(env, 'back'),
     );
     await untilSettled(env, all);
     expect((await all.pods()).map((pod) => pod.withoutCertificates)).toEqual([true, true, true]);

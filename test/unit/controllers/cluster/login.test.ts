@@ -15,7 +15,7 @@ import {
   isAuthEnabled,
   passwordOf,
   putPassword,
-  usersIn,
+  authEntriesIn,
 } from '../../../support/loop/users.ts';
 
 let all: PasswordOnlyCluster;
@@ -74,7 +74,7 @@ describe('a new cluster', () => {
     await reconcileUntil(env, all, async () => (await all.plan())?.reason === 'PasswordMissing');
     for (let n = 0; n < 5; n += 1) await all.pass().then(() => env.moves());
     expect((await all.plan())?.action).toContain('delete secret shop-operator-login');
-    expect(await usersIn(env)).not.toContain(asRoot);
+    expect(await authEntriesIn(env)).not.toContain(asRoot);
     expect(await isAuthEnabled(env)).toBe(false);
     env.others.remove(secretKind, loginSecret);
     await all.settle();
@@ -85,7 +85,7 @@ describe('a new cluster', () => {
 describe('a running cluster', () => {
   test('with client certificates gets neither the user nor the Secret', async () => {
     await all.createSettled({ tls: clientTLS(true) });
-    expect((await usersIn(env)).filter((entry) => entry.includes(operatorUser))).toEqual([]);
+    expect((await authEntriesIn(env)).filter((entry) => entry.includes(operatorUser))).toEqual([]);
     expect([await all.secret(), all.logins.tried]).toEqual([undefined, []]);
   });
 
@@ -102,7 +102,7 @@ describe('a running cluster', () => {
     await editSpec(env, { tls: clientTLS(true) });
     await untilSettled(env, all);
     expect([restarts(), await all.secret(), await isAuthEnabled(env)]).toEqual([6, undefined, true]);
-    expect(await usersIn(env)).not.toContain(`User ${operatorUser}`);
+    expect(await authEntriesIn(env)).not.toContain(`User ${operatorUser}`);
     await expectCompleteCluster(env, 3);
   });
 
@@ -117,7 +117,7 @@ describe('a running cluster', () => {
     await editSpec(env, { auth: authSpec({ enabled: false }) });
     await untilSettled(env, all);
     expect([await isAuthEnabled(env), await all.secret(), await all.podUIDs()]).toEqual([false, undefined, before]);
-    expect(await usersIn(env)).not.toContain(`User ${operatorUser}`);
+    expect(await authEntriesIn(env)).not.toContain(`User ${operatorUser}`);
   });
 
   test.each([1, 2, 3, 4, 5, 6, 7, 8, 9, 10])(
@@ -177,7 +177,7 @@ describe('a user that had the name before', () => {
       action: expect.stringContaining('spec.auth.users'),
     });
     expect([await all.podUIDs(), await passwordOf(env, operatorUser)]).toEqual([before, 'secret']);
-    expect(await usersIn(env)).not.toContain(asRoot);
+    expect(await authEntriesIn(env)).not.toContain(asRoot);
     await editSpec(env, { auth: authSpec() });
     await untilSettled(env, all);
     await all.expectLoggedIn();
@@ -189,7 +189,7 @@ describe('a user that had the name before', () => {
     await env.etcd.setPassword(await anyMember(env), operatorUser, btoa('known'));
     all.restartOperator(async (_, go) => {
       const result = await go();
-      if ((await usersIn(env)).includes(asRoot)) expect(await passwordOf(env, operatorUser)).not.toBe('known');
+      if ((await authEntriesIn(env)).includes(asRoot)) expect(await passwordOf(env, operatorUser)).not.toBe('known');
       return result;
     });
     await editSpec(env, { tls: clientTLS(false) });

@@ -35,7 +35,7 @@ import { admits } from '../../../support/network-policies.ts';
 import {
   policyEnabled,
   labelOperator,
-  memberOf,
+  anyMemberPod,
   openPorts,
   operatorPod,
   podIn,
@@ -63,7 +63,7 @@ test('clients get only the client port, and metrics only the metrics port', asyn
 
 test('the peer port admits the members and each replica of this operator, and no Pod that only looks like them', async () => {
   const env = await runningCluster();
-  const member = await memberOf(env);
+  const member = await anyMemberPod(env);
   const ofOperator = operatorPod.metadata.labels;
   const ofMember = { ...member.metadata?.labels };
   expect(await openPorts(env, member)).toEqual([2379, 2380]);
@@ -87,11 +87,11 @@ test('the feeder ports admit only our own Pods, also if everybody is a client', 
   const [feeder = {}] = (await listAll(env, podKind)).filter(isFeederPod);
   const own = [2379, 2380, 2390, 2391, 2399];
   expect(await openPorts(env, feeder)).toEqual(expect.arrayContaining([2379, 2380]));
-  for (const from of [await memberOf(env), await podFor('restore')])
+  for (const from of [await anyMemberPod(env), await podFor('restore')])
     expect(await openPorts(env, from, feeder)).toEqual(expect.arrayContaining(own));
   expect(await openPorts(env, operatorPod, feeder)).toEqual([2379, 2380, 2381, 2390]);
   const another = podIn('prod', { ...feeder.metadata?.labels, [labels.cluster]: 'blog', [labels.feeds]: 'blog' });
-  for (const to of [feeder, await memberOf(env)]) expect(await openPorts(env, another, to)).toEqual([2379, 2381]);
+  for (const to of [feeder, await anyMemberPod(env)]) expect(await openPorts(env, another, to)).toEqual([2379, 2381]);
 });
 
 async function agentsOf(stored: EtcdCluster): Promise<readonly Pod[]> {
@@ -212,7 +212,7 @@ test('the sample admits the operator to each port that it uses', async () => {
   const documents = parseAllDocuments(readFileSync('manifests/samples/networkpolicy.yaml', 'utf8'));
   const policies = documents.map((each): NetworkPolicy => ({ ...each.toJS(), metadata: at }));
   const from = podIn('etcd-operator-system', operatorPod.metadata.labels);
-  const to = await memberOf(env);
+  const to = await anyMemberPod(env);
   expect([2379, 2380, 2381].filter((port) => !admits(policies, { from, to, port }))).toEqual([]);
   expect(admits(policies, { from: podIn('etcd-operator-system'), to, port: 2380 })).toBe(false);
 });

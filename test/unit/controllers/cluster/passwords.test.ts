@@ -14,7 +14,7 @@ import {
   passwordOf,
   putPassword,
   putSecret,
-  usersIn,
+  authEntriesIn,
   versionOf,
 } from '../../../support/loop/users.ts';
 import { exampleSpec, type SpecChanges } from './desired/example.ts';
@@ -213,14 +213,14 @@ describe('names', () => {
     const roles = names.map((name) => ({ name }));
     const users = names.map((name) => ({ name, roles: [name], certificate: false }));
     await running({ auth: authSpec({ roles, users }) });
-    expect(await usersIn(env)).toEqual(expect.arrayContaining(names.map((name) => `UserRole ${name} ${name}`)));
+    expect(await authEntriesIn(env)).toEqual(expect.arrayContaining(names.map((name) => `UserRole ${name} ${name}`)));
     expect(timesSet()).toBe(0);
     await editSpec(env, { auth: logins(names.map((name) => [name, 'login'])) });
     await untilSettled(env, both);
     for (const name of names) expect(await passwordOf(env, name)).toBe('secret');
     await editSpec(env, { auth: authSpec({ roles: [], users: [] }) });
     await untilSettled(env, both);
-    expect(await usersIn(env)).toEqual(['Enabled']);
+    expect(await authEntriesIn(env)).toEqual(['Enabled']);
   });
 
   test('a name is neither a command nor a control character in the status and the Events', async () => {

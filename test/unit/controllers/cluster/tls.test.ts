@@ -11,7 +11,12 @@ import { CertificateControllerHarness, tlsSpec, withCertificates } from '../../.
 import { editSpec } from '../../../support/loop/lifecycle.ts';
 import { expectCompleteCluster, untilSettled, reconcileUntil } from '../../../support/loop/loop-end.ts';
 import { at, TestEnv, TestOperator } from '../../../support/loop/loop.ts';
-import { createOperation, isDone, operationOf, OperationControllerHarness } from '../../../support/loop/operations.ts';
+import {
+  createOperation,
+  hasOperationSucceeded,
+  operationOf,
+  OperationControllerHarness,
+} from '../../../support/loop/operations.ts';
 import { exampleSpec } from './desired/example.ts';
 
 const secure = tlsSpec('Require', 'Require');
@@ -204,9 +209,9 @@ test('an EtcdOperation gives the cluster new CAs', async () => {
   await all.pass();
   expect(fieldOf(await secretOf(env, 'client-ca'), 'former.crt')).not.toBe('');
   await untilSettled(env, all);
-  expect(await isDone(env, 'now')).toBe(false);
+  expect(await hasOperationSucceeded(env, 'now')).toBe(false);
   certificates.shown = await issuer();
-  await reconcileUntil(env, all, () => isDone(env, 'now'));
+  await reconcileUntil(env, all, () => hasOperationSucceeded(env, 'now'));
   for (const { metadata } of await podsOf(env)) {
     const { [annotations.peerAuthorities]: peer = '', [annotations.clientAuthorities]: client = '' } =
       metadata?.annotations ?? {};

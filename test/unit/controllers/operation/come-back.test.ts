@@ -11,7 +11,7 @@ import { at, TestEnv, TestOperator } from '../../../support/loop/loop.ts';
 import {
   createOperation,
   withOperations,
-  isDone,
+  hasOperationSucceeded,
   operationOf,
   OperationControllerHarness,
 } from '../../../support/loop/operations.ts';
@@ -59,6 +59,8 @@ test('it runs under another name, also if the role of the operator does not allo
   env.kube.forbid('patch', 'EtcdOperation');
   await env.others.create(etcdOperations, plainTool(saved, { name: 'again' }));
   const operations = new OperationControllerHarness(env);
-  await reconcileUntil(env, withOperations(new TestOperator(env), operations), () => isDone(env, 'again'));
+  await reconcileUntil(env, withOperations(new TestOperator(env), operations), () =>
+    hasOperationSucceeded(env, 'again'),
+  );
   expect(operations.errors).toEqual([]);
 });

@@ -11,7 +11,7 @@ import { at, TestEnv, TestOperator } from '../../../support/loop/loop.ts';
 import {
   createOperation,
   withOperations,
-  isDone,
+  hasOperationSucceeded,
   operationOf,
   OperationControllerHarness,
 } from '../../../support/loop/operations.ts';
@@ -34,7 +34,7 @@ async function renewed(env: TestEnv, before: readonly string[]): Promise<number>
 }
 
 const isOver = (env: TestEnv, name: string) => async (): Promise<boolean> =>
-  (await isDone(env, name)) && (await isSettled(env));
+  (await hasOperationSucceeded(env, name)) && (await isSettled(env));
 
 async function looks(env: TestEnv, controllers: ReturnType<typeof withOperations>, count: number): Promise<void> {
   for (let i = 0; i < count; i += 1) {
@@ -170,7 +170,10 @@ describe('a restart', () => {
     await reconcileUntil(
       env,
       withOperations(operator, new OperationControllerHarness(env)),
-      async () => (await isDone(env, 'first')) && (await isDone(env, 'second')) && (await isSettled(env)),
+      async () =>
+        (await hasOperationSucceeded(env, 'first')) &&
+        (await hasOperationSucceeded(env, 'second')) &&
+        (await isSettled(env)),
     );
     expect(await renewed(env, before)).toBe(3);
     expect(operator.writes.filter((write) => write === 'evict Pod')).toHaveLength(3);

@@ -9,7 +9,7 @@ import { at, TestEnv, TestOperator } from '../../../support/loop/loop.ts';
 import {
   createOperation,
   withOperations,
-  isDone,
+  hasOperationSucceeded,
   operationOf,
   OperationControllerHarness,
 } from '../../../support/loop/operations.ts';
@@ -63,13 +63,13 @@ test('the snapshot of another cluster in a foreign store waits until the restric
   for (const _ of [1, 2, 3, 4]) await all.pass();
   expect([await reasonOf('Stalled'), await podUIDs()]).toEqual(['DestinationRestricted', before]);
   await restrict(false);
-  await reconcileUntil(env, all, () => isDone(env, 'back'));
+  await reconcileUntil(env, all, () => hasOperationSucceeded(env, 'back'));
 }, 120_000);
 
 test('without the restriction, the restore works, has one Warning, and keeps its condition', async () => {
   const { env, operator, operations, restore, reasonOf } = await running();
   await restore(fromLocation);
-  await reconcileUntil(env, withOperations(operator, operations), () => isDone(env, 'back'));
+  await reconcileUntil(env, withOperations(operator, operations), () => hasOperationSucceeded(env, 'back'));
   await operations.pass();
   const warnings = operations.events.filter(({ type }) => type === 'Warning').map(({ reason }) => reason);
   expect([warnings, await reasonOf('ForeignEndpoint')]).toEqual([['ForeignEndpoint'], 'ForeignEndpoint']);

@@ -10,7 +10,7 @@ import {
   kubectlApply,
   plainTool,
   velero,
-  withFinalizers,
+  toolKeepingFinalizers,
   withoutOriginAnnotation,
   type BackupTool,
 } from '../../../support/builders/backup-tools.ts';
@@ -96,7 +96,7 @@ describe('beside a new cluster', () => {
   test.each<[string, BackupTool]>([
     ['Velero', velero],
     ['kubectl apply', kubectlApply],
-    ['a tool that keeps finalizers', withFinalizers],
+    ['a tool that keeps finalizers', toolKeepingFinalizers],
   ])('one of version 0.1.0 is not taken again after %s', async (_, tool) => {
     expect(await kindOfTask(tool(withoutOriginAnnotation(saved)))).toBe('Find');
   });
@@ -168,7 +168,7 @@ describe('beside a new cluster', () => {
   });
 
   test('its deletion leaves the data, also beside a newer snapshot', async () => {
-    await bringBack(withFinalizers(saved));
+    await bringBack(toolKeepingFinalizers(saved));
     await passes(3, inStore);
     await env.create({}, 'second');
     await passes(3, storedAnswer);
@@ -182,7 +182,7 @@ describe('beside a new cluster', () => {
   });
 
   test('nor does one with the status of an attempt delete what its original has completed since then', async () => {
-    await bringBack(withFinalizers(saved));
+    await bringBack(toolKeepingFinalizers(saved));
     const conditions = saved.status?.conditions;
     const patch = { metadata: {}, status: { conditions, incompleteLocation: saved.status?.location } };
     await env.others.patch(etcdSnapshots, at, patch, 'status');
@@ -220,7 +220,7 @@ test('one of version 0.1.0 waits for the cluster that names its store', async ()
 });
 
 test('a complete snapshot of version 0.1.0 gets the note, and nothing else', async () => {
-  await bringBack(withFinalizers(withoutOriginAnnotation(saved)));
+  await bringBack(toolKeepingFinalizers(withoutOriginAnnotation(saved)));
   const patch = { metadata: {}, status: saved.status };
   await env.others.patch(etcdSnapshots, at, patch, 'status');
   await passes(2);

@@ -7,7 +7,7 @@ import { annotations } from '../../../../src/crd/labels.ts';
 import { namespaceKind, secretKind } from '../../../../src/kube/objects.ts';
 import { delegatingAuth } from '../../../support/loop/accounts.ts';
 import {
-  available,
+  availableStatus,
   UserControllerHarness,
   grantFor,
   tenantSecret,
@@ -142,7 +142,7 @@ describe('no Secret exists before etcd checks the user', () => {
       () => b.grant().then(() => b.clusterStatus(off)),
     ],
     ['TLS rolls out', 'Reconciling WaitingForTLS', () => b.clusterStatus({ ...off, tls: { clientMode: 'Changing' } })],
-    ['no quorum', 'Reconciling ClusterNotAvailable', () => b.clusterStatus(available('False', 'QuorumLost'))],
+    ['no quorum', 'Reconciling ClusterNotAvailable', () => b.clusterStatus(availableStatus('False', 'QuorumLost'))],
     ['paused', 'Reconciling ClusterPaused', () => editSpec(b.env, { paused: true })],
     ['hibernated', 'Reconciling ClusterHibernated', () => editSpec(b.env, { size: 0 })],
   ])('%s: %s', async (_, says, cause) => {
@@ -160,9 +160,9 @@ test('Ready is about this generation, and about a cluster that serves', async ()
   await b.edit({ permissions });
   expect(await b.settle()).toBe('Reconciling WaitingForCluster');
   await b.grant();
-  await b.clusterStatus(available('False', 'QuorumLost'));
+  await b.clusterStatus(availableStatus('False', 'QuorumLost'));
   expect(await b.settle()).toBe('Reconciling ClusterNotAvailable');
-  await b.clusterStatus(available('False', 'NoSpace'));
+  await b.clusterStatus(availableStatus('False', 'NoSpace'));
   expect(await b.settle()).toBe('Ready LoginWorks');
 });
 

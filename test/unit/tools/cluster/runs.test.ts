@@ -10,10 +10,10 @@ import {
   runFolderOf,
   isAlive,
   processId,
-  readRun,
+  readRunRecord,
   parseStartTime,
   sweepDeadRuns,
-  updateRun,
+  updateRunRecord,
 } from '../../../../tools/cluster/runs.ts';
 
 const gone = { pid: 2 ** 22 + 1, startTime: '1' };
@@ -36,8 +36,8 @@ describe('claiming', () => {
   test('the first gets it, the second not, and nothing unfinished is left', async () => {
     await expect(Promise.all([claimRun('a'), claimRun('a')])).resolves.toEqual(expect.arrayContaining([true, false]));
     expect(readdirSync(join(cache, 'runs'))).toEqual(['a']);
-    expect((await readRun('a'))?.owner.pid).toBe(process.pid);
-    expect((await readRun('a'))?.ready).toBe(false);
+    expect((await readRunRecord('a'))?.owner.pid).toBe(process.pid);
+    expect((await readRunRecord('a'))?.ready).toBe(false);
   });
 });
 
@@ -45,7 +45,7 @@ describe('sweeping', () => {
   test('removes a run whose owner is gone, with all that is in its folder', async () => {
     await claimRun('dead');
     writeFileSync(join(runFolderOf('dead'), 'log', 'x.log'), 'x');
-    await updateRun('dead', { owner: gone });
+    await updateRunRecord('dead', { owner: gone });
     await expect(sweepDeadRuns()).resolves.toEqual(['dead']);
     expect(existsSync(runFolderOf('dead'))).toBe(false);
   });
@@ -60,13 +60,13 @@ describe('sweeping', () => {
     await claimRun('ending');
     const init = processId(process.pid);
     if (init === undefined) throw new Error('/proc does not know this process');
-    await updateRun('ending', { owner: gone, init });
+    await updateRunRecord('ending', { owner: gone, init });
     await expect(sweepDeadRuns()).resolves.toEqual([]);
   });
 
   test('does not trust a process number alone: numbers are used again', async () => {
     await claimRun('reused');
-    await updateRun('reused', { owner: { pid: process.pid, startTime: '1' } });
+    await updateRunRecord('reused', { owner: { pid: process.pid, startTime: '1' } });
     await expect(sweepDeadRuns()).resolves.toEqual(['reused']);
   });
 });

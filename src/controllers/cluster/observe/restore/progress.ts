@@ -7,7 +7,7 @@ import { runningRestoreStep } from '../../observed/restore/restore.ts';
 import type { Sources } from '../sources.ts';
 
 /** The least time between two reads of the logs of restore Pods. */
-const readIntervalMs = 2_000;
+const restoreLogReadIntervalMs = 2_000;
 
 /** The progress of the running restore Pods. A kubelet that does not answer delays the reconcile, so a slow read is repeated rarely. */
 export async function observeRestoreProgress(
@@ -24,5 +24,7 @@ export async function observeRestoreProgress(
     return progress === undefined ? [] : [{ uid: pod.metadata?.uid ?? '', step, progress }];
   });
   const found = (await Promise.all(reads)).flat();
-  return { restoreProgress: { pods: found, nextReadAt: now() + Math.max(readIntervalMs, 10 * (now() - start)) } };
+  return {
+    restoreProgress: { pods: found, nextReadAt: now() + Math.max(restoreLogReadIntervalMs, 10 * (now() - start)) },
+  };
 }

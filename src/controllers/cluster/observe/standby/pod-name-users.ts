@@ -11,10 +11,10 @@ import { selects, type PodNameSearch, type SourceService } from '../../observed/
  * How long the result of the search for clients of the source's Pod DNS names is reused.
  * A standby is reconciled every few seconds for days, and ConfigMaps can be large.
  */
-const searchIntervalMs = 60_000;
+const podNameSearchIntervalMs = 60_000;
 
 /** The most clients of the source's Pod DNS names that a search records. Bounds the memory of its result. */
-const maxUsers = 100;
+const maxPodNameUsers = 100;
 
 /**
  * Finds out who uses the DNS names of the source's Pods, which a cutover cannot move.
@@ -32,7 +32,7 @@ export async function observePodNames(
   );
   if (headless.length === 0) return undefined;
   const before = last?.old?.podNames;
-  if (before !== undefined && Math.abs(now - before.searchedAt) < searchIntervalMs) return before;
+  if (before !== undefined && Math.abs(now - before.searchedAt) < podNameSearchIntervalMs) return before;
   const names = {
     namespace: metadata[0]?.namespace ?? '',
     pods: metadata.map(({ name = '' }) => name),
@@ -57,14 +57,14 @@ async function findPodNameUsers(
       const isEtcd =
         metadata.labels?.[labels.managedBy] === 'etcd-operator' ||
         headless.some(({ selector }) => selects(selector, metadata));
-      if (!isEtcd && users.size < maxUsers && textsOf(item).some((text) => mentionsPodName(names, text)))
+      if (!isEtcd && users.size < maxPodNameUsers && textsOf(item).some((text) => mentionsPodName(names, text)))
         users.add(`${kind.kind} ${metadata.name ?? ''}`);
       return false;
     };
     return kube.list(kind, { namespace: names.namespace, cached: true, where });
   };
   try {
-    await search(podKind, settingsOf);
+    await search(podKind, containerArgsAndEnvOf);
     await search(configMapKind, ({ data = {} }) => Object.values(data));
     await search(serviceKind, ({ spec }) => [spec?.externalName ?? '']);
     return { users: [...users].sort() };
@@ -76,7 +76,7 @@ async function findPodNameUsers(
 }
 
 /** The commands, arguments and environment values of all containers of a Pod. */
-const settingsOf = ({ spec }: Pod): readonly string[] =>
+const containerArgsAndEnvOf = ({ spec }: Pod): readonly string[] =>
   [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])].flatMap(({ command = [], args = [], env = [] }) => [
     ...command,
     ...args,

@@ -16,20 +16,24 @@ export const growthRule: Rule = {
   avoids: 'A database reaches its quota, though its volume is allowed to grow.',
   decide: (o) =>
     withLowPriority(
-      noteSize(o, dueSize(o), `The data has ${formatBytes(liveDataBytes(o))}, half of the quota or more. `) ??
-        noteSize(o, volumeSizeForBackup(o, o.successor), 'The backup needs more room. ') ??
-        noteSize(o, grownSizeOf(o), ''),
+      recordGrownSize(
+        o,
+        dueVolumeSize(o),
+        `The data has ${formatBytes(liveDataBytes(o))}, half of the quota or more. `,
+      ) ??
+        recordGrownSize(o, volumeSizeForBackup(o, o.successor), 'The backup needs more room. ') ??
+        recordGrownSize(o, grownSizeOf(o), ''),
     ),
 };
 
 /** The next volume size, if the data needs more room now, the volumes can grow, and no defragmentation is due. */
-const dueSize = (o: Observed): string | undefined =>
+const dueVolumeSize = (o: Observed): string | undefined =>
   needsGrowth(o) && growthObstacle(o) === undefined && !o.members.some((m) => isDefragmentationDue(o, m))
     ? nextVolumeSize(o.cluster.spec, liveDataBytes(o))
     : undefined;
 
 /** Records the grown volume size on each PVC that has a smaller one noted, so that any of them is enough to remember it. */
-function noteSize(o: Observed, grownSize: string | undefined, why: string): Act | undefined {
+function recordGrownSize(o: Observed, grownSize: string | undefined, why: string): Act | undefined {
   if (grownSize === undefined) return undefined;
   const behind = o.members.filter(
     ({ claim, latch }) =>

@@ -63,8 +63,8 @@ function describeFaultTolerance(o: Observed): string {
 
 /** What happens next to the unhealthy members, and what the user can do. The time of a replacement is in `untilTime`, so the text stays the same. */
 function outlookOf(o: Observed, unhealthy: readonly ObservedMember[]): Pick<Held, 'next' | 'action'> {
-  const all = outlooks.flatMap((outlook) => {
-    const members = unhealthy.filter((m) => outlooks.find(({ is }) => is(o, m)) === outlook);
+  const all = unhealthyMemberCases.flatMap((outlook) => {
+    const members = unhealthy.filter((m) => unhealthyMemberCases.find(({ is }) => is(o, m)) === outlook);
     return members.length === 0 ? [] : [outlook.describe(o, members)];
   });
   const full = unhealthy.filter(isDiskFull);
@@ -74,7 +74,7 @@ function outlookOf(o: Observed, unhealthy: readonly ObservedMember[]): Pick<Held
 }
 
 /** One kind of unhealthy member: a predicate that recognizes it, and the status texts on what happens next. */
-interface Outlook {
+interface UnhealthyMemberCase {
   readonly is: (o: Observed, m: ObservedMember) => boolean;
   readonly describe: (
     o: Observed,
@@ -83,7 +83,7 @@ interface Outlook {
 }
 
 /** The kinds of unhealthy members, each with the status texts on what happens next. The first that applies to a member counts. */
-const outlooks: readonly Outlook[] = [
+const unhealthyMemberCases: readonly UnhealthyMemberCase[] = [
   {
     is: (_, m) => exitedOnInconsistentData(m),
     describe: (_, members) => ({

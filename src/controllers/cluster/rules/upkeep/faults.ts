@@ -58,16 +58,16 @@ function injectFault(o: Observed, task: OpenOperationTask, note: CheckNote): Act
 }
 
 /** How long a CheckPerformance runs without an injected fault at its beginning. */
-const firstMs = 3_000;
+const faultFreeStartMs = 3_000;
 /** How long a CheckPerformance runs without an injected fault at its end. */
-const lastMs = 8_000;
+const faultFreeEndMs = 8_000;
 
 /** The next fault to inject in a CheckPerformance, if its time has come. Faults are spread evenly over the test. */
 function dueFault({ now }: Observed, { spec, check }: OpenOperationTask, happened: number): Fault | undefined {
   const { faults: all, durationMs } = checkRequestOf(spec);
   const elapsedMs = now - parseTimeMs(check?.writingTime ?? '');
-  const dueMs = firstMs + (happened * (durationMs - firstMs - lastMs)) / all.length;
-  return elapsedMs >= dueMs && elapsedMs <= durationMs - lastMs ? all[happened] : undefined;
+  const dueMs = faultFreeStartMs + (happened * (durationMs - faultFreeStartMs - faultFreeEndMs)) / all.length;
+  return elapsedMs >= dueMs && elapsedMs <= durationMs - faultFreeEndMs ? all[happened] : undefined;
 }
 
 /** Whether the leader may be stopped now. Not on a cordoned node: the new Pod gets no node if its volume belongs to that one. */

@@ -5,7 +5,11 @@ import { CertificateControllerHarness, tlsSpec, withCertificates } from '../../.
 import { createSettled } from '../../../../support/loop/lifecycle.ts';
 import { untilSettled, reconcileUntil } from '../../../../support/loop/loop-end.ts';
 import { at, TestEnv, TestOperator } from '../../../../support/loop/loop.ts';
-import { createOperation, isDone, OperationControllerHarness } from '../../../../support/loop/operations.ts';
+import {
+  createOperation,
+  hasOperationSucceeded,
+  OperationControllerHarness,
+} from '../../../../support/loop/operations.ts';
 import { exampleSpec } from '../desired/example.ts';
 
 test.each([3_000, 60_000])('each member defragments once, with a clock %i ms behind', async (behind) => {
@@ -16,7 +20,7 @@ test.each([3_000, 60_000])('each member defragments once, with a clock %i ms beh
   const operator = new TestOperator(env);
   const operations = new OperationControllerHarness(env);
   const both = { isStopped: false, pass: () => operator.pass().then(() => operations.pass()) };
-  await reconcileUntil(env, both, () => isDone(env, 'now'));
+  await reconcileUntil(env, both, () => hasOperationSucceeded(env, 'now'));
   expect(operator.writes.filter((write) => write === 'defragment')).toHaveLength(3);
 });
 
@@ -33,13 +37,13 @@ test('each CA changes once', async () => {
   certificates.events.length = 0;
   await createOperation(env, 'now', { type: 'RotateCertificates' });
   env.now -= 1_500;
-  for (let pass = 0; pass < 400 && !(await isDone(env, 'now')); pass += 1) {
+  for (let pass = 0; pass < 400 && !(await hasOperationSucceeded(env, 'now')); pass += 1) {
     await both.pass();
     await operations.pass();
     await env.moves();
     env.now += 20_000;
   }
-  expect(await isDone(env, 'now')).toBe(true);
+  expect(await hasOperationSucceeded(env, 'now')).toBe(true);
   const created = certificates.events.filter(({ message }) => /created.*CA/.test(message));
   expect(created).toHaveLength(2);
 });

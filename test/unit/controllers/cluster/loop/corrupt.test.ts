@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import {
   createOperation,
   withOperations,
-  isDone,
+  hasOperationSucceeded,
   operationOf,
   OperationControllerHarness,
 } from '../../../../support/loop/operations.ts';
@@ -120,7 +120,11 @@ test('without a majority nothing changes, until a person has named the wrong mem
   const clusterID = await idOf(env);
   await createOperation(env, 'first', { type: 'ReplaceMember', clusterID, member: leader });
   await createOperation(env, 'second', { type: 'ReplaceMember', clusterID, member: other });
-  await reconcileUntil(env, controllers, async () => (await isDone(env, 'first')) && isDone(env, 'second'));
+  await reconcileUntil(
+    env,
+    controllers,
+    async () => (await hasOperationSucceeded(env, 'first')) && hasOperationSucceeded(env, 'second'),
+  );
   await reconcileUntil(env, controllers, isHealed(env, leader, other));
   await expectHealed(env, 3, [leader, other]);
   expect((await membersOf(env)).map(({ name }) => name)).toContain(right);
@@ -131,7 +135,7 @@ describe('an EtcdOperation', () => {
     const { env, leader, followers } = await begun();
     const controllers = withOperations(new TestOperator(env), new OperationControllerHarness(env));
     await createOperation(env, 'now', { type: 'CheckIntegrity' });
-    await reconcileUntil(env, controllers, () => isDone(env, 'now'));
+    await reconcileUntil(env, controllers, () => hasOperationSucceeded(env, 'now'));
     const { message = '' } = (await operationOf(env, 'now'))?.status ?? {};
     expect(message).not.toContain('differ');
     expect(message).toMatch(/(shop-\w+ [0-9a-f]+.*){3}/);
@@ -156,7 +160,7 @@ describe('an EtcdOperation', () => {
     const { env, leader } = await begun(size);
     const controllers = withOperations(new TestOperator(env), new OperationControllerHarness(env));
     await createOperation(env, 'now', { type: 'ReplaceMember', clusterID: await idOf(env), member: leader });
-    await reconcileUntil(env, controllers, async () => (await isDone(env, 'now')) && isSettled(env));
+    await reconcileUntil(env, controllers, async () => (await hasOperationSucceeded(env, 'now')) && isSettled(env));
     expect((await membersOf(env)).map(({ name }) => name)).not.toContain(leader);
     expect([(await membersOf(env)).length, env.etcd.violations, env.etcd.missingWrites()]).toEqual([size, [], []]);
   });

@@ -10,7 +10,7 @@ import { at, TestEnv, TestOperator } from '../../../../support/loop/loop.ts';
 import {
   createOperation,
   withOperations,
-  isDone,
+  hasOperationSucceeded,
   OperationControllerHarness,
 } from '../../../../support/loop/operations.ts';
 import { addOperatorPod, addSnapshot } from '../../../../support/loop/restored.ts';
@@ -65,13 +65,13 @@ test('a CheckIntegrity gets a comparison of its own', async () => {
   const operator = new TestOperator(env);
   const operations = new OperationControllerHarness(env);
   await createOperation(env, 'now', { type: 'CheckIntegrity' });
-  await reconcileUntil(env, withOperations(operator, operations), () => isDone(env, 'now'));
+  await reconcileUntil(env, withOperations(operator, operations), () => hasOperationSucceeded(env, 'now'));
   drop(env, etcdOperations, 'now');
   await createOperation(env, 'now', { type: 'CheckIntegrity' });
   await operations.pass();
   await env.moves();
   await withOperations(operator, operations).pass();
-  expect(await isDone(env, 'now')).toBe(true);
+  expect(await hasOperationSucceeded(env, 'now')).toBe(true);
 });
 
 test('a cluster does not inherit the refusal that the operator remembers of a deleted one', async () => {

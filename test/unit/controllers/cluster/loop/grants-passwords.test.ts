@@ -10,7 +10,7 @@ import {
   grantOf,
   credentialsOf,
   grantsRef,
-  notesOf,
+  recordedGrantsOf,
   removeUser,
   permissionsByUser,
   seedRef,
@@ -21,7 +21,11 @@ import {
 import { CertificateControllerHarness, withCertificates } from '../../../../support/loop/certificates.ts';
 import { reconcileUntil } from '../../../../support/loop/loop-end.ts';
 import { at, TestEnv, TestOperator, stopAtWrite } from '../../../../support/loop/loop.ts';
-import { createOperation, isDone, OperationControllerHarness } from '../../../../support/loop/operations.ts';
+import {
+  createOperation,
+  hasOperationSucceeded,
+  OperationControllerHarness,
+} from '../../../../support/loop/operations.ts';
 import { addOperatorPod } from '../../../../support/loop/restored.ts';
 import { findLeakedSecrets } from '../../../../support/leaked-secrets.ts';
 import { anyMember, passwordOf, putSecret } from '../../../../support/loop/users.ts';
@@ -68,7 +72,7 @@ test('etcd has the password that follows from the seed, and no plan, status or n
   const password = await first();
   expect(await working()).toEqual([password]);
   const seed = await env.others.get(secretKind, seedRef);
-  const text = JSON.stringify([operator.memory.observed('prod/shop'), operator.events, await notesOf(env)]);
+  const text = JSON.stringify([operator.memory.observed('prod/shop'), operator.events, await recordedGrantsOf(env)]);
   expect([findLeakedSecrets(text, [seed]), text.includes(password)]).toEqual([[], false]);
   expect(seed.metadata?.ownerReferences).toEqual(
     (await env.others.get(configMapKind, grantsRef)).metadata?.ownerReferences,
@@ -145,7 +149,7 @@ async function recoverQuorum(): Promise<void> {
   await reconcileUntil(env, secure, async () => (await env.cluster()).status?.quorumLoss?.lost.length === 2);
   await createOperation(env, 'go-on', { type: 'RecoverQuorum', clusterID });
   await reconcileUntil(env, { isStopped: false, pass: () => secure.pass().then(() => operations.pass()) }, () =>
-    isDone(env, 'go-on'),
+    hasOperationSucceeded(env, 'go-on'),
   );
 }
 
@@ -158,7 +162,10 @@ test('in a new etcd cluster, the same passwords are set again', async () => {
   await env.moves();
   await recoverQuorum();
   await quiet();
-  expect([await working(), (await notesOf(env))?.clusterID]).toEqual([both, (await env.cluster()).status?.clusterID]);
+  expect([await working(), (await recordedGrantsOf(env))?.clusterID]).toEqual([
+    both,
+    (await env.cluster()).status?.clusterID,
+  ]);
   const owners = (await env.others.get(secretKind, seedRef)).metadata?.ownerReferences?.map(({ name }) => name);
   expect(owners).toEqual(expect.arrayContaining(((await env.cluster()).status?.members ?? []).map(({ name }) => name)));
 }, 60_000);
@@ -209,7 +216,7 @@ test('killed anywhere, the operator finishes a change of the name', async () => 
   await first();
   await editUser(env, key, { name: 'new' });
   await killedAnywhere(
-    async () => expect((await notesOf(env))?.grants).toHaveLength(1),
+    async () => expect((await recordedGrantsOf(env))?.grants).toHaveLength(1),
     () => quiet().then(async () => expect(await permissionsByUser(env)).toEqual({ new: ['Read /x/'] })),
   );
 }, 60_000);

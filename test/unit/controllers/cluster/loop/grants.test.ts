@@ -19,7 +19,7 @@ import {
   editUser,
   grantOf,
   grantsRef,
-  notesOf,
+  recordedGrantsOf,
   removeUser,
   permissionsByUser,
   untilQuiet,
@@ -82,7 +82,7 @@ describe('a new EtcdUser', () => {
   ])('gets nothing, and no note, %s', async (_, key, spec) => {
     await addUser(env, key, spec);
     expect(await rights()).toEqual({});
-    expect(await notesOf(env)).toBeUndefined();
+    expect(await recordedGrantsOf(env)).toBeUndefined();
   });
 
   test('gets nothing in a namespace that is being deleted', async () => {
@@ -99,7 +99,7 @@ describe('a new EtcdUser', () => {
       await addUser(env, `team-a/u${String(1000 + n)}`, reads('/apps/team-a/'));
     await addUser(env, 'team-b/web');
     await operator.pass();
-    const { grants = [] } = (await notesOf(env)) ?? {};
+    const { grants = [] } = (await recordedGrantsOf(env)) ?? {};
     expect(grants).toHaveLength(maxAccounts.inNamespace + 1);
     expect([accountLimitReached(grants, 'team-a'), accountLimitReached(grants, 'team-b')]).toEqual([
       'inNamespace',
@@ -172,7 +172,7 @@ describe('the user goes', () => {
     await happen();
     operator = new TestOperator(env);
     expect(await rights()).toEqual({});
-    expect([await accountsIn(env), (await notesOf(env))?.grants]).toEqual([[], []]);
+    expect([await accountsIn(env), (await recordedGrantsOf(env))?.grants]).toEqual([[], []]);
   });
 
   test.each<[string, () => unknown]>([
@@ -205,7 +205,7 @@ describe('the user goes', () => {
     );
     const other = new TestEnv(env);
     await untilQuiet(other, new TestOperator(other));
-    expect([await permissionsByUser(other), await notesOf(other)]).toEqual([{}, undefined]);
+    expect([await permissionsByUser(other), await recordedGrantsOf(other)]).toEqual([{}, undefined]);
     await addUser(env, 'prod/app', reads('/x/'));
     expect(await rights()).toEqual({ app: ['Read /x/'] });
   });
@@ -223,7 +223,7 @@ describe('the user goes', () => {
     await editSpec(env, { etcd: { logLevel: 'debug' } });
     removeUser(env, 'team-a/web');
     for (let pass = 0; pass < 10; pass += 1) await operator.pass();
-    expect((await notesOf(env))?.grants).toEqual([]);
+    expect((await recordedGrantsOf(env))?.grants).toEqual([]);
     expect((await env.cluster()).status?.rollout?.updated).toBe(0);
   });
 
@@ -328,7 +328,7 @@ test.each([
     { reason: 'UsersKeepAccess', message: expect.stringMatching(/team-b\/web.*team-a\/web/) },
   ]);
   await editSpec(env, go);
-  await reconcileUntil(env, operator, async () => (await notesOf(env))?.grants.length === 1);
+  await reconcileUntil(env, operator, async () => (await recordedGrantsOf(env))?.grants.length === 1);
   expect(await permissionsByUser(env)).toEqual(ofTeam);
 });
 
@@ -372,5 +372,5 @@ test('nothing is given while authentication is off', async () => {
   await editSpec(env, { auth: { rootPasswordSecret: { name: 'login', key: 'password' } } });
   await addUser(env, 'team-b/web');
   expect(await rights()).toEqual(ofTeam);
-  expect((await notesOf(env))?.grants.map(({ given }) => given)).toEqual([undefined, undefined]);
+  expect((await recordedGrantsOf(env))?.grants.map(({ given }) => given)).toEqual([undefined, undefined]);
 });

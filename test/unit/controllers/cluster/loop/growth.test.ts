@@ -10,7 +10,7 @@ import { expectCompleteCluster, reconcileUntil, untilSettled } from '../../../..
 import { at, TestEnv, TestOperator } from '../../../../support/loop/loop.ts';
 import {
   createOperation,
-  isDone,
+  hasOperationSucceeded,
   OperationControllerHarness,
   withOperations,
 } from '../../../../support/loop/operations.ts';
@@ -153,7 +153,7 @@ test.each([null, '3Gi'])('with maxSize %s, a restore after the loss of all PVCs 
       await operator.pass();
       expect((await env.cluster()).status?.grownSize).toBe('4Gi');
     }
-    return isDone(env, 'back');
+    return hasOperationSucceeded(env, 'back');
   });
   await expectSize(env, 4);
 });

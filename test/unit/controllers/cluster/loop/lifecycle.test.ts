@@ -18,7 +18,7 @@ import {
   nextTick,
   uidsOf,
   whenDeleted,
-  type StoryScript,
+  type LifecycleScript,
   type ClusterIdentity,
   type LifecycleCase,
 } from '../../../../support/loop/lifecycle.ts';
@@ -31,7 +31,7 @@ const adopt = { bootstrap: { retainedClaims: 'Adopt' } } as const;
 const ignore = { bootstrap: { retainedClaims: 'Ignore' } } as const;
 
 /** Taken over by a new object. With its Pods, where they were left running. */
-const taken = (before: ClusterIdentity): StoryScript => ({
+const taken = (before: ClusterIdentity): LifecycleScript => ({
   isOver: (env) => isSettled(env),
   check: (env, when) => expectAdopted(env, before, when),
 });
@@ -81,12 +81,12 @@ const adoptions: readonly LifecycleCase[] = [
   },
 ];
 
-const allGone: StoryScript = {
+const allGone: LifecycleScript = {
   isOver: async (env) => (await isGone(env)) && (await listAll(env, claimKind)).length === 0,
   check: (env, when) => expectGone(env, [], when),
 };
 
-const goneBut = (kept: readonly string[]): StoryScript => ({
+const goneBut = (kept: readonly string[]): LifecycleScript => ({
   isOver: isGone,
   check: (env, when) => expectGone(env, kept, when),
 });
@@ -112,7 +112,7 @@ const others: readonly LifecycleCase[] = [
   },
   ...(['Background', 'Foreground'] as const).map((propagation) => ({
     title: `Delete, ${propagation}`,
-    async begin(env: TestEnv): Promise<StoryScript> {
+    async begin(env: TestEnv): Promise<LifecycleScript> {
       await createSettled(env, whenDeleted('Delete'));
       await deleteCluster(env, propagation);
       return allGone;
@@ -208,7 +208,7 @@ const sleeps: readonly LifecycleCase[] = [
   },
   ...[1, 3, 5].map((size) => ({
     title: `a cluster of three that is put to sleep and woken as ${size}`,
-    async begin(env: TestEnv): Promise<StoryScript> {
+    async begin(env: TestEnv): Promise<LifecycleScript> {
       const before = await asleep(env);
       return {
         async meanwhile(env) {

@@ -7,7 +7,11 @@ import { CertificateControllerHarness, tlsSpec, withCertificates } from '../../.
 import { editSpec } from '../../../../support/loop/lifecycle.ts';
 import { untilSettled, reconcileUntil } from '../../../../support/loop/loop-end.ts';
 import { at, TestEnv, TestOperator } from '../../../../support/loop/loop.ts';
-import { createOperation, isDone, OperationControllerHarness } from '../../../../support/loop/operations.ts';
+import {
+  createOperation,
+  hasOperationSucceeded,
+  OperationControllerHarness,
+} from '../../../../support/loop/operations.ts';
 import { addOperatorPod } from '../../../../support/loop/restored.ts';
 import {
   authSpec,
@@ -15,7 +19,7 @@ import {
   formatAuthEntry,
   passwordOf,
   putPassword,
-  usersIn,
+  authEntriesIn,
 } from '../../../../support/loop/users.ts';
 import { exampleSpec } from '../desired/example.ts';
 
@@ -38,15 +42,15 @@ test('authentication stays on, and the operator still manages the users', async 
   await createOperation(env, 'go-on', { type: 'RecoverQuorum', ...(clusterID === undefined ? {} : { clusterID }) });
   const operations = new OperationControllerHarness(env);
   const all = { isStopped: false, pass: () => operator.pass().then(() => operations.pass()) };
-  await reconcileUntil(env, all, () => isDone(env, 'go-on'));
+  await reconcileUntil(env, all, () => hasOperationSucceeded(env, 'go-on'));
 
   const { status } = await env.cluster();
   expect(status?.clusterID).not.toBe(clusterID);
   expect(status?.auth).toEqual({ enabled: true });
-  expect(await usersIn(env)).toEqual(['Enabled', ...entriesOfApp.map(formatAuthEntry).sort()]);
+  expect(await authEntriesIn(env)).toEqual(['Enabled', ...entriesOfApp.map(formatAuthEntry).sort()]);
   expect(await passwordOf(env, 'app')).toBe('secret');
 
   await editSpec(env, { auth: authSpec({ users: [] }) });
   await untilSettled(env, operator);
-  expect(await usersIn(env)).not.toContain('User app');
+  expect(await authEntriesIn(env)).not.toContain('User app');
 });

@@ -8,7 +8,7 @@ import { at, TestEnv, TestOperator } from '../../../../support/loop/loop.ts';
 import {
   createOperation,
   withOperations,
-  isDone,
+  hasOperationSucceeded,
   operationOf,
   OperationControllerHarness,
 } from '../../../../support/loop/operations.ts';
@@ -45,7 +45,7 @@ test('an operation that is faster than the status recovers the cluster', async (
   lose(env, doomed);
   await createOperation(env, 'go-on', { type: 'RecoverQuorum', clusterID });
   await operations.pass();
-  await reconcileUntil(env, all, () => isDone(env, 'go-on'));
+  await reconcileUntil(env, all, () => hasOperationSucceeded(env, 'go-on'));
   expect((await env.cluster()).status?.recoveries).toMatchObject([{ clusterID, operation: 'go-on' }]);
 });
 
@@ -57,7 +57,7 @@ test('a policy that refuses requests of zero holds up no recovery', async () => 
   };
   lose(env, doomed);
   await createOperation(env, 'go-on', { type: 'RecoverQuorum', clusterID });
-  await reconcileUntil(env, all, () => isDone(env, 'go-on'));
+  await reconcileUntil(env, all, () => hasOperationSucceeded(env, 'go-on'));
   expect(operator.errors).toEqual([]);
 });
 
@@ -72,7 +72,7 @@ test('a volume that still exists without its PVC is not lost, and the operation 
   expect([status?.result, status?.message]).toEqual([undefined, expect.stringContaining(doomed.join(' and '))]);
   expect((await env.cluster()).status?.clusterID).toBe(clusterID);
   for (const { spec } of left) env.others.remove(volumeKind, { name: spec?.volumeName ?? '' });
-  await reconcileUntil(env, all, () => isDone(env, 'go-on'));
+  await reconcileUntil(env, all, () => hasOperationSucceeded(env, 'go-on'));
   expect(env.etcd.violations).toEqual([]);
 });
 

@@ -13,7 +13,7 @@ import { at, TestEnv, TestOperator } from '../../../../support/loop/loop.ts';
 import {
   createOperation,
   withOperations,
-  isDone,
+  hasOperationSucceeded,
   operationOf,
   OperationControllerHarness,
 } from '../../../../support/loop/operations.ts';
@@ -77,7 +77,7 @@ test.each([1, 3])('the data of %s members is replaced', async (size) => {
   const began = await begin(size);
   const operator = new TestOperator(began.env);
   await finish(began.env, operator);
-  expect(await isDone(began.env, 'back')).toBe(true);
+  expect(await hasOperationSucceeded(began.env, 'back')).toBe(true);
   await expectReplaced(began);
   expect(operator.errors).toEqual([]);
 });
@@ -88,7 +88,7 @@ test('the restored volume is lost after the old members were stopped: the restor
   began.env.others.remove(claimKind, { ...at, name });
   began.env.others.remove(podKind, { ...at, name });
   await finish(began.env);
-  expect(await isDone(began.env, 'back')).toBe(true);
+  expect(await hasOperationSucceeded(began.env, 'back')).toBe(true);
   await expectReplaced(began);
 });
 
@@ -106,7 +106,7 @@ test('without a version in the spec, the cluster keeps its version under an oper
   const { env } = await begin(1);
   await editSpec(env, { version: null });
   await finish(env, new TestOperator(env, undefined, { defaultVersion: '3.6.17' }));
-  expect(await isDone(env, 'back')).toBe(true);
+  expect(await hasOperationSucceeded(env, 'back')).toBe(true);
   expect((await env.cluster()).status?.version).toBe('3.6.16');
 });
 
@@ -206,7 +206,7 @@ test('no old member has a Pod beside that of the restored one', async () => {
       .filter(({ metadata }) => metadata?.labels?.[labels.role])
       .map(({ metadata }) => metadata?.name ?? '');
     expect(names.some((name) => old.includes(name)) && names.some((name) => !old.includes(name))).toBe(false);
-    return isDone(env, 'back');
+    return hasOperationSucceeded(env, 'back');
   });
 });
 

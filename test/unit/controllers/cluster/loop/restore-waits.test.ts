@@ -13,7 +13,7 @@ import { at, TestEnv, TestOperator } from '../../../../support/loop/loop.ts';
 import {
   createOperation,
   withOperations,
-  isDone,
+  hasOperationSucceeded,
   operationOf,
   OperationControllerHarness,
 } from '../../../../support/loop/operations.ts';
@@ -181,7 +181,7 @@ describe('a restore in place', () => {
     await createSnapshot(env, taking, at.name);
     expect(await after(30)).toEqual(['Wait WaitingForSource', false]);
     await report(env, complete);
-    await reconcileUntil(env, all, () => isDone(env, 'back'));
+    await reconcileUntil(env, all, () => hasOperationSucceeded(env, 'back'));
   });
 
   test('needs a person if it would go back to a later run of its own schedule', async () => {

@@ -9,7 +9,7 @@ import { at, TestEnv, TestOperator } from '../../../../support/loop/loop.ts';
 import {
   createOperation,
   withOperations,
-  isDone,
+  hasOperationSucceeded,
   operationOf,
   OperationControllerHarness,
 } from '../../../../support/loop/operations.ts';
@@ -110,7 +110,9 @@ describe('an EtcdOperation', () => {
     await createSettled(env, { size: 3 });
     await createOperation(env, 'now', { type: 'Defragment', compact: true });
     const operator = new TestOperator(env);
-    await reconcileUntil(env, withOperations(operator, new OperationControllerHarness(env)), () => isDone(env, 'now'));
+    await reconcileUntil(env, withOperations(operator, new OperationControllerHarness(env)), () =>
+      hasOperationSucceeded(env, 'now'),
+    );
     expect((await operationOf(env, 'now'))?.status?.message).toContain('3 of 3');
     expect(operator.writes.filter((write) => write === 'defragment')).toHaveLength(3);
     await expectCompleteCluster(env, 3);
@@ -123,7 +125,7 @@ describe('an EtcdOperation', () => {
     const next = members.find(({ name }) => name !== leader)?.name ?? '';
     await createOperation(env, 'now', { type: 'MoveLeader', member: next });
     await reconcileUntil(env, withOperations(new TestOperator(env), new OperationControllerHarness(env)), () =>
-      isDone(env, 'now'),
+      hasOperationSucceeded(env, 'now'),
     );
     expect((await env.cluster()).status?.leader).toBe(next);
   });

@@ -1,12 +1,12 @@
 // All members of a copy begin with one snapshot of the source.
 import { expect, test } from '@jest/globals';
 import { standbyBootstrapRule } from '../../../../../src/controllers/cluster/rules/standby/copy-birth.ts';
-import { bootstrapObservations, withSource, withState } from '../../../../support/loop/standbys.ts';
+import { bootstrapObservations, withSource, withFeederState } from '../../../../support/loop/standbys.ts';
 import { observed } from '../../../../support/builders/observed.ts';
 import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const birth = await bootstrapObservations();
-const first = withState(birth('CreatingMembers', 'CreateClaim'), { base: undefined });
+const first = withFeederState(birth('CreatingMembers', 'CreateClaim'), { base: undefined });
 const offered = birth('CreatingMembers', 'CreateClaim');
 const begins = { kind: 'act', reason: 'Copying', steps: ['OrderFeeder Begin'] } as const;
 const unfit = { kind: 'stalled', reason: 'SourceUnfit', holds: [] } as const;
@@ -16,11 +16,11 @@ testRuleTable(standbyBootstrapRule, {
   'a copy that follows': { given: birth('Following') },
   'the feeder takes a snapshot first': { given: first, expected: begins },
   'that takes its time': {
-    given: withState(first, { base: { progressPercent: 41.5 } }),
+    given: withFeederState(first, { base: { progressPercent: 41.5 } }),
     expected: { kind: 'wait', reason: 'Copying', holds: [] },
   },
   'a snapshot that other members have followed is not used again': {
-    given: withState(offered, { copy: { base: 'old', members: [], hasUsers: true } }),
+    given: withFeederState(offered, { copy: { base: 'old', members: [], hasUsers: true } }),
     expected: begins,
   },
   'a newer source': { given: withSource(first, { version: '3.7.0' }), expected: unfit, mentions: ['spec.version'] },
@@ -32,7 +32,7 @@ testRuleTable(standbyBootstrapRule, {
   },
   'a large source': { given: withSource(first, { size: 2 ** 34 }), expected: unfit, mentions: ['spec.storage.size'] },
   'a wrong password': {
-    given: withState(first, {
+    given: withFeederState(first, {
       source: undefined,
       trouble: { cause: 'LoginRefused', message: 'The source refuses root.' },
     }),
@@ -65,7 +65,7 @@ test('members that start together do not wait for the check at boot, and get it 
 });
 
 test('the snapshot of a large source has a progress, and announces the pause for the hash', () => {
-  const taking = withState(first, { base: { progressPercent: 41 } });
+  const taking = withFeederState(first, { base: { progressPercent: 41 } });
   expect(standbyBootstrapRule.decide(taking)).not.toHaveProperty('next');
   expect(standbyBootstrapRule.decide(withSource(taking, { size: 200, hashPausesWrites: true }))).toMatchObject({
     progress: { done: 82, total: 200, unit: 'Bytes' },

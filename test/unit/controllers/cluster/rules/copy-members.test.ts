@@ -7,7 +7,7 @@ import {
   bootstrapObservations,
   withSource,
   withStandby,
-  withState,
+  withFeederState,
 } from '../../../../support/loop/standbys.ts';
 import { observed } from '../../../../support/builders/observed.ts';
 import { testRuleTable } from '../../../../support/rule-table.ts';
@@ -17,7 +17,7 @@ const follows = birth('Following');
 const name = follows.members[0]?.name ?? '';
 const next = follows.freshNames[0] ?? '';
 const halt = { cause: 'Compacted', message: 'The source has compacted revision 101.' } as const;
-const halted = withState(advancedBy(follows, 60_000), { halt });
+const halted = withFeederState(advancedBy(follows, 60_000), { halt });
 const holds = ['copy-birth', 'following'];
 const noting = { kind: 'act', reason: 'BeginningAgain', steps: [`Latch ${name}`] } as const;
 
@@ -48,12 +48,12 @@ testRuleTable(standbyMembersRule, {
     expected: { ...noting, steps: [`RecordBootstrap ${next}`] },
   },
   'not twice in 30 s': {
-    given: withState(follows, { halt }),
+    given: withFeederState(follows, { halt }),
     expected: { kind: 'wait', reason: 'CopyInterrupted', holds },
   },
   'never during a switch': { given: withStandby(halted, { phase: 'Fencing' }) },
   'not while the source is away': {
-    given: withState(halted, { trouble: { cause: 'SourceUnreachable', message: 'Nothing answers.' } }),
+    given: withFeederState(halted, { trouble: { cause: 'SourceUnreachable', message: 'Nothing answers.' } }),
     expected: { kind: 'wait', reason: 'CopyInterrupted', holds },
   },
   'not from a source that has lost writes': {
@@ -62,7 +62,7 @@ testRuleTable(standbyMembersRule, {
     printed: true,
   },
   'a new feeder does not have the snapshot of the old one': {
-    given: withState(birth('Copying', 'CreateRestorePod'), { base: undefined }),
+    given: withFeederState(birth('Copying', 'CreateRestorePod'), { base: undefined }),
     expected: { ...noting, steps: [`RecordBootstrap ${birth('Copying', 'CreateRestorePod').freshNames[0] ?? ''}`] },
   },
   'an earlier PVC is deleted when the copy has its revision': {

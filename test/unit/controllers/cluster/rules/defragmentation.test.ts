@@ -10,7 +10,7 @@ import {
   withOperation,
   filled,
   noSpaceAlarms,
-  withWithdrawn,
+  withMemberWithdrawn,
   withdrawn,
 } from '../../../../support/builders/full-databases.ts';
 import {
@@ -45,12 +45,16 @@ testRuleTable(defragmentationRule, {
   'all databases have room': { given: observed() },
   'members that can restart are left to the rule `rollout`': { given: observed(three(...wasteful)) },
   '3.4 cannot defragment at its start, so its members do that while they run': {
-    given: observed(withSpec({ version: '3.4.31' }), three(...wasteful, version('3.4.31')), withWithdrawn('b')),
+    given: observed(withSpec({ version: '3.4.31' }), three(...wasteful, version('3.4.31')), withMemberWithdrawn('b')),
     expected: { kind: 'act', reason: 'Defragmenting', steps: ['Defragment shop-bbbbb', 'Latch shop-bbbbb'] },
     printed: true,
   },
   'a restart would lose data in memory': {
-    given: observed(withSpec({ storage: { medium: 'Memory' } }), three(...wasteful, inMemory()), withWithdrawn('b')),
+    given: observed(
+      withSpec({ storage: { medium: 'Memory' } }),
+      three(...wasteful, inMemory()),
+      withMemberWithdrawn('b'),
+    ),
     expected: { kind: 'act', reason: 'Defragmenting', steps: ['Defragment shop-bbbbb', 'Latch shop-bbbbb'] },
   },
   'an only member is defragmented when it is nearly full': {
@@ -70,7 +74,7 @@ testRuleTable(defragmentationRule, {
   },
 
   'an EtcdOperation asks for all members, also where little comes back': {
-    given: observed(three(), withOperation({ type: 'Defragment' }), withWithdrawn('b')),
+    given: observed(three(), withOperation({ type: 'Defragment' }), withMemberWithdrawn('b')),
     expected: { kind: 'act', reason: 'Defragmenting', steps: ['Defragment shop-bbbbb', 'Latch shop-bbbbb'] },
     printed: true,
   },
@@ -89,7 +93,7 @@ testRuleTable(defragmentationRule, {
     given: observed(
       three(filled(0.5, 0.5)),
       withOperation({ type: 'Defragment', member: 'shop-ccccc', compact: true }),
-      withWithdrawn('c'),
+      withMemberWithdrawn('c'),
     ),
     expected: {
       kind: 'act',
@@ -101,7 +105,7 @@ testRuleTable(defragmentationRule, {
     given: observed(three(defragmented(59_000)), withOperation({ type: 'Defragment' })),
   },
   'a note of the second in which the EtcdOperation was created can be that of a deleted one': {
-    given: observed(three(defragmented(60_000)), withOperation({ type: 'Defragment' }), withWithdrawn('b')),
+    given: observed(three(defragmented(60_000)), withOperation({ type: 'Defragment' }), withMemberWithdrawn('b')),
     expected: { kind: 'act', reason: 'Defragmenting', steps: ['Defragment shop-bbbbb', 'Latch shop-bbbbb'] },
   },
   'an EtcdOperation that is possibly refused asks for nothing yet': {
@@ -114,7 +118,12 @@ testRuleTable(defragmentationRule, {
     waitsMs: 43_200_000,
   },
   'an EtcdOperation ignores maintenance windows': {
-    given: observed(closed, three(), withOperation({ type: 'Defragment', ignoreWindow: true }), withWithdrawn('b')),
+    given: observed(
+      closed,
+      three(),
+      withOperation({ type: 'Defragment', ignoreWindow: true }),
+      withMemberWithdrawn('b'),
+    ),
     expected: { kind: 'act', reason: 'Defragmenting', steps: ['Defragment shop-bbbbb', 'Latch shop-bbbbb'] },
   },
 

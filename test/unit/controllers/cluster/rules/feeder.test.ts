@@ -10,7 +10,7 @@ import {
   standbySpec,
   withFeederPod,
   withStandby,
-  withState,
+  withFeederState,
 } from '../../../../support/loop/standbys.ts';
 import { observed, withSpec, withStatus } from '../../../../support/builders/observed.ts';
 import { testRuleTable } from '../../../../support/rule-table.ts';
@@ -18,7 +18,7 @@ import { withSourceState } from '../../../../support/builders/switching.ts';
 
 const follows = (await bootstrapObservations())('Following');
 const large = withSourceState({ size: 7.5 * 2 ** 30 })(follows);
-const idle = withState(large, { base: undefined, copy: undefined });
+const idle = withFeederState(large, { base: undefined, copy: undefined });
 const starts = (...steps: string[]) => ({ kind: 'act', reason: 'StartingFeeder', steps }) as const;
 const replaced = starts('DeleteFeeder shop-feeder-1', 'CreateFeeder feeder');
 const steps = ['DeleteFeeder shop-feeder-1', 'DeleteService shop-feeder', 'DeleteFeederKey feeder'];

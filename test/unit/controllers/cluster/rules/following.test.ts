@@ -9,7 +9,7 @@ import {
   bootstrapObservations,
   withSource,
   withStandby,
-  withState,
+  withFeederState,
 } from '../../../../support/loop/standbys.ts';
 import { observed } from '../../../../support/builders/observed.ts';
 import { testRuleTable, type RuleCase } from '../../../../support/rule-table.ts';
@@ -17,8 +17,8 @@ import { testRuleTable, type RuleCase } from '../../../../support/rule-table.ts'
 const follows = (await bootstrapObservations())('Following');
 const held = (kind: 'wait' | 'stalled', reason: string) => ({ kind, reason, holds: [] });
 const troubled = (cause: FeederErrorCause) =>
-  withState(follows, { trouble: { cause, message: 'The words of the feeder.' } });
-const newFeeder = withState(follows, { copy: undefined });
+  withFeederState(follows, { trouble: { cause, message: 'The words of the feeder.' } });
+const newFeeder = withFeederState(follows, { copy: undefined });
 const withoutPod = {
   ...follows,
   members: follows.members.map(({ pod, ...m }, i) => (i === 0 || !pod ? m : { ...m, pod })),
@@ -54,7 +54,7 @@ testRuleTable(followingRule, {
   },
   'during a switch, only its orders count': { given: withStandby(newFeeder, { phase: 'TakingOver' }) },
   'a copy that is behind': {
-    given: withState(follows, { time: rfc3339(follows.now + 11_000) }),
+    given: withFeederState(follows, { time: rfc3339(follows.now + 11_000) }),
     expected: held('wait', 'CopyBehind'),
   },
   'a member without a Pod': {
@@ -78,7 +78,7 @@ testRuleTable(followingRule, {
     mentions: ['NetworkPolicy'],
   },
   'another source': {
-    given: withState(follows, { halt: { cause: 'OtherCluster', message: 'The source has the cluster ID def.' } }),
+    given: withFeederState(follows, { halt: { cause: 'OtherCluster', message: 'The source has the cluster ID def.' } }),
     expected: held('stalled', 'SourceChanged'),
   },
   ...Object.fromEntries(fields.map(ofField)),
@@ -91,6 +91,6 @@ test('the status says that a password travels over http', () => {
 
 test('a copy that is behind counts the revisions since its snapshot', () => {
   const revision = String(Number(follows.standby?.state?.source?.revision) + 50);
-  const behind = withSource(withState(follows, { time: rfc3339(follows.now + 11_000) }), { revision });
+  const behind = withSource(withFeederState(follows, { time: rfc3339(follows.now + 11_000) }), { revision });
   expect(followingRule.decide(behind)).toMatchObject({ progress: { done: 0, total: 50, unit: 'Revisions' } });
 });

@@ -7,7 +7,7 @@ import {
   filled,
   GiB,
   noSpaceAlarms,
-  withWithdrawn,
+  withMemberWithdrawn,
 } from '../../../../support/builders/full-databases.ts';
 import {
   down,
@@ -48,7 +48,7 @@ testRuleTable(spaceRule, {
     given: observed(three(filled(1, 0.3), filled(1, 0.3), filled(1, 0.3))),
   },
   'the first follower deletes old values, defragments, and the PVC gets a note': {
-    given: observed(three(full(), full(), full()), withWithdrawn('b')),
+    given: observed(three(full(), full(), full()), withMemberWithdrawn('b')),
     expected: {
       kind: 'act',
       reason: 'FreeingSpace',
@@ -56,7 +56,7 @@ testRuleTable(spaceRule, {
     },
   },
   'the next follower follows': {
-    given: observed(three(full(), roomy(), full()), withWithdrawn('c')),
+    given: observed(three(full(), roomy(), full()), withMemberWithdrawn('c')),
     expected: {
       kind: 'act',
       reason: 'FreeingSpace',
@@ -126,7 +126,7 @@ testRuleTable(spaceRule, {
     },
   },
   'a member that counts freed pages late is defragmented': {
-    given: observed(three(full(), crowded(compacted), full()), withWithdrawn('b')),
+    given: observed(three(full(), crowded(compacted), full()), withMemberWithdrawn('b')),
     expected: {
       kind: 'act',
       reason: 'FreeingSpace',
@@ -200,7 +200,7 @@ describe('which old values the operator deletes', () => {
     const o = observed(
       withSpec({ etcd: { ...etcd, autoCompaction } }),
       three(full(), full(), full()),
-      withWithdrawn('b'),
+      withMemberWithdrawn('b'),
     );
     expect(revisionOf(o)).toBe(revision);
   });

@@ -12,7 +12,7 @@ import {
   eachMember,
   withFeederState,
   inPhase,
-  serviceMoved,
+  withServiceMoved,
   noFeeder,
   switchStatus,
   sourceIsEtcdCluster,
@@ -212,7 +212,7 @@ describe('a fence that arrives after the take-back', () => {
 describe('until the source is silent', () => {
   const expected = { kind: 'stalled', reason: 'SourceStillAnswers', holds } as const;
   const failure = { cause: 'SourceFailed', message: 'The source refuses the password.' } as const;
-  const outside = [takenOver({ pods: [] }), serviceMoved, withSourceObjects(() => ({ pods: [] }))];
+  const outside = [takenOver({ pods: [] }), withServiceMoved, withSourceObjects(() => ({ pods: [] }))];
   testRuleTable(switchRule, {
     'the old Pods end': {
       given: readyStandby(takenOver(), withSourcePods({ deleting: true })),

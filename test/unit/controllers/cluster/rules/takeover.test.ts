@@ -5,7 +5,7 @@ import { testRuleTable } from '../../../../support/rule-table.ts';
 import {
   withFeederState,
   inPhase,
-  serviceMoved,
+  withServiceMoved,
   noFeeder,
   switchStatus,
   sourceIsEtcdCluster,
@@ -34,50 +34,50 @@ testRuleTable(takeoverRule, {
   'no Service moves before a member leads': { given: readyStandby(inPhase('TakingOver')) },
   'the Services come first': { given: readyStandby(takenOver()), expected: moves },
   'a Service stops leading to Pods that are not ready': {
-    given: readyStandby(takenOver(), serviceMoved, withSourceService({ isEarly: true }), gone, silent),
+    given: readyStandby(takenOver(), withServiceMoved, withSourceService({ isEarly: true }), gone, silent),
     expected: moves,
   },
-  'then the old Pods': { given: readyStandby(takenOver(), serviceMoved), expected: stopsBoth },
+  'then the old Pods': { given: readyStandby(takenOver(), withServiceMoved), expected: stopsBoth },
   'a Service that cannot move keeps no old Pod alive': {
     given: readyStandby(takenOver(), refused),
     expected: stopsBoth,
   },
   'a Pod without a PVC stays': {
-    given: readyStandby(takenOver(), serviceMoved, withSourcePods({ hasPVC: false }, 'old-1')),
+    given: readyStandby(takenOver(), withServiceMoved, withSourcePods({ hasPVC: false }, 'old-1')),
     expected: stopsOne,
   },
   'a Pod with an owner stays': {
-    given: readyStandby(takenOver(), serviceMoved, withSourcePods({ owner: statefulSet }, 'old-1')),
+    given: readyStandby(takenOver(), withServiceMoved, withSourcePods({ owner: statefulSet }, 'old-1')),
     expected: stopsOne,
   },
   'another Pod with the same name and address stays': {
-    given: readyStandby(takenOver(), serviceMoved, withSourcePods({ uid: 'other' }, 'old-1')),
+    given: readyStandby(takenOver(), withServiceMoved, withSourcePods({ uid: 'other' }, 'old-1')),
     expected: stopsOne,
   },
   'the Pods of a paused EtcdCluster go': {
-    given: readyStandby(takenOver(), sourceIsEtcdCluster({ isNoted: true }), serviceMoved, released),
+    given: readyStandby(takenOver(), sourceIsEtcdCluster({ isNoted: true }), withServiceMoved, released),
     expected: stopsBoth,
   },
   'those of one that is not paused stay': {
-    given: readyStandby(takenOver(), sourceIsEtcdCluster({ isPaused: false }), serviceMoved, released),
+    given: readyStandby(takenOver(), sourceIsEtcdCluster({ isPaused: false }), withServiceMoved, released),
     expected: acts('StoppingSource', 'NoteReplaced old'),
   },
   'a Service leaves its EtcdCluster': {
-    given: readyStandby(over, sourceIsEtcdCluster(), serviceMoved),
+    given: readyStandby(over, sourceIsEtcdCluster(), withServiceMoved),
     expected: moves,
   },
-  'the source still answers': { given: readyStandby(takenOver(), serviceMoved, gone) },
-  'no feeder says whether it answers': { given: readyStandby(takenOver(), serviceMoved, gone, noFeeder) },
+  'the source still answers': { given: readyStandby(takenOver(), withServiceMoved, gone) },
+  'no feeder says whether it answers': { given: readyStandby(takenOver(), withServiceMoved, gone, noFeeder) },
   'the feeder misses a Pod that still runs': {
-    given: readyStandby(takenOver(), serviceMoved, withSourcePods({ hasPVC: false }), silent),
+    given: readyStandby(takenOver(), withServiceMoved, withSourcePods({ hasPVC: false }), silent),
   },
   'a new feeder must first learn who the source is': {
-    given: readyStandby(inPhase('TakenOver'), serviceMoved, gone, silent),
+    given: readyStandby(inPhase('TakenOver'), withServiceMoved, gone, silent),
     expected: acts('FinishingSwitch', 'OrderFeeder TakeOver'),
   },
-  'the source is silent': { given: readyStandby(takenOver(), serviceMoved, gone, silent), expected: completes },
+  'the source is silent': { given: readyStandby(takenOver(), withServiceMoved, gone, silent), expected: completes },
   'the user removes spec.standby': { given: observed(withStatus({ switch: switchStatus })), expected: completes },
-  'afterwards no Pod is deleted': { given: readyStandby(over, serviceMoved) },
+  'afterwards no Pod is deleted': { given: readyStandby(over, withServiceMoved) },
   'Helm puts the old selector back': { given: readyStandby(over, gone), expected: moves },
   'a headless Service never moves': { given: readyStandby(over, withSourceService({ type: 'Headless' })) },
 });
