@@ -43,8 +43,8 @@ const startJest = (args: readonly string[], stdio: StdioOptions, env: NodeJS.Pro
     cwd: checkout,
     env: { ...process.env, ...env, NODE_OPTIONS: noWarningsFlag },
     stdio,
-    // Only a test that hangs takes so long.
-    timeout: 3_600_000,
+    // Only a test that hangs takes two hours. All contract tests can take more than one on a slow machine.
+    timeout: 7_200_000,
   });
 
 /** The path of Jest's command-line script. */
