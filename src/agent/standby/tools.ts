@@ -5,7 +5,7 @@ import type { SourceUsers } from './source-users.ts';
 import type { SpoolLimits } from './spool.ts';
 import type { Notifier } from '../waiting.ts';
 
-/** The task, folders and helpers that all parts of the feeder share. */
+/** The task, folders and helpers that all parts of the feeder, a standby's replication agent, share. */
 export interface FeederContext {
   readonly task: FeedTask;
   /** Has the mounted folders. */

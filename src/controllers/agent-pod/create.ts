@@ -26,11 +26,14 @@ export function createFirstAcceptedPod(
     );
 }
 
-/** Creates one agent Pod, on the node of its store's volume if necessary. `accountOfToday`: the ServiceAccount to use if the Pod's own is gone. */
+/** Creates one agent Pod, on the node of its backup store's PVC if necessary. `accountOfToday`: the ServiceAccount to use if the Pod's own is gone. */
 export const createAgentPod = (kube: Kube, pod: Pod, accountOfToday?: string): Promise<Pod> =>
   colocateIfNeeded(kube, pod).then((each) => createWithAccountFallback(kube, each, accountOfToday));
 
-/** Adds the affinity to a recorder whose labels say that the store's volume is for one node. Without such a Pod, an agent runs anywhere. */
+/**
+ * Gives an agent Pod an affinity to the recorder (continuous backup Pod), if that one's labels say that their backup PVC is for one node. Without such a Pod,
+ * an agent runs anywhere.
+ */
 function colocateIfNeeded(kube: Kube, pod: Pod): Promise<Pod> {
   const claim = storeClaimOf(pod);
   const { namespace = '', labels: its = {} } = pod.metadata ?? {};

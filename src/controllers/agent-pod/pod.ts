@@ -77,7 +77,7 @@ export function podVariantsOf({ backup }: AgentSpec, podThat: (stands: AgentPlac
   });
 }
 
-/** The Pod with these resource requests, for the variant `larger`. */
+/** The Pod with these resource requests merged into each container, init containers excepted. */
 export function withRequests({ spec = { containers: [] }, ...pod }: Pod, requests: Record<string, string>): Pod {
   const containers = spec.containers.map(({ resources, ...rest }) => ({
     ...rest,
@@ -87,8 +87,8 @@ export function withRequests({ spec = { containers: [] }, ...pod }: Pod, request
 }
 
 /**
- * Adds the variant that requests ephemeral storage for a snapshot and `spareGi` more, unless the user has set an amount. Not below 1Gi: any node has
- * that, and some nodes for development offer no ephemeral storage to the scheduler.
+ * Adds a first-choice variant of an agent Pod that requests ephemeral storage for a snapshot and `spareGi` more, unless the user has set an amount.
+ * Not below 1Gi: any node has that, and some nodes for development offer no ephemeral storage to the scheduler.
  */
 export function withRoomForSnapshot(
   variants: PodVariants,

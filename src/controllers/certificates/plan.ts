@@ -127,13 +127,13 @@ function isNextAuthorityDistributed(o: ObservedCertificates, side: TlsSide): boo
   return isInClientBundle(o, side, next) && o.now - createdAt(next) >= waitMs;
 }
 
-/** Whether applications have had time to reload their Secrets and, for the client side, these have the next CA. */
+/** Whether applications have had time to reload their Secrets and, for client TLS, the CA bundle in the client Secret has the next CA. */
 const isInClientBundle = (o: ObservedCertificates, side: TlsSide, next: CertificateFacts): boolean =>
   haveClientsReloaded(o) &&
   (side === 'peer' ||
     parseCertificateBundle(o.leaves.client?.bundle ?? '').some(({ digest }) => digest === next.digest));
 
-/** Whether peer or client TLS still needs a former CA whose time is over. Both sides forget together, or members would restart once for each. */
+/** Whether peer or client TLS still uses a former CA after its planned trust period. Both drop their former CAs together, or members would restart twice. */
 const isAnyFormerInUse = (o: ObservedCertificates): boolean =>
   sidesInUse(o.cluster).some((side) => {
     const { former, formerUntil = 0 } = o.authorities[side];
@@ -204,7 +204,10 @@ function issueIfDue(o: ObservedCertificates, leaf: DesiredLeafSecret): NextPairS
   return why && { kind: 'Issue', leaf, why };
 }
 
-/** The former CA, while members should still show its certificate: for as long as possible, since many applications read CAs only when they start. */
+/**
+ * The subject of the former CA that issued the server certificate, while members should keep that certificate. Otherwise undefined.
+ * They keep it for as long as possible, since many applications read CAs only when they start.
+ */
 function formerIssuer(o: ObservedCertificates): string | undefined {
   const { client } = o.authorities;
   const issuer = o.leaves.server?.certificate?.issuer;
@@ -227,7 +230,10 @@ export function nextPropagationEndOf(o: ObservedCertificates): number | undefine
   return nextPropagationEnd(o, [peer.next, client.next].filter((next) => next !== undefined).map(createdAt));
 }
 
-/** Copies another issuer's certificate once clients know its CA. Or at once if the former one has expired: it is of no use to clients. */
+/**
+ * The step that copies the server certificate of cert-manager or the user to the members' Secret, once clients know its CA.
+ * At once if the current one is missing or has expired: it is of no use to clients.
+ */
 function copyIfDue(o: ObservedCertificates, leaf: DesiredLeafSecret): NextPairStep | undefined {
   const { now, issued, leaves } = o;
   const shown = leaves.server?.certificate;
@@ -278,7 +284,7 @@ const nothingPublished: PublishedTrust = {
   notice: undefined,
 };
 
-/** Whether members keep the former certificate of another issuer. Its root CA has another name than the CA that issued it. */
+/** Whether members still serve another certificate than the latest from cert-manager or the user. Its root CA has another name than the CA that issued it. */
 const keepsFormerCertificate = (o: ObservedCertificates): boolean =>
   isExternallyIssued(o, { name: 'server' }) && o.issued?.certificate?.digest !== o.leaves.server?.certificate?.digest;
 
@@ -315,7 +321,10 @@ function publishable(o: ObservedCertificates, sides: readonly TlsSide[]): Publis
   };
 }
 
-/** The names in the server certificate, so that the status can warn of a missing address. Other clusters are spared the writes. */
+/**
+ * The names in the server certificate, for the trust ConfigMap, so that the status can warn of a missing address.
+ * Empty for a cluster without custom client addresses, which saves writes.
+ */
 function publishedServerNames(o: ObservedCertificates, clientBundle: string): Pick<PublishedTrust, 'serverNames'> {
   const serverNames = o.leaves.server?.certificate?.names.join();
   return serverNames && clientBundle !== '' && hasCustomAddresses(o.cluster.spec) ? { serverNames } : {};

@@ -26,8 +26,8 @@ export async function withUserSecrets(
 }
 
 /**
- * Adds the new user certificates whose name an EtcdUser holds. The first one keeps a name, so a certificate that exists is renewed, and only a new one needs
- * the notes.
+ * Marks as withheld the missing client certificates of `spec.auth.users` whose user name an EtcdUser holds, so that they are not issued.
+ * The first holder keeps a name. So a certificate that exists is renewed, and only a new one needs a read of the grants ConfigMap.
  */
 async function withWithheldLeaves(kube: Kube, o: ObservedCertificates): Promise<ObservedCertificates> {
   const { namespace = '', name = '' } = o.cluster.metadata ?? {};

@@ -74,7 +74,7 @@ function scheduleIdleReconcile(
   return { given, until, everyMs: hasProblem ? problemPollMs : userSecretPollMs };
 }
 
-/** When to connect to members again: during a trial, and while the next certificate waits for a member that answers. */
+/** The delay until the next TLS probe of the members: during a certificate canary, and while no probed member answers. Otherwise undefined. */
 function nextMemberProbeMs({ trial, members }: ObservedCertificates): number | undefined {
   if (trial !== undefined) return trialPollMs;
   return members.length > 0 && members.every(({ connection }) => connection.kind !== 'Answered')
@@ -105,7 +105,7 @@ async function reportRefusal(
   throw error;
 }
 
-/** Matches the start of a quota error. A message has room for the name and the numbers of the quota only without it. */
+/** Matches the text before "exceeded quota" in a Kubernetes error. It is cut off, so that the name and numbers of the ResourceQuota fit into a message. */
 const textBeforeQuota = /^.*?(?=exceeded quota)/;
 
 const trustConfigMapName = ({ namespace, name }: Required<Name>): Name => ({ namespace, name: tlsNames(name).trust });

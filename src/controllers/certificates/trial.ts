@@ -39,7 +39,7 @@ export function withTrial<D>(
   return isWanted ? evaluateTrial(o, trial) : { kind: 'EndTrial', member };
 }
 
-/** Moves BeginTrial to the end. A quota can refuse the Secret of a trial. That ends the reconcile, and must not stop other certificates. */
+/** Moves the step that starts a certificate canary to the end. A quota can refuse its Secret, which ends the reconcile and must not stop other certificates. */
 export const sortTrialsLast = <S extends { readonly kind: string }>(steps: readonly S[]): readonly S[] =>
   steps.toSorted((a, b) => Number(a.kind === 'BeginTrial') - Number(b.kind === 'BeginTrial'));
 

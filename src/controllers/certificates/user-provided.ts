@@ -150,8 +150,8 @@ const isRejectedByClients = (shown: SecretData, now: number): boolean =>
   'why' in readServerFiles(filesIn(shown), { now, names: [], known: '' });
 
 /**
- * The DNS names that a new certificate must have. The operator looks for the first. Applications with `status.endpoint` keep the second one for as long as the
- * old certificate lasts.
+ * The DNS names that a new server certificate from cert-manager or the user must have: the client Service's `.svc` name, which the operator verifies.
+ * Also its full name, which applications take from `status.endpoint`, while the current certificate has it and is not overdue for renewal.
  */
 function requiredNames({ cluster: { metadata }, domain, shown, now }: TlsValidationContext): readonly string[] {
   const service = `${metadata?.name ?? ''}-client.${metadata?.namespace ?? ''}.svc`;

@@ -4,7 +4,7 @@ import type { Act } from './gates/rule.ts';
 import type { RefusedStep } from './observed/auth/grants.ts';
 import { stepTargetOf, type Step } from './steps/step.ts';
 
-/** The result of executing the background act of a reconcile: which steps succeeded, and which one was refused. */
+/** The result of executing the background steps of a reconcile: which succeeded, and which one was refused. */
 export interface BackgroundOutcome {
   /** The targets of the steps that have succeeded. */
   readonly done: readonly string[];
@@ -14,7 +14,7 @@ export interface BackgroundOutcome {
   readonly refused?: Omit<RefusedStep, 'at'>;
 }
 
-/** Executes the steps in order. The first failure ends the act, because the notes written after a step say that the step is done. */
+/** Executes the background steps of a reconcile in order. Stops at the first failure, because later steps record the earlier ones as done. */
 export async function runBackgroundAct(
   { steps }: Act,
   execute: (step: Step) => Promise<void>,

@@ -58,7 +58,7 @@ export interface ClusterControllerOptions extends ControllerOptions {
   readonly agents: AgentImageSource;
 }
 
-/** The running controller of EtcdClusters, with access to its observations and its handover note. */
+/** The running controller of EtcdClusters, with access to its observations and to the timers that it hands over to the next replica. */
 export interface ClusterController extends Controller {
   /** The number of clusters in a shard of the namespaces, whichever replica owns it. */
   readonly clustersIn: (share: number) => number;
@@ -137,7 +137,7 @@ interface ListenerState {
   readonly limit: ClusterLimit;
 }
 
-/** Reconciles a cluster if the cluster limit admits it, and then notes whether it still exists. */
+/** Reconciles a cluster if the limit on the number of clusters admits it, and then records whether it still exists. */
 async function admitAndReconcile(ports: Ports, state: ListenerState, key: string): Promise<void> {
   const { memory, precedence, census, limit } = state;
   precedence.noteReconcile(key);

@@ -44,7 +44,7 @@ const minQuorumSize = (voters: readonly ObservedMember[]): number =>
  */
 const isRunning = ({ pod }: ObservedMember): boolean => pod?.container.state === 'running' && !pod.deleting;
 
-/** Whether the data of the member possibly differs from that of the others, by its latch or by etcd's corruption check at boot. */
+/** Whether the member's data possibly differs from that of the others, by the annotation on its PVC or by etcd's corruption check at boot. */
 const hasOtherData = (m: ObservedMember): boolean => hasSuspectData(m.latch) || hasFailedBootCheck(m);
 
 /**
@@ -55,15 +55,15 @@ export const hasFailedBootCheck = ({ pod, latch }: ObservedMember): boolean =>
   pod?.container.end?.cause === 'DataDiffers' &&
   (latch.data === undefined || (latch.data === 'Same' && pod.container.state === 'exited'));
 
-/** Whether the spec asks for etcd's corruption check at boot, and the member's ticket has none. Only a comparison writes the check back. */
+/** Whether the spec asks for etcd's corruption check at boot, but a started member's startup ConfigMap lacks it. Only a hash comparison restores the check. */
 export const lacksBootCheck = (o: Observed, { ticket, latch }: ObservedMember): boolean =>
   ticket?.voided === true &&
   !hasInitialCorruptCheck(ticket.data) &&
   hasInitialCorruptCheck(versionVariables(o.cluster.spec, latch.version ?? latchedVersion(o) ?? ''));
 
 /**
- * Whether the member started without the check at boot, or is noted as different. After a compaction, a member with other data passes the check at boot.
- * So a note about other data needs a comparison too.
+ * Whether the member needs a HashKV comparison: it started without etcd's corruption check at boot, or its data is recorded as different.
+ * That check cannot clear such a record: after a compaction, a member with other data passes it.
  */
 export const awaitsComparison = (o: Observed, m: ObservedMember): boolean =>
   lacksBootCheck(o, m) || m.latch.data === 'Differs';
@@ -106,7 +106,11 @@ const isHashDisruptive = (o: Observed): boolean => largestDatabaseBytes(o) > 64 
 export const isComparisonUnannounced = (o: Observed, last: Observed | undefined): boolean =>
   isHashDisruptive(o) && integrityDoubts(o).length > 0 && (last === undefined || reasonsToCompare(last).length === 0);
 
-/** Whether to leave out a large leader if the followers agree and are a majority: only followers have started unchecked, and nothing hints at damage. */
+/**
+ * Whether a data comparison may omit the leader's HashKV call, which clients of a large database would notice.
+ * True if the only reason to compare is that followers started without etcd's corruption check at boot, and no member's data is suspect.
+ * The caller checks that the followers agree and are a majority.
+ */
 export function canSkipLeaderHash(o: Observed): boolean {
   const leader = leaderOf(o);
   const isRoutine = reasonsToCompare(o).every((reason) => reason === 'start') && !o.members.some(hasOtherData);

@@ -77,10 +77,7 @@ function isDisconnectedFromAll(o: Observed, m: ObservedMember): boolean {
   return reports.length > 0 && !reports.includes(false);
 }
 
-/**
- * No healthy member runs with this spec, and this member does not run either. A replacement with the same spec would
- * not help.
- */
+/** Whether this member's etcd fails to run, and no healthy voter has the same Pod spec. A replacement with that spec would not help. */
 export function specNeverRan(o: Observed, m: ObservedMember): boolean {
   const { pod } = m;
   if (pod === undefined || pod.container.state === 'running' || exitedCleanly(pod)) return false;
@@ -141,11 +138,14 @@ export const caughtUpLagEntries = 300;
 export const isReceivingSnapshot = ({ answer }: ObservedMember): boolean =>
   !answer.reachable && answer.copying === true;
 
-/** The learner is far behind, and no nearer than at the last observation. Or it does not answer. */
+/** Whether a learner is far behind and not catching up, or does not answer. Not while it receives its snapshot, or crashes because of the spec. */
 export const isStuckLearner = (o: Observed, m: ObservedMember): boolean =>
   isLearner(m) && !crashesOnSpec(o, m) && !isReceivingSnapshot(m) && isNotCatchingUp(o, m);
 
-/** The lag of a learner, also while it is too far behind to serve: its announcement follows all that was written during its snapshot. */
+/**
+ * How many raft entries a learner lags behind the leader, also while it is too far behind to serve.
+ * It serves only once it has applied the entry that publishes its client URLs, which follows all that was written during its snapshot.
+ */
 export function learnerLagOf(o: Observed, m: ObservedMember): number | undefined {
   if (m.answer.reachable) return lagOf(o, m);
   const lag = raftIndexOf(o) - (m.answer.raftAppliedIndex ?? Infinity);

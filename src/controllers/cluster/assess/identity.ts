@@ -22,7 +22,7 @@ export const isBeforeBootstrap = (o: Observed): boolean => latchedClusterID(o) =
 export const isRecovering = (o: Observed): boolean =>
   latchedClusterID(o) === undefined && (o.cluster.status?.recoveries ?? []).length > 0;
 
-/** Whether the member's PVC is possibly of an earlier etcd cluster, whose data was replaced. Without the status, only the note says so. */
+/** Whether the member's PVC is possibly of an earlier etcd cluster, whose data was replaced. Without the status, only the PVC's removal annotation says so. */
 const isOfReplacedCluster = ({ cluster }: Pick<Observed, 'cluster'>, latch: Latch): boolean =>
   isQuarantined(latch) || cluster.status?.recoveries?.some((each) => each.clusterID === latch.clusterID) === true;
 
@@ -50,8 +50,8 @@ export const hasStarted = (m: ObservedMember): boolean => m.latch.started !== un
 export const isLatched = (m: ObservedMember): boolean => hasStarted(m) && m.ticket?.voided === true;
 
 /**
- * Whether this member was ever in etcd's membership list. If the PVC with the notes is deleted or replaced, the voided ticket proves that. For a member that
- * never ran, the note about its removal does.
+ * Whether this member was ever in etcd's membership list, by the annotations on its PVC. For one that never ran, the annotation of its removal counts.
+ * If the PVC is deleted or replaced, the proof is that its ticket (startup ConfigMap) is marked as used.
  */
 export const wasKnown = (m: ObservedMember): boolean =>
   hasStarted(m) ||
@@ -64,10 +64,7 @@ export const wasKnown = (m: ObservedMember): boolean =>
 const isMadeByUs = (m: ObservedMember): boolean =>
   m.claim === undefined ? m.pod !== undefined : m.latch.version !== undefined;
 
-/**
- * The operator created this member, and etcd does not know it yet. Without PVC and Pod only a ticket is left, which is
- * no new member.
- */
+/** Whether the operator created this member, and etcd does not know it yet. A leftover startup ConfigMap without PVC and Pod is no new member. */
 export const isNewMember = (o: Observed, m: ObservedMember): boolean =>
   o.membership.known && m.listed === undefined && !wasKnown(m) && isMadeByUs(m);
 

@@ -17,7 +17,7 @@ type MediumInputs = Pick<Observed, 'cluster' | 'members'>;
 export const observedMediumOf = ({ pod, claim }: ObservedMember): Medium | undefined =>
   pod?.medium ?? (claim === undefined ? undefined : 'Disk');
 
-/** The storage medium of a member. Without Pod and PVC, the ticket says it: the operator notes the medium there before a member starts. */
+/** The storage medium (disk or memory) of a member. Without Pod and PVC, from its startup ConfigMap, where the operator records it before the member starts. */
 export const mediumOf = (o: MediumInputs, m: ObservedMember): Medium =>
   observedMediumOf(m) ?? m.ticket?.medium ?? fallbackMedium(o);
 

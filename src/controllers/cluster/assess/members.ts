@@ -30,8 +30,7 @@ export const isLearner = (m: ObservedMember): boolean => m.listed?.isLearner ===
 export const neverJoined = (m: ObservedMember): boolean => m.listed?.name === '';
 
 /**
- * The voters. Without a membership list: the members that have run. A voided ticket proves that too, also after the PVC
- * is deleted.
+ * The voting members. Without etcd's membership list: those that have run. A used ticket (startup ConfigMap) proves that too, also after the PVC is deleted.
  */
 export function presumedVoters(o: Observed): readonly ObservedMember[] {
   if (o.membership.known) return o.members.filter(isVoter);

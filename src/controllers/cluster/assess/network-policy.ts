@@ -22,8 +22,8 @@ export function isBeforeFirstPod({ cluster, members }: Observed): boolean {
 }
 
 /**
- * The NetworkPolicy that the cluster should have. Tenants come from the notes and from etcd, and not from a list of EtcdUsers. So they keep their access
- * while that list cannot be read.
+ * The NetworkPolicy that the cluster should have. Tenant namespaces come from the grants ConfigMap and from etcd, and not from a list of EtcdUsers.
+ * So they keep their access while that list cannot be read.
  */
 export const wantedPolicy = (o: Observed): NetworkPolicy => policyForTenants(o, namespacesOfTenants(o));
 

@@ -72,7 +72,7 @@ export const isBlocked = (o: Observed, m: ObservedMember): boolean =>
 const losesVolume = ({ claim }: ObservedMember): boolean =>
   claim?.deleting === true || claim?.phase === 'Lost' || claim?.volumeGone === true;
 
-/** New members on working nodes that wait only for their tickets. */
+/** New members on working nodes that wait only for their tickets, the ConfigMaps without which etcd does not start. */
 export const newMembersAwaitingTicket = (o: Observed): readonly ObservedMember[] =>
   newMembers(o).filter((m) => isReadyToStart(m) && !isOnDeadNode(o, m));
 

@@ -66,8 +66,8 @@ export const isPostponed = (o: OutdatedInputs, m: ObservedMember): boolean =>
   waitsForDowngrade(o, m) && !isLeavingMemory(o, m) && (isRestartDue(o, m) || hasOldPod(o, m, m.latch.version ?? ''));
 
 /**
- * Whether the Pod has another hash, an open resize, or a file system that waits for a new Pod. After a resize has begun, the Pod possibly differs from its
- * hash.
+ * Whether a member's Pod is outdated: it has another spec hash, an unfinished in-place resize, or a file system that waits for a new Pod to grow.
+ * After a resize has begun, the Pod possibly differs from its hash.
  */
 const hasOldPod = (o: OutdatedInputs, m: ObservedMember, version: string): boolean =>
   hasOtherHash(o, m, version) || m.pod?.resources?.open !== undefined || (m.pod !== undefined && awaitsNewPod(m));
@@ -118,8 +118,8 @@ const isImageReplaced = (o: OutdatedInputs, m: ObservedMember): boolean =>
   !waitsForDowngrade(o, m);
 
 /**
- * After the volume has grown, the member would be replaced for its quota. The replacement gets a volume of the new size
- * anyway.
+ * Whether expanding the member's volume would change its Pod spec, through a larger backend quota.
+ * A member that is replaced for that needs no expansion: its replacement gets a volume of the new size anyway.
  */
 export function isReplacedForQuota(o: Observed, m: ObservedMember): boolean {
   const { spec } = o.cluster;

@@ -71,7 +71,10 @@ function assessResize(o: Observed, m: ObservedMember): Resize | undefined {
 /** The requests and limits that an in-place resize changes, and their new amounts. */
 type ResourceChange = Pick<Resize, 'fields' | 'amounts' | 'lowersMemory'>;
 
-/** What the spec has changed since the Pod got its resources. Pods of older operators have no note. Their hash shows which resources they were made with. */
+/**
+ * The requests and limits that the spec has changed since a member's Pod got its resources. Undefined if more than resources has changed.
+ * Pods of older operators do not record their resources. Their hash shows which ones they were made with.
+ */
 function resourceChangeOf(
   o: Observed,
   m: ObservedMember,

@@ -24,8 +24,8 @@ import { volumeTimers } from './volumes.ts';
 import { isPaused } from './wanted.ts';
 
 /**
- * The timers that run in this observation, each for a state such as a voter being down. Without quorum or while paused none that replaces a member: then a
- * member can be down because all members are.
+ * The timers that run in this observation, each for a state such as a voter being down.
+ * Without quorum or while paused, none runs that leads to a member's replacement: then a member can be down because all members are.
  */
 export function runningTimers(o: Observed): readonly Timer[] {
   if (!o.membership.known)
@@ -57,7 +57,10 @@ const isReadyButRefusing = ({ pod, answer }: ObservedMember): boolean =>
 /** By cluster (`namespace/name`): for how many seconds each timer has lasted. */
 type TimerDurations = Readonly<Record<string, Readonly<Record<string, number>>>>;
 
-/** The handover note for the next operator process. `observations`: the last one of each cluster. Undefined if there is nothing to continue. */
+/**
+ * Serializes the running timers of clusters with a failing member as JSON, so that the next operator process continues them.
+ * `observations`: the last one of each cluster. Undefined if there is nothing to continue, or the text is too long.
+ */
 export function serializeTimers(
   observations: ReadonlyMap<string, EarlierObservation>,
   now: number,

@@ -11,7 +11,10 @@ import { dataLossReason } from './data.ts';
 import { hasStarted, isFormerMember } from './identity.ts';
 import { reachableAnswerOf, isOnDeadNode, presumedVoters } from './members.ts';
 
-/** Sorts the members into survivors, unavailable (`away`) and lost. By facts only: however long a member is down, this changes nothing. */
+/**
+ * After a loss of quorum, sorts the members by their data into survivors, unavailable (`away`) and lost. If all are lost, adds an old PVC with data, if any.
+ * How long a member has been down changes nothing.
+ */
 export function dataLeft(o: Observed): SurvivingData {
   const left = { ...dataLeftOnMembers(o), ...(isLeaderless(o) ? { leaderless: true } : {}) };
   return left.survivors.length + left.away.length > 0
@@ -19,7 +22,7 @@ export function dataLeft(o: Observed): SurvivingData {
     : withoutUndefined({ ...left, oldPVC: lastSurvivorClaim(o) });
 }
 
-/** A survivor has committed more than the status says. So a quorum has worked, possibly while no operator ran. */
+/** Whether a survivor of a quorum loss has a higher raft index than the status recorded. Then a quorum has worked since, possibly while no operator ran. */
 export function hasNewWrites({ cluster, members }: Observed): boolean {
   return (cluster.status?.quorumLoss?.survivors ?? []).some(({ name, lastIndex = Infinity }) =>
     members.some((m) => m.name === name && (reachableAnswerOf(m)?.raftIndex ?? 0) > lastIndex),
@@ -98,7 +101,7 @@ export function possiblyRuns({ nodes }: Observed, { pod, answer }: ObservedMembe
   return node !== undefined && !answer.reachable && !node.ready && !node.gone && node.outOfService !== true;
 }
 
-/** Its volume is where a Pod can use it. Without its Pod, a PVC that is being deleted disappears, and its data with it. */
+/** Whether a Pod can mount the member's volume: its node works, and its PVC is not being deleted. Such a PVC disappears with its Pod, and its data too. */
 const isVolumeReadable = (o: Observed, m: ObservedMember): boolean =>
   m.claim?.deleting === false && m.pod?.node !== undefined && !isOnDeadNode(o, m);
 
@@ -124,7 +127,7 @@ export function survivorOf(
   return survivors.toSorted((a, b) => compareLogPositions(lengthOf(b), lengthOf(a)))[0];
 }
 
-/** First the term, then the index, as members compare their logs in an election. */
+/** Compares two raft log positions: first the term, then the index, as members do in an election. */
 const compareLogPositions = (
   [term = 0, index = 0]: readonly number[],
   [otherTerm = 0, otherIndex = 0]: readonly number[],

@@ -54,7 +54,7 @@ export function nextTrial(o: Observed, restarting: string | undefined): Trial | 
 const voterFailingOnSpec = (o: Observed): ObservedMember | undefined =>
   isSpecProven(o) ? undefined : o.members.find((m) => isVoter(m) && isBlamedOnSpec(o, m) && specFailsToStart(o, m));
 
-/** A member that lost its Pod before the rollout came, and gets no Pod with the changed spec. Without a trial, each further one would stay down too. */
+/** A member that lost its Pod before the rollout came, and whose Pod with the changed spec is refused. Unless it counts as the canary, others stay down too. */
 function memberWithRefusedPod(o: Observed): ObservedMember | undefined {
   if (o.refused?.plan !== 'CreatingPods' || isSpecProven(o) || changedFields(o).length === 0) return undefined;
   return o.members.find((m) => m.pod === undefined && hasStarted(m) && mayHavePod(o, m));

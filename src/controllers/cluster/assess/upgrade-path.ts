@@ -57,7 +57,7 @@ export function isDowngrading(o: UpgradeInputs): boolean {
   );
 }
 
-/** The next version of a voter. Without an upgrade, and for other members, the version that the PVC notes. */
+/** The etcd version that a member is to run next: for a voter, the next on the upgrade path. Otherwise the version recorded on its PVC. */
 export const nextVersionOf = (o: UpgradeInputs, m: ObservedMember): string | undefined =>
   (isVoter(m) ? activeUpgradePath(o)?.path[0] : undefined) ?? m.latch.version;
 

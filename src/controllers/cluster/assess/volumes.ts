@@ -76,7 +76,7 @@ export const awaitsNewPod = ({ claim, pod }: ObservedMember): boolean =>
  */
 const onlineResizeTimeoutMs = 180_000;
 
-/** Whether to wait for the kubelet to grow a volume's file system without a new Pod: no volume of this StorageClass has waited in vain. */
+/** Whether to wait for the kubelet to grow a volume's file system without a new Pod: that wait has timed out for no member with this StorageClass. */
 export const awaitsKubelet = (o: Observed, m: ObservedMember): boolean =>
   awaitsNewPod(m) && !o.members.some((each) => isOfSameClass(each, m) && hasOnlineResizeTimedOut(o, each));
 

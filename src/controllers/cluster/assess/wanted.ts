@@ -86,8 +86,9 @@ export const acceptedTasks = (
 ): readonly OpenOperationTask[] => tasks.filter(({ accepted, spec }) => accepted === true && spec.type === type);
 
 /**
- * The accepted EtcdOperations that are at least a second old. For tasks whose work is noted only by its time. Kubernetes and the notes have whole seconds, and
- * the clock of the API server can be ahead. So the work waits for the next second: a note of the same second is possibly that of a deleted operation.
+ * The accepted EtcdOperations of this type that are at least a second old. For operations whose work is recorded only by a timestamp.
+ * Timestamps have whole seconds, and the clock of the API server can be ahead. So the work waits for the next second: a record of the same second is possibly
+ * that of a deleted operation.
  */
 export const tasksOfEarlierSeconds = (
   o: Pick<Observed, 'tasks' | 'now'>,

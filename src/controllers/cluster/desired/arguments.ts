@@ -57,7 +57,9 @@ function advertisedClientURLs({ cluster, spec, member }: Omit<MemberInput, 'vers
   ];
 }
 
-/** Returns a memoized function from spec and etcd version to the variables of a ticket. `leadsTo37`: the members are on their way to 3.7. */
+/**
+ * Returns a memoized function from spec and etcd version to the variables of a member's startup ConfigMap. `leadsTo37`: the members are on their way to 3.7.
+ */
 const memoizedVariables = (leadsTo37: boolean) =>
   memoizeByObjectAndKey((spec: EtcdClusterSpec, version: string): Readonly<Record<string, string>> => {
     const options = { ...etcdOptions(spec), leadsTo37 };
@@ -74,7 +76,7 @@ const memoizedVariables = (leadsTo37: boolean) =>
 /** The etcd settings that a member gets as variables from its ticket (startup ConfigMap), because their names differ between minor versions. */
 export const versionVariables = memoizedVariables(false);
 
-/** The version-dependent etcd variables of a ticket, for members that are on their way to 3.7. */
+/** The version-dependent etcd variables of a member's startup ConfigMap, for members that are on their way to 3.7. */
 export const variablesBefore37 = memoizedVariables(true);
 
 /** A dummy peer and client URL, for computing those etcd settings that do not depend on the member. */

@@ -32,7 +32,7 @@ export const ticketName = (member: string): string => `${member}-ticket`;
 /** The name of the ConfigMap that records which etcd users, roles and passwords the operator has set. */
 export const authNotesName = (cluster: string): string => `${cluster}-auth`;
 export const networkPolicyName = (cluster: string): string => `${cluster}-members`;
-/** The name of the feeder's Service and Secret. Its Pod also has its number. */
+/** The name of the Service and Secret of the feeder, a standby's replication agent. The name of its Pod also has its number. */
 export const feederName = (cluster: string): string => `${cluster}-feeder`;
 /** The name of the Pod that pulls and checks the next etcd images of a member. */
 export const imagePodName = (member: string): string => `${member}-image`;

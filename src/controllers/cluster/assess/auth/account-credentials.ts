@@ -104,7 +104,7 @@ function wantedRotationState(
     : running;
 }
 
-/** Whether the Secret of the application already has the current user. */
+/** Whether an EtcdUser's Secret already has the current password, judged by its user name, which alternates with each rotation. */
 const isPasswordInSecret = ({ password }: RotationState, etcdUser: EtcdUserFacts | undefined): boolean =>
   etcdUser?.username !== undefined && etcdUser.username === password?.username;
 
@@ -117,8 +117,9 @@ function applyOverlap(last: GrantedState, etcdUser: EtcdUserFacts | undefined, n
 }
 
 /**
- * Moves to the other user and a new password, if the EtcdUser requests that or the seed has changed. The number of a password (`turn`) follows from the
- * EtcdUser. So without notes, the user in the Secret gets the same password again, and a replaced password never returns.
+ * Rotates an EtcdUser's password, on request or after a change of the seed Secret, by switching to the other of the account's two etcd users.
+ * The number of a password (`turn`) follows from the EtcdUser. So even without the grants ConfigMap, the user in the Secret gets the same password again, and a
+ * replaced password never returns.
  */
 function rotateIfRequested(
   account: KnownAccount,

@@ -16,7 +16,7 @@ import type { Observed } from '../../observed/observed.ts';
 /** The fields of an observation that decisions about the etcd accounts of EtcdUsers use. */
 export type AccountInputs = Pick<Observed, 'cluster' | 'members' | 'auth' | 'grants' | 'now' | 'earlier'>;
 
-/** The account of an EtcdUser, with what etcd, the notes and the EtcdUser say about it. */
+/** The etcd account (role and users) of an EtcdUser, with what etcd, the grants ConfigMap and the EtcdUser say about it. */
 export interface KnownAccount extends UserAccount {
   readonly role: string;
   readonly isInEtcd: boolean;
@@ -42,7 +42,9 @@ const accountRequestedBy = ({ namespace, uid, access: { login, user } }: EtcdUse
   user,
 });
 
-/** All known accounts of EtcdUsers, in the order of their rights to a name: what etcd has, what is noted as free, and then the older EtcdUser. */
+/**
+ * All known etcd accounts of EtcdUsers, by priority for a contested user name: those in etcd, those recorded without a conflict, then older EtcdUsers first.
+ */
 export const accountsOf: (o: AccountInputs) => readonly KnownAccount[] = memoizeByObject((o) => {
   if (o.grants === undefined) return [];
   const { users, listed, skipped = [], notes, found } = o.grants;

@@ -22,7 +22,7 @@ import { latchedClusterID } from '../identity.ts';
 import { isHealthy, isVoter } from '../members.ts';
 import { currentTLS } from '../tls.ts';
 
-/** The changes to one EtcdUser's account in etcd, and its note before and after them. */
+/** The changes to one EtcdUser's account in etcd, and its record in the grants ConfigMap before and after them. */
 export interface AccountWork {
   readonly account: KnownAccount;
   readonly changes: readonly AccountChange[];
@@ -41,7 +41,7 @@ export function voterForAuthCalls({
   return serving.find(({ isSecure }) => isSecure) ?? serving[0];
 }
 
-/** The targets of those background steps for EtcdUsers that concern no single account. */
+/** The backoff keys of the background steps that all EtcdUsers share: writing the grants ConfigMap (`notes`) and the password seed Secret. */
 export const sharedStepTargets = { notes: 'notes', seed: 'seed' } as const;
 
 /** How long a refused background step waits before its retry. */
@@ -105,7 +105,7 @@ function isAccountObsolete(o: AccountInputs, account: KnownAccount): boolean {
 const isWithoutValidRequest = ({ etcdUser }: KnownAccount): boolean =>
   typeof etcdUser === 'string' || etcdUser.access.refusal !== undefined;
 
-/** A user name of the account that the spec or somebody else has taken. An account that works keeps its names. */
+/** A user name that an EtcdUser's account wants, and that `spec.auth.users` or somebody else has taken. Undefined for a working account: it keeps its names. */
 function takenName({ cluster }: AccountInputs, account: KnownAccount): string | undefined {
   const names = usernamesOf(account);
   if (ownUsers(account).some((user) => hasAccountRole(account, user))) return undefined;
@@ -114,7 +114,7 @@ function takenName({ cluster }: AccountInputs, account: KnownAccount): string | 
   return names.find((name) => [...ofSpec, ...conflictingUsersOf(account)].includes(name));
 }
 
-/** Whether the operator has recorded an EtcdUser's account in its notes, without a name conflict. */
+/** Whether the grants ConfigMap records an EtcdUser's account, without a name conflict. */
 const isNoted = ({ note }: KnownAccount): boolean => note !== undefined && note.taken === undefined;
 
 /** The changes that delete the users and the role of an account from etcd. */
@@ -173,14 +173,17 @@ function planAccountUpkeep(o: AccountInputs, account: KnownAccount, context: Gra
   };
 }
 
-/** The changes to the role of an account. Unless `isWhole`, its permissions are only reduced. */
+/** The etcd changes that create the role of an EtcdUser's account and give it the allowed permissions. Unless `isWhole`, permissions are only reduced. */
 function roleChanges(o: AccountInputs, account: KnownAccount, isWhole: boolean): readonly AccountChange[] {
   if (!isWhole) return permissionChanges(account, permissionsKept(o, account));
   const role = { entry: { kind: 'Role', role: account.role }, isWanted: true } as const;
   return [...(isRoleFound(account) ? [] : [role]), ...permissionChanges(account, permissionsAllowed(o, account))];
 }
 
-/** The fields that record an account's credentials in its note: `given` while authentication is on and something is given, else `earlier`. */
+/**
+ * The credential fields of an EtcdUser's record in the grants ConfigMap: `given` while authentication is on and etcd has the credentials.
+ * Otherwise `earlier`: the last known ones, to be set again.
+ */
 const grantStateFields = (
   { isOn }: GrantContext,
   last: GrantedState | undefined,
@@ -199,7 +202,7 @@ const revokeOtherRoles = (account: KnownAccount): readonly AccountChange[] =>
       .map((role) => ({ entry: { kind: 'UserRole', user, role }, isWanted: false }) as const),
   );
 
-/** The recorded credential state of an EtcdUser's account. `given`: as noted for this etcd cluster. `last`: as noted last, for any. */
+/** An EtcdUser's credential state in the grants ConfigMap. `given`: only if it is true of this etcd cluster. `last`: the latest, also from before a restore. */
 const notedCredentialsOf = ({ note }: KnownAccount, { areNotesTrue }: GrantContext) => ({
   given: areNotesTrue ? note?.given : undefined,
   last: note?.given ?? note?.earlier,

@@ -53,7 +53,7 @@ function runsOnePatchOf34({ members }: PasswordInputs): boolean {
   return minorOf(version) === '3.4' && others.length === 0;
 }
 
-/** The users whose password is set without its final line break. Notes without the list are from 0.1.0: then all users. */
+/** The etcd users whose password is set without its final line break. An auth ConfigMap without this list is from operator 0.1.0: then all its users. */
 export const trimmedUsersOf = (notes: AuthNotes | undefined): readonly string[] =>
   notes?.trimmed ?? Object.keys(notes?.passwords ?? {});
 

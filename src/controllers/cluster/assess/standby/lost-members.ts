@@ -18,7 +18,10 @@ const isUnavailable = (o: Observed, m: ObservedMember): boolean =>
 const isLost = (o: Observed, m: ObservedMember): boolean =>
   dataLossReason(o, m) !== undefined || (m.claim?.deleting === true && isUnavailable(o, m));
 
-/** The members that never run again. One that is only unavailable can know that the votes are removed, and must not be skipped. */
+/**
+ * The names of the standby members that are gone or have lost their data. A takeover must not skip one that is only unavailable:
+ * it can know that the voters which the feeder (replication agent) stands in for are removed.
+ */
 export const lostStandbyMemberNames = (o: Observed): readonly string[] =>
   standbyMemberNames(o).filter((name) => !o.members.some((m) => m.name === name && !isLost(o, m)));
 
@@ -32,7 +35,7 @@ export function isMajorityWithout(o: Observed, missing: number): boolean {
   return length - missing >= quorumSize(length);
 }
 
-/** The standby as the feeder's orders for a switch describe it. Only a takeover needs to skip lost members. */
+/** Describes the standby for a cutover command to its feeder (replication agent). During a takeover, lost members are listed apart, to be skipped. */
 export function standbyForSwitchOrder(o: Observed): StandbyTarget {
   const copy = describeStandbyForFeeder(o);
   const names = o.standby?.phase === 'TakingOver' ? lostStandbyMemberNames(o) : [];

@@ -88,7 +88,7 @@ export const replicatedRevision = (o: Observed): number | undefined =>
 const toOptionalNumber = (digits: string | undefined): number | undefined =>
   digits === undefined ? undefined : Number(digits);
 
-/** How far the PVC of this member has replicated the source. That of an earlier standby has its last revision in the note. */
+/** How far the PVC of this standby member has replicated the source. For a PVC of an earlier standby, only the revision in its annotation counts. */
 export function replicatedPositionOf(o: Observed, m: ObservedMember): ReplicationNote | undefined {
   const noted = parseReplicationNote(m.latch);
   if (noted === undefined || isQuarantined(m.latch)) return noted;
@@ -96,7 +96,7 @@ export function replicatedPositionOf(o: Observed, m: ObservedMember): Replicatio
   return { ...noted, revision, term: Math.max(noted.term, o.cluster.status?.standby?.sourceTerm ?? 0) };
 }
 
-/** The furthest position of the source that any PVC has. Undefined if no PVC has data: then any source is right. */
+/** The furthest revision and term of the source cluster that any intact standby PVC has replicated. Undefined if no PVC has data: then any source is right. */
 export function highestKeptPosition(o: Observed): ReplicatedPosition | undefined {
   const kept = o.members.filter((m) => hasBase(m) && m.claim?.deleting === false && dataLossReason(o, m) === undefined);
   const [most] = kept
@@ -119,11 +119,14 @@ export const toReplicatedPosition = ({ clusterID, revision, term }: SourcePositi
   term: Number(term),
 });
 
-/** The standby as the orders of the feeder describe it. Undefined until all members have the base. */
+/** Describes the standby for the command that has its feeder (replication agent) replicate. Undefined until all members have the base snapshot. */
 export const standbyForFeedOrder = (o: Observed): StandbyTarget | undefined =>
   allMembersHaveBase(o) && standbyBaseOf(o) !== undefined ? describeStandbyForFeeder(o) : undefined;
 
-/** The base, members and votes of the standby, for the feeder. Also with members whose PVC is deleted: a fence must end even if no PVC is left. */
+/**
+ * Describes a standby for its feeder (replication agent): base snapshot, source position, members, and the voters that the feeder stands in for.
+ * Includes members whose PVC is deleted: the write fence on the source must end even if no PVC is left.
+ */
 export function describeStandbyForFeeder(o: Observed): StandbyTarget {
   const names = standbyMemberNames(o);
   const cluster = clusterName(o);
@@ -147,7 +150,7 @@ export function describeStandbyForFeeder(o: Observed): StandbyTarget {
   };
 }
 
-/** The last hash comparison with the source's leader, from the status. It spares a new feeder another hash of that leader. */
+/** A standby's last hash comparison with the source's leader, from the status. It spares a new feeder (replication agent) another HashKV call there. */
 function earlierLeaderCheck({ cluster }: Observed): Pick<StandbyTarget, 'compared' | 'leaderCheck'> {
   const { leaderCheck, comparedRevision, comparedTime: time } = cluster.status?.standby ?? {};
   if (leaderCheck === undefined || comparedRevision === undefined || time === undefined) return {};

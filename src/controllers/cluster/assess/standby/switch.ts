@@ -15,28 +15,28 @@ export function openSwitch({ cluster: { status } }: SwitchInputs): SwitchStatus 
 /** Whether a Switch (cutover) has begun, and is neither complete nor rolled back. */
 export const isSwitchOpen = (o: SwitchInputs): boolean => openSwitch(o) !== undefined;
 
-/** The Services that were added to the spec after the checks of the switch. None after a rollback, or if an earlier release began the switch. */
+/** The Services that were added to `spec.standby.services` after the checks of a cutover. None after a rollback, or if an earlier release began the cutover. */
 export function lateServiceNames({ cluster: { spec, status } }: SwitchInputs): readonly string[] {
   const { services: checked, cause } = status?.switch ?? {};
   if (checked === undefined || cause !== undefined) return [];
   return (spec.standby?.services ?? []).filter((name) => !checked.includes(name));
 }
 
-/** Identifies a switch for the feeder. It includes the time, because a later EtcdOperation can have the same name. */
+/** The ID of a Switch (cutover) for the standby's replication agent. It includes the time, because a later EtcdOperation can have the same name. */
 export const switchID = ({ operation, askedTime }: SwitchStatus): string => `${operation}@${askedTime}`;
 
-/** The feeder's progress on this switch. Undefined if the feeder does not answer, or has had no order for this switch since its start. */
+/** The progress of the feeder (replication agent) on this cutover. Undefined if it does not answer, or has had no order for this cutover since its start. */
 export function feederSwitchState(o: Observed, note: SwitchStatus): SwitchState | undefined {
   const state = o.standby?.state?.switch;
   return state?.operation === switchID(note) ? state : undefined;
 }
 
-/** The addresses that answer with the cluster ID of the source. */
+/** The addresses at which the source cluster of a standby answers, recognized by its etcd cluster ID. */
 export const sourceAddresses = (o: Observed): readonly string[] => [
   ...new Set((o.standby?.state?.answering ?? []).map(({ address }) => address)),
 ];
 
-/** The Pods that answer as the source. Not those with the address of their node: it says nothing about which of its Pods has answered. */
+/** The Pods at whose address the source cluster of a standby answers. Not those with the address of their node: it does not say which of its Pods answered. */
 export const answeringSourcePods = (o: Observed): readonly SourcePod[] =>
   (o.old?.pods ?? []).filter(
     ({ hasNodeAddress, addresses }) => !hasNodeAddress && sourceAddresses(o).some((each) => addresses.includes(each)),
@@ -61,7 +61,7 @@ export function activeOwner({ old }: Observed, { owner }: SourcePod): SourcePod[
  */
 export const isSafeToDelete = (o: Observed, pod: SourcePod): boolean => pod.hasPVC && activeOwner(o, pod) === undefined;
 
-/** The revision of the source, if that has accepted writes after the last one that the standby has. */
+/** The revision of a standby's source cluster, if that has accepted writes after the last one that the standby has. Otherwise undefined. */
 export function revisionAfterLateWrites(o: Observed, last: number | undefined): number | undefined {
   const source = o.standby?.state?.source;
   if (last === undefined || source === undefined) return undefined;
