@@ -113,7 +113,9 @@ async function runKeysTask(task: KeysTask, tools: KeysTools): Promise<AgentAnswe
   return restoreKeys(task, { ...tools, identity: readMemberIdentity });
 }
 
-/** Runs the recorder until the Pod stops. It retries by itself, so its store gives up early, and the status reports the problem early. */
+/**
+ * Runs the continuous backup agent until the Pod stops. It retries by itself, so store calls get a short retry limit, and the status reports an outage early.
+ */
 async function runRecorder(task: RecordTask, stopping: AbortSignal): Promise<AgentAnswer> {
   const store = reopeningStore(() =>
     openStore(task.destination, storeFolders, { ...defaultRetryPolicy, outageMs: 5_000 }),

@@ -61,7 +61,7 @@ export async function commitAllEntries(folder: string): Promise<LastRaftEntry> {
   return last;
 }
 
-/** Notes in the log of restored data that its snapshot has this index. */
+/** Appends a snapshot record with this raft index to the WAL of restored data, and sets the commit index to it. */
 export async function setWalSnapshotIndex(folder: string, index: bigint): Promise<void> {
   const { state, snapshot, end } = await readWal(folder);
   await appendCommitted(
@@ -125,7 +125,7 @@ function checksumAfter(before: number, { type, checksum, data }: LogRecord): num
   return updateCrc32c(before, data) === checksum ? checksum : undefined;
 }
 
-/** Updates the summary with one record. An entry replaces an earlier one with the same index, and all after that one. */
+/** Updates the summary of a WAL scan with one record. A raft entry replaces an earlier one with the same index, and all after that one. */
 function applyRecord(log: WalSummary, { type, data }: LogRecord): WalSummary {
   if (type === recordTypes.member) {
     const { 1: member } = decodeProtoFields(data);
@@ -225,7 +225,7 @@ export function encodeProtoFields(fields: ProtoFields): Uint8Array {
   return writer.finish();
 }
 
-/** The lookup table for CRC-32C (Castagnoli). Node has only the CRC of zip files. */
+/** The lookup table for CRC-32C (Castagnoli), the checksum of etcd's WAL. Node.js has only the CRC-32 of zip files. */
 const crc32cTable = Uint32Array.from({ length: 256 }, (_, byte) => {
   let value = byte;
   for (let bit = 0; bit < 8; bit += 1) value = value & 1 ? (value >>> 1) ^ 0x82f63b78 : value >>> 1;

@@ -134,7 +134,7 @@ export class HistoryCatalog {
 /** How many snapshot manifests are read from the store at once. */
 const readConcurrency = 8;
 
-/** The revisions of snapshots and invalidations, at which the time of a run of backup segments must stay exact. */
+/** The revisions of snapshots and of invalidated data, at which backup segments are not merged into one run, so that their times stay exact. */
 export const boundaryRevisions = (
   snapshots: readonly ListedSnapshot[],
   invalidations: readonly Invalidation[],

@@ -31,7 +31,10 @@ export const clockPeriodsOf = (chain: readonly SegmentRun[], now: number): reado
 export const observedSpansOf = (periods: readonly ClockPeriod[]): readonly TimeSpan[] =>
   periods.flatMap(({ observed }) => observed);
 
-/** The recorded time of a write, lowered if the recorder's clock was ahead: as a later clock period shows, or a last segment in the future. */
+/**
+ * The time of a write in the continuous backup, lowered if the recorder's clock was ahead. That shows in a later backward step of the clock, or in a last
+ * segment that is dated in the future.
+ */
 export function correctedTime(periods: readonly ClockPeriod[], revision: bigint, time: number, now: number): number {
   const own = periods.findIndex(({ runs }) => runs.some(({ end }) => end.last >= revision));
   const next = periods[own + 1]?.runs[0];

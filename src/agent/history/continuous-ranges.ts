@@ -60,7 +60,10 @@ export const filterBases = (
   isUsable: (base: BaseSnapshot) => boolean,
 ): readonly ContinuousRange[] => ranges.map((range) => ({ ...range, bases: range.bases.filter(isUsable) }));
 
-/** The first time that a base snapshot can restore in a clock period. The times of earlier periods say nothing about it. */
+/**
+ * The earliest time that can be restored from a base snapshot within one clock period (backup segments without a backward clock step). Times of earlier periods
+ * are not comparable. Infinity for a snapshot of a later period.
+ */
 export function earliestRestorableTime({ period, from, manifest }: BaseSnapshot, inPeriod: number): number {
   if (period === inPeriod) return from;
   return period < inPeriod ? completionUpperBound(manifest) : Infinity;

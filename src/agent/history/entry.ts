@@ -28,8 +28,8 @@ export type HistoryEntryContent =
   | { readonly kind: 'Hash'; readonly hash: DataHash };
 
 /**
- * Whether an etcd at revision `copy` still needs this recorded change in a replay. Other kinds than transactions do no harm twice, and a later transaction can
- * need them.
+ * Whether a replay must still apply this recorded change to an etcd at revision `copy`. At that very revision, all kinds but transactions are applied: they are
+ * idempotent, and a later transaction can need them.
  */
 export const isNeededAtRevision = ({ kind, revision }: HistoryEntry, copy: bigint): boolean =>
   revision > copy || (revision === copy && kind !== 'Transaction');

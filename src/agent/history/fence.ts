@@ -123,7 +123,10 @@ async function readFenceDetails(source: FenceTarget, copy: string): Promise<Fenc
   };
 }
 
-/** Parses a hexadecimal ID, or gives -1: anybody with the role root can have made the name of a role. Zero is the alarm without a member. */
+/**
+ * Parses a write fence's hexadecimal alarm ID. Gives -1 for malformed text, since any root user can name a role, and for zero, the ID of an alarm without a
+ * member.
+ */
 const parseAlarmID = (id: string): bigint => (/^(?!0+$)[0-9a-f]{1,16}$/.test(id) ? BigInt(`0x${id}`) : -1n);
 
 /** Throws if the source has the write fence of another standby, or an alarm that belongs to no fence. */

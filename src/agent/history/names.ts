@@ -76,7 +76,10 @@ export interface Segment {
   readonly isEncrypted: boolean;
 }
 
-/** Whether the recorder's clock went back after `previous`. The next segment says so with a late span that begins before the time of that one. */
+/**
+ * Whether the backup recorder's clock went back after the segment `previous`: the next segment's span of uncertain write times, `late`, then begins before the
+ * time of `previous`.
+ */
 export const followsClockStep = (previous: Pick<Segment, 'time'>, late: TimeSpan | undefined): boolean =>
   late !== undefined && late.from < previous.time;
 

@@ -44,7 +44,10 @@ export function recoveryOverviewOf(
   };
 }
 
-/** Why there is a gap before this window. Undefined: the range after the gap has all writes of the gap, and only their times are in doubt. */
+/**
+ * Why a continuous backup cannot be restored to the times in the gap before this recovery window. Undefined if the backup has all writes of the gap, and only
+ * their times are uncertain.
+ */
 function gapCauseOf(
   gap: TimeSpan,
   { range, period }: RecoveryWindow,

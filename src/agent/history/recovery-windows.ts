@@ -69,7 +69,10 @@ const repeatedClockSpans = (own: ClockPeriod, all: readonly ClockPeriod[]): read
     widenSpan(span, maxSegmentDistanceMs),
   );
 
-/** The times in doubt because the clock has jumped ahead: another recorder ended in a gap of this period, with revisions that this period has only later. */
+/**
+ * The time spans of a continuous backup whose timestamps are unreliable after a forward clock jump. The evidence: another recorder ended during a gap of this
+ * clock period, at a revision that this period reaches only later.
+ */
 function spansAfterClockJump({ observed, runs }: ClockPeriod, others: readonly ContinuousRange[]): readonly TimeSpan[] {
   const gaps = gapsBetween(observed);
   return others.flatMap(({ until, last }) => {

@@ -13,7 +13,9 @@ import type { HistoryCatalog } from './catalog.ts';
 export const replacedFileName = ({ folder }: Pick<HistoryCatalog, 'folder'>, clusterID: string): string =>
   `${folder}${clusterID}/replaced.json`;
 
-/** The successor that replaced.json names. Undefined for all but a whole file about this very cluster. Pure. */
+/**
+ * Parses the backup's replaced.json into the cluster that has taken over from `sourceID`. Undefined if the file is malformed or about another cluster. Pure.
+ */
 export function parseReplacedFile(text: string, sourceID: string): Successor | undefined {
   const { format: its, clusterID: of, replacedBy } = Object(tryParseJSON(text));
   const { clusterID, name } = Object(replacedBy);
@@ -38,7 +40,7 @@ export async function readSuccessor(
   }
 }
 
-/** Writes replaced.json, and replaces a file that says something else. */
+/** Records in the backup store's replaced.json which cluster has taken over from this one. Overwrites a file that says something else. */
 export async function writeSuccessor(catalog: HistoryCatalog, sourceID: string, replacedBy: Successor): Promise<void> {
   const name = replacedFileName(catalog, sourceID);
   const bytes = Buffer.from(

@@ -148,7 +148,10 @@ const outsideHistory = (before: RestorablePoint | undefined, after: RestorablePo
   ...(after === undefined ? {} : { after }),
 });
 
-/** The revision at which the replay ends at the latest. For a time, the listing only has the last revision of that hour. */
+/**
+ * An upper bound for the etcd revision that a point-in-time recovery reaches. Not exact for a target time: the listing only has the last revision of each run
+ * of segments.
+ */
 export function highestRevisionOf({ base, range, target }: RestorePlan): bigint {
   if (target.target === 'Revision') return target.revision;
   const time = target.target === 'Time' ? target.time : Infinity;

@@ -54,7 +54,10 @@ const beginsTimeline = (branch: HistoryBranch, previous: HistoryBranch, all: rea
   !(branch.cause === 'MemberDiverged' && branch.after >= previous.last) &&
   !all.some((other) => isDuplicate(branch, other));
 
-/** Whether `branch` only repeats `other`: a stale recorder finds a divergence that its successor has found before, and records the same writes for a while. */
+/**
+ * Whether a branch of the continuous backup only repeats the writes of `other`. That happens when a replaced recorder still runs, and detects diverged data
+ * after its successor did.
+ */
 const isDuplicate = (branch: HistoryBranch, other: HistoryBranch): boolean =>
   other.part.cause === 'Diverged' &&
   other.part.begin < branch.part.begin &&

@@ -52,7 +52,8 @@ export async function listKeyChanges(task: ListChangesTask, tools: KeysTools): P
 const timeLimitOf = ({ time }: ListChangesTask): number => (time === undefined ? Infinity : parseTimeMs(time));
 
 /**
- * Splits a range of the continuous backup into one for each hour. It ends where one of its timeline begins that reaches further, so no change is listed twice.
+ * Splits a range of the continuous backup into one range per hour. Stops at the revision where a `later` range of the same timeline begins, so no change is
+ * listed twice.
  */
 function splitIntoHours(range: ContinuousRange, later: readonly ContinuousRange[]): readonly ContinuousRange[] {
   const last = later

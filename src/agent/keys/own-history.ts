@@ -27,7 +27,10 @@ export interface KeysTools extends FetchTools {
 export const historyCatalogOf = ({ destination, cluster }: HistoryTaskFields, { store }: KeysTools): HistoryCatalog =>
   new HistoryCatalog(store, destination, cluster);
 
-/** Lists the history of the cluster IDs that this EtcdCluster has had. Danger avoided: the keys of an earlier EtcdCluster with the same name come back. */
+/**
+ * Lists the backup segments and snapshots of only those cluster IDs that this EtcdCluster has had, so that no keys of an earlier EtcdCluster with the same name
+ * are restored.
+ */
 export async function listOwnHistory(
   catalog: HistoryCatalog,
   { cluster, earlierIDs }: HistoryTaskFields,
@@ -47,7 +50,10 @@ export async function listOwnHistory(
  */
 const extraWaitMs = { Newest: 0, Revision: clockSkewToleranceMs, Time: 60_000 + clockSkewToleranceMs };
 
-/** Lists the history once it has the last seconds, which are still on their way to the store. Does not wait for a recorder that lags. */
+/**
+ * Lists the continuous backup, and polls until it reaches the recovery target: the latest writes can still be uploading. After the usual upload delay and a
+ * margin, returns what is there.
+ */
 export async function listOnceCaughtUp(
   catalog: HistoryCatalog,
   task: HistoryTaskFields,
@@ -66,7 +72,10 @@ export async function listOnceCaughtUp(
   }
 }
 
-/** Fills `old` with the keys of the range at the recovery target. Throws an `AgentError` for a target that the type Restore would refuse too. */
+/**
+ * Loads the selected etcd keys, as they were at the recovery target, from the continuous backup into the temporary database `old`. Throws an `AgentError` for a
+ * target that a full restore would refuse too.
+ */
 export async function loadKeysAtTarget(
   task: RestoreKeysTask,
   range: KeySelection,

@@ -70,7 +70,10 @@ const retryBackOff = { firstMs: 2_000, maxMs: 30_000 };
 /** How often a key restore is retried after a transient etcd error. */
 const maxRetries = 5;
 
-/** Runs a key restore. After a timeout or the restart of a member, goes on as the next agent would, but without another download. */
+/**
+ * Runs a key restore, and retries it on a new connection after a transient etcd error, such as a timeout or a member's restart. The backup is not downloaded
+ * again.
+ */
 async function restoreWithRetries(
   source: SourceCluster,
   context: Omit<KeyRestoreContext, 'connection'>,

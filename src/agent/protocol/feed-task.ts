@@ -51,8 +51,8 @@ export interface FeedTask {
 }
 
 /**
- * The agent's task to download a standby's base snapshot from the feeder, in place of the task Fetch. The command of etcd follows, without a jump, and then
- * Finish with `Keep`.
+ * The agent's task to download a standby's base snapshot from the feeder (replication agent), in place of the task Fetch. Etcd's restore command follows,
+ * without a revision bump, and then the task Finish with `Keep`.
  */
 export interface FetchBaseTask extends RestoreVolumePaths {
   readonly kind: 'FetchBase';
@@ -130,8 +130,8 @@ export type FeederOrder =
   | { readonly kind: 'EndFence'; readonly clusterID: string; readonly alarms: readonly string[] };
 
 /**
- * An order with the `run` and `stateTime` of the state that led to it. So a late order does nothing at a later feeder, and its time in transit counts for its
- * expiry. Earlier releases send no time.
+ * An operator command to the feeder (replication agent), with the `run` and the `stateTime` of the feeder state that led to it. So a restarted feeder ignores a
+ * late command, and time in transit counts towards its expiry. Earlier releases send no time.
  */
 export type AddressedOrder = FeederOrder & { readonly run: string; readonly stateTime?: string };
 
@@ -193,7 +193,7 @@ export interface SourceState extends SourcePosition {
   readonly missingNames?: readonly string[];
 }
 
-/** An obstacle to a switch that only the feeder can see. */
+/** A problem that blocks the cutover to a standby and that only the replication agent can see, such as v2 keys or an untrusted certificate. */
 export interface SwitchObstacle {
   readonly cause: 'HasV2Keys' | 'CopyNotTrusted' | 'ClientRefused' | 'NameMissing' | 'MembersDiffer' | 'CheckFailed';
   readonly message: string;

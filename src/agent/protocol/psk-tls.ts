@@ -12,7 +12,10 @@ export interface FeederEndpoint {
   readonly key: string;
 }
 
-/** Allows only a pre-shared key. With TLS 1.3, a client would also accept a server that shows a certificate instead. */
+/**
+ * The TLS options that allow only pre-shared key authentication. Limited to TLS 1.2: with 1.3, a client would also accept a server that shows a certificate
+ * instead.
+ */
 const pskTLSOptions = { ciphers: 'ECDHE-PSK-CHACHA20-POLY1305', maxVersion: 'TLSv1.2' } as const;
 
 /** Derives the TLS pre-shared key from the text of the feeder's key. */

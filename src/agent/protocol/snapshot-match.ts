@@ -51,8 +51,8 @@ export const mixedRecipientsWarning = (recipients: readonly string[]): string | 
     : undefined;
 
 /**
- * Of the other etcd cluster IDs in these snapshot manifests, the one with the highest revision: it has continued the rest, or they have less data. `manifests`:
- * the newest first.
+ * The ID of the etcd cluster that preceded `own` in a backup folder: of the other IDs in these manifests, the one with the highest revision. That cluster has
+ * continued the rest, or they have less data. `manifests`: the newest first.
  */
 export const earlierClusterIDOf = (manifests: readonly SnapshotManifest[], own: string): string | undefined =>
   manifests

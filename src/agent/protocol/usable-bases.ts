@@ -39,8 +39,8 @@ export const isUsableBase = (manifest: SnapshotManifest, { keyChanges, version }
   hasKeysOfHistory(manifest, keyChanges) && (version === undefined || isReadableBy(manifest, version));
 
 /**
- * Whether the history's keys decrypt the snapshot. Each key of one set must, because a user has any one of them. A set that was replaced before the snapshot
- * does not count.
+ * Whether a snapshot is unencrypted, or can be decrypted with the continuous backup's keys. It must be encrypted for every key of one key set, because a user
+ * can hold any one of them. A set that was replaced before the snapshot does not count.
  */
 function hasKeysOfHistory(manifest: SnapshotManifest, changes: readonly KeyChange[]): boolean {
   const own = keySetOf(manifest.object.recipients);
@@ -52,6 +52,9 @@ function hasKeysOfHistory(manifest: SnapshotManifest, changes: readonly KeyChang
   );
 }
 
-/** Whether the operator took this snapshot as a base. It then has the keys that the history had, which recorders of earlier releases did not write down. */
+/**
+ * Whether a snapshot's name shows that the operator took it as a base of the continuous backup. It then has that backup's encryption keys, which recorders of
+ * earlier releases did not store.
+ */
 const isTakenByOperator = ({ snapshot, cluster }: SnapshotManifest): boolean =>
   snapshot.name.replace(/[\da-f]{7}$/, '') === `${cluster.name}-base-`;

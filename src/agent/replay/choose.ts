@@ -38,7 +38,8 @@ export const chooseRestore = (listing: HistoryListing, replay: ReplayOptions, na
     : chooseForTrial(continuousRangesOf(listing), replay.trialMs);
 
 /**
- * Chooses for a restore test a base snapshot that is at least `trialMs` old, if there is one: after the newest snapshot come only some seconds, and no hash.
+ * Chooses the base snapshot and replay plan for a restore test. Prefers a base at least `trialMs` before the end of the backup: the newest one can leave only
+ * seconds to replay, and no recorded hash to verify.
  */
 function chooseForTrial(ranges: readonly ContinuousRange[], trialMs: number): RestoreChoice {
   const restorePlan = planRestore(ranges, { target: 'Newest' });
@@ -94,7 +95,10 @@ function rangesInTimelineOf(
   return own === undefined ? ranges : ranges.filter(({ timeline }) => timeline === own.timeline);
 }
 
-/** With `acceptLoss`: the newest snapshot, if no segments continue any. Throws if an older one possibly has more. */
+/**
+ * Falls back to restoring only the newest snapshot, if `acceptLoss` is set and no snapshot has backup segments to replay. Throws if an earlier cluster's backup
+ * possibly has more data.
+ */
 function newestSnapshotIfLossAccepted(
   { kind }: Unrestorable,
   listing: HistoryListing,

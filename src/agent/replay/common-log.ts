@@ -23,7 +23,10 @@ interface VoterURLs {
   readonly ownURLs: readonly string[];
 }
 
-/** The raft IDs of a standby's voters, according to the `lists` of all members. Undefined if one did not answer, unless another list is reason to throw. */
+/**
+ * The raft IDs of a standby's voters, from the member lists of all its members. Throws if a list has unexpected voters or another cluster ID. Otherwise
+ * undefined if a member did not answer.
+ */
 export function agreedVoters(lists: readonly (PeerMemberList | undefined)[], urls: VoterURLs): VoterIDs | undefined {
   const all = lists.filter((list) => list !== undefined).map((list) => votersInList(list, urls));
   if (new Set(all.map(({ clusterID }) => clusterID)).size > 1)

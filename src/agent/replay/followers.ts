@@ -19,7 +19,10 @@ export interface LeaderSettings extends TransportSettings {
   readonly patienceMs: number;
 }
 
-/** The range of raft terms that each feeder number owns. A member without a leader and without pre-votes uses up one term a second. */
+/**
+ * How many raft terms are reserved for each successive feeder (replication agent) of a standby. A member without a leader and without pre-vote uses up one term
+ * a second.
+ */
 const termsPerFeeder = 1n << 24n;
 
 /** Whether only a raft leader sends this message: an append or a heartbeat. */

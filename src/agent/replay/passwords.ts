@@ -95,7 +95,7 @@ const passwordsOnPage = (page: BoltPage, leaf: Buffer): readonly StoredPassword[
     return hash === undefined ? [] : [{ user: name.toString('latin1'), hash, page }];
   });
 
-/** The second field of a stored user. Undefined for a user without a password. */
+/** Extracts the password hash (protobuf field 2) from an encoded etcd user. Undefined for a user without a password. */
 function passwordHashOf(user: Buffer): Uint8Array | undefined {
   for (const reader = new BinaryReader(user); reader.pos < reader.len;) {
     const [field, type] = reader.tag();

@@ -61,7 +61,10 @@ export async function replayHistory(task: ReplayTask, tools: ReplayTools): Promi
 const catalogOf = ({ place }: ReplayPlan, { store }: ReplayTools): HistoryCatalog =>
   new HistoryCatalog(store, place.destination, place.cluster);
 
-/** Handles a restore with nothing to replay: keeps the downloaded snapshot, and frees the temporary etcd's copy if the volume lacks room for a third. */
+/**
+ * Handles a restore with nothing to replay: keeps the downloaded snapshot, and frees the temporary etcd's disk space if the final restore would not fit on the
+ * volume.
+ */
 async function skipReplay(task: ReplayTask, tools: ReplayTools): Promise<Partial<RestoredPoint>> {
   if (await hasRoomForRestore(task)) return {};
   using copy = await ReplayEtcd.open(task.copy, await databaseSize(restorePaths(task.folder).snapshot), tools);

@@ -48,8 +48,8 @@ export async function handOverLeadership(followers: FollowerGroup, removals: Log
 }
 
 /**
- * Ends a takeover once the feeder is closed: checks that the members have their own leader, and removes leftover votes of the feeder; to be repeated until
- * then. A vote remains if a loss of power has cut the removals in two. It would count for the quorum, and never answer.
+ * Completes a standby's takeover after its replication agent has stopped leading: removes that agent's leftover voters from the member list. Throws until the
+ * members have their own leader, so callers retry. A power loss between the removals can leave such a voter, which would count for the quorum and never answer.
  */
 export async function finishTakeover(call: MemberCall, ownURLs: readonly string[]): Promise<void> {
   await call.linearizableRead();

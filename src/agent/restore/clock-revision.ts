@@ -32,8 +32,8 @@ export function clockRevision(ofData: bigint, nowMs: number): bigint | undefined
 }
 
 /**
- * Changes, in a restored database file, the target of the revision jump that `--bump-revision --mark-compacted` has made: an empty last key, and a compaction
- * at its revision.
+ * Rewrites a restored database file so that the revision bump of `--bump-revision --mark-compacted` ends at `revision`. Changes both parts of the bump: the
+ * empty last key, and the compaction at its revision.
  */
 export async function moveRevisionJump(path: string, revision: bigint): Promise<void> {
   let jump: Buffer | undefined;

@@ -46,7 +46,7 @@ async function requestPeerHashKV(peerURL: string, revision: string): Promise<str
   return answer === undefined ? '' : text(answer);
 }
 
-/** The hash in a response. Undefined if the member answers something else, for example that it does not have this revision. */
+/** Parses the hash from a member's JSON response to a HashKV request. Undefined for any other answer, for example that it lacks the revision. */
 function parseHash(answer: string): number | undefined {
   try {
     return Object(JSON.parse(answer)).hash;

@@ -40,7 +40,10 @@ async function findOnlyManifest(task: FindTask, store: Store): Promise<string> {
   );
 }
 
-/** The fallback for credentials that can only write and read: the manifest that the task names, unless it was rejected. */
+/**
+ * Finds a snapshot's manifest with credentials that cannot list the store: returns the name given in the task. Throws if there is none, or if the snapshot
+ * failed its restore test.
+ */
 async function findWithoutListing(task: FindTask, store: Store, refused: StoreError): Promise<string> {
   if (task.manifest === undefined) throw refused;
   const rejected = await tryReadManifest(rejectedManifestName(task.manifest), store);
@@ -61,7 +64,10 @@ function searchPrefix({ destination, cluster, snapshot: { name, uid }, manifest 
   return snapshotPrefixOf(manifest) ?? `${clusterPrefix(destination, cluster)}${name}_${id}`;
 }
 
-/** Searches other namespaces, but only if this one is new to the store. Otherwise the data was here, and another namespace has that of another cluster. */
+/**
+ * Lists the manifests with this cluster and snapshot name in the backup folders of all namespaces. Empty if this namespace's folder has earlier snapshots: the
+ * data was here then, and a match elsewhere is of another cluster.
+ */
 async function manifestsInOtherNamespaces(task: FindTask, store: Store): Promise<readonly string[]> {
   const { destination, cluster, snapshot, backTime } = task;
   const own = await manifestsUnder(clusterPrefix(destination, cluster), store);

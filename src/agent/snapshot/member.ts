@@ -101,12 +101,15 @@ export async function hashBeforeSnapshot(etcd: MemberCalls, member: ReadyMember)
 }
 
 /**
- * Revision 0, which asks HashKV for the current one. For a quiet cluster that has compacted its last revision: asked for that one by its number, etcd gives its
- * hash from before the compaction, or refuses.
+ * Revision 0, which makes HashKV hash the current revision. Needed for an idle cluster that has compacted its last revision: asked for that by number, etcd
+ * gives the hash from before the compaction, or refuses.
  */
 export const latestRevision = 0n;
 
-/** The hash for the manifest, requested again if necessary: it says something about the snapshot only if both have the same compact revision. */
+/**
+ * The HashKV to store in a snapshot's manifest, or a warning without one. Requests it again if necessary: it can verify the snapshot only if both have the same
+ * compact revision.
+ */
 export async function hashMatchingSnapshot(
   etcd: MemberCalls,
   member: ReadyMember,

@@ -13,8 +13,8 @@ import { RetryableError } from './errors.ts';
 import { changedPasswords, isAuthEnabledIn, type AuthData } from './users.ts';
 
 /**
- * Whether all voters of the source check admin rights while a write fence is raised. Each applies a change by itself, so the oldest decides. One that does not
- * answer counts as old.
+ * Whether all voters of the source run an etcd version that checks admin permissions during a CORRUPT alarm, which a write fence raises. Each member applies a
+ * change by itself, so the oldest decides. One that does not answer counts as too old.
  */
 export async function checksRightsBehindFence(source: SourceClient, connection: SourceConnection): Promise<boolean> {
   const { version, storageVersion } = await connection.call().status();
@@ -35,8 +35,8 @@ export async function checksRightsBehindFence(source: SourceClient, connection: 
 }
 
 /**
- * Throws a `RetryableError` if any client could have made this change of users. `wasFenced`: by this feeder. That counts also without the alarm, which the same
- * client can have ended.
+ * Throws a `RetryableError` if the source's users or roles have possibly changed without a permission check, which older etcd skips during a CORRUPT alarm.
+ * `wasFenced`: this feeder has raised that alarm as a write fence. That counts even if the alarm is gone, because the same client can have cleared it.
  */
 export async function assertUserChangeAuthorized(
   source: SourceClient,

@@ -5,7 +5,10 @@ import type { StandbyTarget } from '../protocol/feed-task.ts';
 import { maxHashBytesOnLeader } from '../snapshot/member.ts';
 import { abortableSleep } from '../waiting.ts';
 
-/** The backoff before a source's large leader is hashed again after a hash without a good result: a multiple of the time that all such hashes took. */
+/**
+ * The backoff before a failed or inconclusive HashKV check is repeated on a source leader with a large database: a multiple of the time that all such hashes
+ * took.
+ */
 const leaderHashBackOff = { factor: 10, maxMs: 3_600_000 };
 
 /** Whether this member of the source is the leader, with a database so large that a HashKV stops its clients for a noticeable time. */
@@ -14,7 +17,9 @@ export async function isLargeLeader(connection: MemberConnection): Promise<boole
   return leader === connection.memberID && dbSize > maxHashBytesOnLeader;
 }
 
-/** Remembers for which check of one standby a large leader was hashed, and delays the retries. */
+/**
+ * Limits HashKV calls to a source leader with a large database, which stall its clients: remembers which check has passed for one standby, and delays retries.
+ */
 export class LeaderHashes {
   /** The check that has passed, with the ID of the base. Empty if none has. The operator keeps it for the next feeder. */
   passed: string;

@@ -10,8 +10,8 @@ interface ListedMember {
 }
 
 /**
- * The client URLs at which to try a member of the source: the advertised ones. If all members have these, URLs at the hosts of its peer URLs come first. The
- * survey checks which cluster answers there.
+ * The client URLs at which to try a member of the source: its advertised ones. If all members advertise those, as behind a load balancer, URLs derived from its
+ * peer hosts come first. Which cluster answers there is checked later.
  */
 export function clientURLsOf(
   { clientURLs, peerURLs }: ListedMember,

@@ -51,7 +51,10 @@ const defragmentTimeoutMs = 120_000;
 /** The assumed speed at which a slow member applies requests: two minutes for a million deletes. */
 const appliedBytesPerMs = 500;
 
-/** The largest request for etcd before 3.5.5, with room for headers. It writes a log entry of 10 MiB, but never starts with that log again. */
+/**
+ * The largest raft request to send to etcd before 3.5.5, with room for headers. Those versions write a WAL entry of 10 MiB, but then cannot restart from that
+ * WAL.
+ */
 const maxLegacyRequestBytes = 10 * 2 ** 20 - 1_024;
 
 /** The extra time that a standby member can need to read its whole database once, by the size of that. */

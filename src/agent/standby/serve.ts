@@ -73,7 +73,7 @@ function readPreSharedKey(root: string): string {
   }
 }
 
-/** The fields of the state whose change causes a log line, as a string to compare. */
+/** Serializes those fields of the replication agent's state whose change causes a log line, for comparison with the previous state. */
 const logChangeKey = ({ base, copy, halt, trouble, switch: running }: FeederState): string =>
   JSON.stringify([base && 'id' in base, copy?.base, copy?.compared, copy?.hasUsers, halt, trouble, running]);
 

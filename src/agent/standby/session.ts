@@ -15,7 +15,10 @@ import { abortableSleep, retryPauseMs } from '../waiting.ts';
 /** The pause before replication to a standby is restarted after an error. */
 const retryDelayMs = 1_000;
 
-/** The delay before replication is retried after the halt `OtherHistory`. It is long, because each attempt reads all data on both sides. */
+/**
+ * The delay before replication is retried after it has halted because the source's data differs from the standby's (`OtherHistory`). It is long, because each
+ * attempt reads all data on both sides.
+ */
 const otherHistoryRetryMs = (tookMs: number): number => 10 * Math.min(tookMs, 30_000);
 
 /** Acts as the raft leader of one standby's members, and restarts replication to them after errors. */

@@ -258,7 +258,10 @@ export class SourceMonitor {
   }
 }
 
-/** Compares the HashKV of the source's members. A large leader takes part only until all were equal once. */
+/**
+ * Compares the HashKV of the source cluster's members. Leaves out a leader with a large database once it has passed this check, because hashing stalls its
+ * clients.
+ */
 async function compareWithLeaderOnce(connections: readonly SourceConnection[], leaderHashes: LeaderHashes) {
   if (connections.length < 2) return [];
   const isLarge = await Promise.all(connections.map(isLargeLeader));

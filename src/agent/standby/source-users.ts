@@ -22,7 +22,7 @@ export interface AuthFingerprint {
   readonly hasAny: boolean;
 }
 
-/** How long the summary of an etcd 3.4 source's authentication state is cached. To tell whether authentication is on costs it a warning in its log. */
+/** How long the summary of an etcd 3.4 source's authentication state is cached. Each check of whether authentication is on makes that etcd log a warning. */
 const legacyFingerprintCacheMs = 5_000;
 
 /** How often the source's users and roles are read again where no auth revision shows a change. */
@@ -108,7 +108,8 @@ export class SourceUsers {
 }
 
 /**
- * The snapshot's auth revision, plus one for each fence role added since. So the fence alone needs no snapshot, for which the source would accept no writes.
+ * The auth revision to expect at the source: that of the snapshot, plus one for each marker role that a write fence has added since. So a fence alone causes no
+ * new snapshot, which would prolong the write outage.
  */
 const authRevisionWithFences = ({ auth, authRevision }: StoredLeasesAndAuth, fences: readonly string[]): bigint =>
   authRevision + BigInt(fences.filter((role) => !auth.some((each) => 'role' in each && each.role === role)).length);

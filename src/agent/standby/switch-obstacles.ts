@@ -66,7 +66,10 @@ async function checkCertificates({
 /** The most names to report that the source's certificates have and the standby's lack. Bounds the size of the feeder's state. */
 const maxMissingNames = 64;
 
-/** The names and addresses in the certificates of the source that a member of the standby lacks. Not `clientNames`, which are obstacles, and no loopback. */
+/**
+ * The subject alternative names of the source's certificates that a standby member's certificate lacks. Leaves out loopback names, and `clientNames`, which
+ * block a cutover and are checked separately.
+ */
 export async function findMissingNames({
   urls,
   identity,
@@ -125,7 +128,10 @@ interface TLSProbeResult {
 /** How far a TLS probe must get. A client port without HTTP shows its certificate, and answers no request. */
 type ProbeDepth = 'Handshake' | 'Answer';
 
-/** The TLS probes of those URLs that answer: one member that is down is no obstacle. */
+/**
+ * Probes TLS at all these etcd client URLs, and returns the results of those that answer: one member that is down must not block a cutover. Throws if none
+ * answers.
+ */
 async function probeAll(
   urls: readonly string[],
   identity: ClientIdentity,
@@ -138,7 +144,8 @@ async function probeAll(
 }
 
 /**
- * Connects as a client would. Goes on with an untrusted server, to learn all at once, and sends no secret. In TLS 1.3, a refusal comes only after a request.
+ * Probes whether an etcd client port has a trusted certificate, and accepts the client's. Goes on with an untrusted server, to learn all at once, and sends no
+ * secret. Sends a request, because in TLS 1.3 a refusal comes only after one.
  */
 function probeTLS(url: string, identity: ClientIdentity, needed: ProbeDepth): Promise<TLSProbeResult> {
   const secured = {

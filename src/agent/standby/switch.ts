@@ -247,7 +247,7 @@ class NotFollowingError extends Error {}
 const notFollowingError = ({ problem }: SessionPort): Error =>
   new NotFollowingError(problem?.message ?? 'The standby does not follow.');
 
-/** Runs the work with a signal that is also aborted when this replicator ends. Then it rejects. */
+/** Runs a cutover step, and aborts it and rejects with `NotFollowingError` if replication to the standby ends meanwhile. */
 async function whileReplicating(
   session: SessionPort,
   replicator: ReplicatorPort,

@@ -84,7 +84,7 @@ export class CallRetrier {
   }
 }
 
-/** Whether the member answers a linearizable read in time, and a question about a lease, which takes another way to the leader. */
+/** Whether an etcd member answers both a linearizable read and a lease TTL lookup in time. The two reach the leader by different paths. */
 const servesReads = (connection: MemberConnection, timeoutMs = memberCallTimeoutMs): Promise<boolean> =>
   Promise.all([
     connection.call(timeoutMs).linearizableRead(),

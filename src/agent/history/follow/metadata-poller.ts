@@ -11,7 +11,10 @@ import type { MemberConnection } from './member-connection.ts';
 import type { SourceCluster } from './source.ts';
 import type { WatchTail } from './tail.ts';
 
-/** How often users are read without AuthStatus, where no number tells a change. Reading all of them costs an entry in the raft log for each user and role. */
+/**
+ * How often users and roles are polled from an etcd without the AuthStatus call, where no auth revision shows a change. Each poll costs a raft log entry for
+ * each user and role.
+ */
 const authPollWithoutStatusMs = 10_000;
 
 /** The timeout for reading etcd's users and roles. */

@@ -22,7 +22,7 @@ export type PutVersion = Pick<KeyValueView, 'createRevision' | 'version'>;
 /** The half of a transaction digest that stands for no events. */
 const emptyHalfDigest = '0'.repeat(8);
 
-/** The digest of a generation that has no transaction yet. */
+/** The all-zero placeholder for a transaction digest, where a change stream knows no transaction at its revision, as at the start of a backup. */
 export const noDigest = `${emptyHalfDigest}${emptyHalfDigest}`;
 
 /**

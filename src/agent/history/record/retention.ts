@@ -7,9 +7,8 @@ import { spanContains, intersectSpans, unionOfSpans, widenSpan } from '../spans.
 import { filterBases, type BaseSnapshot, type ContinuousRange } from '../continuous-ranges.ts';
 
 /**
- * The hours of backup segments that retention can delete, in the order in which they were written, whatever their names say. While nothing can be restored,
- * nothing goes: a base possibly comes back. `isUsable`: the bases that the status counts. What the others need stays too, because another version of etcd or
- * another key opens them.
+ * The hours of backup segments that retention can delete, in the order of writing, whatever their names say. None while no base snapshot exists: one possibly
+ * comes back. `isUsable`: the bases that the status counts. Hours that other bases need stay too, because another etcd version or key can open those.
  */
 export function expiredHours(
   hours: readonly HourPartition[],
@@ -33,8 +32,8 @@ export function expiredHours(
 const maxPauseMs = 30 * 60_000;
 
 /**
- * The time from which retention measures ages: that of the newest segment. But a clock that jumps ahead looks like a hibernation, so a long pause counts only
- * once a snapshot has begun after it: that has its time from the operator.
+ * The time from which backup retention measures ages: that of the newest segment, less the long pauses in recording since the newest snapshot began. Such a
+ * pause can be a hibernation or a forward clock jump, and only a later snapshot, which has its time from the operator, confirms it.
  */
 function confirmedTime(ranges: readonly ContinuousRange[]): number {
   const until = ranges.at(-1)?.until ?? 0;
@@ -50,8 +49,8 @@ function confirmedTime(ranges: readonly ContinuousRange[]): number {
 }
 
 /**
- * Whether an hour of backup segments is older than the retention horizon. An hour that a wrong clock has named too late counts as older once a later segment
- * is, by the last clock.
+ * Whether an hour of backup segments is older than the retention cutoff, `horizon`. An hour that a fast clock has named too late counts as older once a segment
+ * written after the last clock correction is.
  */
 function isBeforeHorizon(hour: HourPartition, ranges: readonly ContinuousRange[], horizon: number): boolean {
   if (hour.hour < hourAt(horizon)) return true;

@@ -4,7 +4,7 @@ import { entryMemoryBytes, type HistoryEntry } from '../entry.ts';
 import { maxClockStepMs, type StreamPosition } from '../follow/listener.ts';
 import type { TimeSpan } from '../names.ts';
 
-/** A transaction is late if the recorder receives it so long after its last linearizable read. */
+/** How long after its last linearizable read the backup recorder can receive a transaction before that counts as late, with an uncertain write time. */
 export const lateTransactionThresholdMs = 5_000;
 
 /** How often a cluster without writes gets an empty backup segment, which says that the history is complete until then. */

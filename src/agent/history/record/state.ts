@@ -78,8 +78,8 @@ const baseStartTime = ({ manifest }: BaseSnapshot): number => parseTimeMs(manife
 const formatSpan = ({ from, until }: TimeSpan) => ({ from: formatTimeWithMs(from), until: formatTimeWithMs(until) });
 
 /**
- * The recovery windows that hold both with and without the expired hours. A restore sees those until they are deleted, and they can put a time in doubt.
- * Without `kept`, none has expired.
+ * The time spans that are restorable both before and after retention deletes the expired hours of backup segments. Until then a restore sees those hours, and
+ * they can make a time ambiguous. Without `kept`, no hour has expired.
  */
 function windowsInBoth(
   kept: readonly ContinuousRange[] | undefined,

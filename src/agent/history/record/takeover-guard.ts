@@ -9,7 +9,7 @@ import { readSuccessor, writeSuccessor } from '../replaced.ts';
 import type { HistoryCatalog } from '../catalog.ts';
 import type { RecorderErrors } from './recorder-errors.ts';
 
-/** Writes and polls replaced.json, and fences the recorded cluster while that file names a successor. */
+/** Stops writes at the backed-up cluster while replaced.json in the backup store names another cluster that has taken over. Also writes and polls that file. */
 export class TakeoverGuard {
   /** The cluster that has taken over, as the store says. */
   successor: Successor | undefined;
