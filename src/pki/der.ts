@@ -5,7 +5,7 @@ export interface DERElement {
   readonly content: Buffer;
 }
 
-/** The elements that follow each other in these bytes. None if anything is left over, cut off, or longer than it needs to be. */
+/** Parses consecutive ASN.1 DER elements. Empty if bytes are left over, an element is truncated, or a length is not minimally encoded. */
 export function parseDER(bytes: Buffer | undefined = Buffer.alloc(0)): readonly DERElement[] {
   const found: DERElement[] = [];
   let rest = bytes;

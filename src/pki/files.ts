@@ -51,7 +51,7 @@ export function readPrivateKey(file: Buffer): ParseResult<KeyObject> {
   return { why: isDamaged ? 'has a key that is damaged or cut off' : describeUnusableFile('private key', file) };
 }
 
-/** Exports a key as PKCS#8 PEM. Go knows curves only by name, so an EC key goes through a JSON Web Key, which has no other way to say them. */
+/** Exports a private key as PKCS#8 PEM. An EC key goes through a JSON Web Key, which replaces explicit curve parameters by the name that Go requires. */
 export function pemOfKey(key: KeyObject): string {
   const named =
     key.asymmetricKeyType === 'ec' ? createPrivateKey({ key: key.export({ format: 'jwk' }), format: 'jwk' }) : key;
@@ -63,8 +63,8 @@ export const pemOf = (certificates: readonly X509Certificate[]): string =>
   [...new Set(certificates.map((each) => each.toString()))].join('');
 
 /**
- * The certificates as PEM, each with the line breaks that it has in the file, if Go reads it so. Members restart when the text of their CAs changes, also if
- * the CAs are the same.
+ * Joins certificates to a PEM bundle that keeps the line breaks of the original file, where Go can read them.
+ * Members restart when the text of their CA bundle changes, even if the CAs are the same.
  */
 export function pemAsGiven(certificates: readonly X509Certificate[], file: Buffer): string {
   const readable = /-----BEGIN CERTIFICATE-----[ \t]*\r?\n([\w+/= \t\r\n]+)\n-----END CERTIFICATE-----/g;

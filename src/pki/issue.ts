@@ -67,8 +67,8 @@ export async function issueLeaf(authority: KeyPair, request: LeafRequest): Promi
 }
 
 /**
- * The subject, with the name as a literal string. In a plain text the library reads quotes, backslashes and `#` as syntax: the user `"root"` would get a
- * certificate for root.
+ * The X.509 subject for a common name, or `O=etcd-operator` without one. The name is passed as a literal, because the library reads quotes,
+ * backslashes and `#` in plain text as syntax: the user `"root"` would get a certificate for root.
  */
 const subjectOf = (commonName: string | undefined): X509.JsonNameParams =>
   commonName === undefined ? [{ O: ['etcd-operator'] }] : [{ CN: [{ utf8String: commonName }] }];

@@ -26,7 +26,7 @@ async function isReadableCRL(list: Buffer): Promise<boolean> {
 
 /** The DER tag of a SEQUENCE. */
 const sequenceTag = 0x30;
-/** Whether this field of a CRL has the entries: it is the only sequence after the version, the algorithm and the issuer. */
+/** Whether this field of a CRL is its list of revoked certificates: the only SEQUENCE after the version, the algorithm and the issuer. */
 const isEntries = ({ tag }: DERElement, index: number): boolean => index > 2 && tag === sequenceTag;
 /** Whether this field of a CRL has its extensions. */
 const isExtensions = ({ tag }: DERElement): boolean => tag === 0xa0;

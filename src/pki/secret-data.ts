@@ -11,20 +11,20 @@ export const secretFieldText = (data: SecretData, field: string): string => secr
 export const encodeSecretData = (values: Readonly<Record<string, string>>): Record<string, string> =>
   Object.fromEntries(Object.entries(values).map(([field, value]) => [field, Buffer.from(value).toString('base64')]));
 
-/** The key pair `tls` or `next` of a Secret. `next`: of a CA that does not issue certificates yet. Undefined if the certificate or its key is missing. */
+/** Reads the certificate and key `tls.*` or `next.*` of a Secret. `next` is a CA that does not issue yet. Undefined if one is missing, or they do not match. */
 export function keyPairOf(data: SecretData, which: 'tls' | 'next'): KeyPair | undefined {
   const pair = { certificate: secretFieldText(data, `${which}.crt`), key: secretFieldText(data, `${which}.key`) };
   return keyMatchesCertificate(pair) ? pair : undefined;
 }
 
-/** All CAs that members are to trust, from the Secret of a CA. The order stays when another of them issues certificates: no member restarts for that. */
+/** The PEM bundle of the current, next and former CAs in a CA Secret, which members trust. Sorted, so that a change of the issuing CA restarts no member. */
 export const caBundleOf = (data: SecretData): string =>
   [keyPairOf(data, 'tls')?.certificate, keyPairOf(data, 'next')?.certificate, secretFieldText(data, 'former.crt')]
     .flatMap((bundle = '') => splitPEMCertificates(bundle))
     .sort()
     .join('');
 
-/** The same CAs for a program that issues certificates itself, such as Kamaji: it trusts all in one file, and signs as the first. */
+/** The PEM bundle of all CAs in a CA Secret, with the issuing CA first. A program such as Kamaji trusts all CAs of one file, and signs with the first. */
 export function issuerFirstBundleOf(data: SecretData): string {
   const issuer = splitPEMCertificates(keyPairOf(data, 'tls')?.certificate ?? '');
   return [...new Set([...issuer, ...splitPEMCertificates(caBundleOf(data))])].join('');

@@ -19,7 +19,7 @@ export interface ServerCertificateRequirements {
   readonly known: string;
 }
 
-/** Validates the three files, and returns them as normalized PEM. `why` names the file. */
+/** Validates a server's `tls.crt`, `tls.key` and `ca.crt`, and returns them as normalized PEM, or a message that names the unusable file. */
 export function readServerFiles(
   files: ServerFiles<Buffer>,
   requirements: ServerCertificateRequirements,
@@ -109,7 +109,7 @@ let parsedRoots: readonly X509Certificate[] | undefined;
 const publicRoots = (): readonly X509Certificate[] =>
   (parsedRoots ??= rootCertificates.map((pem) => new X509Certificate(pem)));
 
-/** Whether the same CA has issued both, and both come with the same CAs. Then a client that accepts the former `tls.crt` needs no other CA. */
+/** Whether a new server certificate has the same issuer and intermediate CAs as the former one. Then clients that accept the former need no other CA. */
 export function isRenewalOf(former: string, files: ServerFiles<string>): boolean {
   const [before, ...betweenBefore] = certificatesOf(former);
   const [leaf, ...between] = certificatesOf(files['tls.crt']);

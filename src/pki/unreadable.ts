@@ -4,7 +4,7 @@ import type { X509Certificate } from 'node:crypto';
 import { derChildrenOf } from './der.ts';
 import { dnsName, findExtension, parseCertificateFields, ipAddress, type CertificateFields } from './fields.ts';
 
-/** What people call the certificate: its common name, or else its last name. Short, because a message has it. */
+/** A certificate's name for messages: the common name, or else the last attribute of its subject, quoted and cut to 32 characters. */
 export function certificateDisplayName({ subject }: { readonly subject: string | undefined }): string {
   const names = (subject ?? '').split('\n');
   return `"${(names.find((name) => name.startsWith('CN=')) ?? names.at(-1) ?? '').slice(0, 32)}"`;

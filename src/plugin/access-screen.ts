@@ -152,7 +152,7 @@ function etcdUserRow(user: EtcdUser, cluster?: EtcdCluster): AccessRow {
 const requestedKeys = ({ spec }: EtcdUser): readonly string[] =>
   spec.permissions?.map(formatPermission) ?? ['ReadWrite all delegated keys'];
 
-/** The row of an EtcdUser that the cluster's grants have, but the list has not. */
+/** The users table's row for an EtcdUser that the cluster's grants ConfigMap records, but that is deleted or hidden from the reader. Otherwise no row. */
 function grantOnlyRows(grant: Grant, cluster: EtcdCluster, { users, scope }: VisibleUsers): readonly AccessRow[] {
   if (grant.taken !== undefined || users.some(({ metadata }) => metadata?.uid === grant.uid)) return [];
   const isGone = scope === 'everywhere' || (scope === 'here' && grant.namespace === cluster.metadata?.namespace);

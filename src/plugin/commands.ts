@@ -72,7 +72,7 @@ function bestMember(cluster: EtcdCluster, pods: readonly string[]): MemberStatus
   return best;
 }
 
-/** The names of the Pods that run. Without an operator, the status does not know them. */
+/** Lists the names of a cluster's running Pods with kubectl. The status does not know them while no operator runs. */
 async function runningPodNames({ kubectl }: Invocation, cluster: EtcdCluster): Promise<readonly string[]> {
   const selector = `--selector=${labels.cluster}=${cluster.metadata?.name ?? ''}`;
   const running = ['--field-selector=status.phase=Running', '--output=name'];

@@ -10,7 +10,7 @@ import { formatLocalTime, type LocalClock, type ParsedRecoveryTarget } from './r
 export const noHistoryMessage = (cluster: EtcdCluster): string =>
   `${clusterDisplayKey(cluster)} has no history. To get one from now on, set spec.backup.history. For older data, restore an EtcdSnapshot.`;
 
-/** Why the history does not cover the recovery target. Undefined if nothing speaks against it. The status has no revisions. */
+/** Why the continuous backup cannot restore a recovery target. Undefined if no obstacle is known. A revision's range is not checked: the status has none. */
 export function whyNotCovered(
   cluster: EtcdCluster,
   target: ParsedRecoveryTarget,
@@ -45,15 +45,15 @@ function whyOutsideRange(cluster: EtcdCluster, target: ParsedRecoveryTarget, clo
 const isInSpan = ({ from, until }: { readonly from: string; readonly until: string }, time: number): boolean =>
   parseTimeMs(from) <= time && time <= parseTimeMs(until);
 
-/** The message if the time is after the end of a history that no longer grows. */
+/** The error message for a restore time after the end of a continuous backup that no longer grows. Otherwise undefined. */
 const whyTooNew = (cluster: EtcdCluster, time: number, until: string, clock: LocalClock): string | undefined =>
   time > parseTimeMs(until) && !isStillRecording(cluster, clock.now)
     ? `The history ends earlier. ${formatNearestTimes([until], clock)}`
     : undefined;
 
 /**
- * Whether the history still grows: `until` is recent, and no interruption is open. `until` is written once a minute, and the recorder of a quiet cluster stores
- * once a minute.
+ * Whether a cluster's continuous backup still grows: its end, `status.backup.until`, is recent, and no interruption is open.
+ * `until` is written once a minute, and the backup agent of an idle cluster uploads once a minute.
  */
 export function isStillRecording({ spec, status }: EtcdCluster, now: number): boolean {
   const { until = '', interruptions = [] } = status?.backup ?? {};
@@ -61,7 +61,7 @@ export function isStillRecording({ spec, status }: EtcdCluster, now: number): bo
   return now - parseTimeMs(until) <= mostMs && interruptions.every((each) => each.until !== undefined);
 }
 
-/** The message if the time is in a gap of the history: an interruption, or a span in which the recorder was late. */
+/** The error message for a restore time in a gap of the continuous backup: an interruption, or a span in which its agent was late. Otherwise undefined. */
 function whyInGap({ status }: EtcdCluster, time: number, clock: LocalClock): string | undefined {
   const { interruptions = [], lateSpans = [] } = status?.backup ?? {};
   const has = ({ from, until }: { readonly from: string; readonly until?: string }): boolean =>

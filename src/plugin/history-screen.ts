@@ -23,7 +23,7 @@ export function historyScreen(cluster: EtcdCluster, clock: LocalClock): string {
   return printableParagraphs(parts);
 }
 
-/** An example command that restores the data of ten minutes ago, or of the beginning of a younger history. */
+/** An example command that restores the data of ten minutes ago, or of the start of the continuous backup if that is more recent. */
 function exampleRestoreCommand(cluster: EtcdCluster, from: number, clock: LocalClock): string {
   const at = clock.now - from < 600_000 ? formatLocalTime(from, clock) : '10 minutes ago';
   return `To restore into a new cluster: ${pluginCommandFor(cluster, 'restore')} NEW --at '${at}'`;
@@ -49,7 +49,7 @@ function recoveryWindowRows(cluster: EtcdCluster, clock: LocalClock): string[][]
   ];
 }
 
-/** The table rows about the last restore test of the history. */
+/** The table rows of `kubectl etcdc history` about the last restore test of the continuous backup. */
 function trialRows({ from, trial }: BackupStatus, clock: LocalClock): string[][] {
   if (trial === undefined)
     return from === undefined

@@ -49,7 +49,7 @@ export async function findOwningReplica(kubectl: Kubectl, namespace: string) {
   );
 }
 
-/** Whether the holder is a valid `namespace/name`. Everybody with `edit` rights in a namespace can write its Lease, so it can be any text. */
+/** Whether a Lease's holder identity is a valid `namespace/name`. Everybody with `edit` rights in a namespace can write its Lease, so it can be any text. */
 const isLeaseKey = (holder: string): boolean => /^[^/]+\/[^/]+$/.test(holder) && holder.split('/').every(isObjectName);
 
 /** The CliError for an operator's Lease whose holder has an invalid form. */

@@ -66,7 +66,7 @@ const parseUnixTime = (text: string): number | undefined =>
 
 const months = ['jan', 'feb', 'mar', 'apr', 'may', 'jun', 'jul', 'aug', 'sep', 'oct', 'nov', 'dec'];
 
-/** Rewrites the time in the name of a snapshot, `20260131T101459Z`, and the output of `date`, `Sat Jan 31 10:14:59 UTC 2026`. */
+/** Rewrites two time formats to year-month-day form for `--at`: a snapshot name's `20260131T101459Z`, and `Sat Jan 31 10:14:59 UTC 2026` from `date`. */
 function normalizeDateFormat(text: string): string {
   const [, name = '', day, rest, year] = /^[a-z]{3} ([a-z]{3}) (\d\d?) (\d.*) (\d{4})$/i.exec(text) ?? [];
   const month = months.indexOf(name.toLowerCase()) + 1;
@@ -121,7 +121,10 @@ function parseDateTime(text: string, clock: LocalClock): number | undefined {
 const isCompleteDateTime = ({ minute, half, before, after }: DateTimeParts): boolean =>
   (minute ?? half) !== undefined && (before === undefined || after === undefined);
 
-/** The zone in the text. Undefined if it has none. Abbreviations such as IST or CST stand for several zones, so `dateTimeRegex` has none of them. */
+/**
+ * Resolves the time zone written in `--at` to its UTC offset. Undefined if there is none. Throws a CliError for an unknown one.
+ * Abbreviations such as IST or CST stand for several zones, so `dateTimeRegex` has none of them.
+ */
 function parseZone({ offset, name }: DateTimeParts): ZoneOffset | undefined {
   const written = offset ?? name;
   if (written === undefined) return undefined;

@@ -29,7 +29,7 @@ export interface ScreenContext {
   readonly width?: number | undefined;
 }
 
-/** Longer lines are hard to read, also in a wide terminal. */
+/** The most characters in a line of the status screen. Longer lines are hard to read, also in a wide terminal. */
 const maxLineWidth = 96;
 /** The width at which the status screen wraps its lines. */
 const widthOf = ({ width = 0 }: ScreenContext): number => (width === 0 ? maxLineWidth : Math.min(width, maxLineWidth));
@@ -182,7 +182,7 @@ const operatorAbsentActions = ({ openOperations = [] }: ScreenContext): readonly
   findOperatorAdvice,
 ];
 
-/** The messages of the plan's further reasons and warnings, and of backup problems. */
+/** The status screen's secondary messages: those in `status.plan.also` with their progress bars, and backup problems. */
 const otherFindings = (status: EtcdClusterStatus): readonly string[] => [
   ...(status.plan?.also ?? []).flatMap(({ message, progress }) => [
     message,
@@ -207,7 +207,7 @@ function nextStepLines({ plan }: EtcdClusterStatus, now: number): readonly strin
   return [next === '' ? `The wait ends in ${formatAge(until)}.` : `${next} (in ${formatAge(until)})`];
 }
 
-/** What the user must do. If the operator needs a person and says no command, the table of reasons has the advice. */
+/** What the status screen tells the user to do for a cluster. A stalled plan without an action gets the general advice for its reason. */
 function userActionsOf(cluster: EtcdCluster): readonly string[] {
   const { plan } = cluster.status ?? {};
   const all = [plan, ...(plan?.also ?? [])].flatMap(
@@ -221,7 +221,9 @@ function userActionsOf(cluster: EtcdCluster): readonly string[] {
   ];
 }
 
-/** A short plugin command in place of the long one in the status, which also works without the plugin. */
+/**
+ * The advice to run `kubectl etcdc resume` for a cluster that is paused by annotation, in place of the status's longer kubectl command. Otherwise undefined.
+ */
 const pluginActionFor = (cluster: EtcdCluster, reason = ''): string | undefined =>
   reason === 'Paused' && isPausedByAnnotation(cluster)
     ? `To continue, run \`${pluginCommandFor(cluster, 'resume')}\`.`

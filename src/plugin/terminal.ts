@@ -31,5 +31,5 @@ export async function askYesOrNo(question: string): Promise<boolean> {
 export const paint: Paint = (colour, text) =>
   styleText(colour, printableText(text), { stream: process.stdout }).replaceAll(esc, escPlaceholder);
 
-/** Clears the screen, and keeps what was there before. A file gets one text after the other. */
+/** The escape sequence that clears a terminal, but not its scrollback. Only a line break if the output is no terminal. */
 export const clearScreen = process.stdout.isTTY ? `${escPlaceholder}[H${escPlaceholder}[2J` : '\n';

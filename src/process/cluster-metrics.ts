@@ -35,7 +35,7 @@ function membersByRole({ members = [] }: EtcdClusterStatus): Series {
   );
 }
 
-/** The newest start time of each plan reason. This also shows steps that are shorter than the time between two scrapes. */
+/** Metric samples with the time at which a cluster last entered each `status.plan` kind and reason. They also show steps that fall between two scrapes. */
 function planStartSeries({ plan, history = [] }: EtcdClusterStatus): Series {
   const oldestFirst = [...history, plan].flatMap((each) => each ?? []).sort(bySince);
   const newest = new Map(oldestFirst.map((each) => [`${each.kind} ${each.reason}`, each]));

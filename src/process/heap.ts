@@ -31,7 +31,7 @@ export function agentNodeFlags(flags: readonly string[]): readonly string[] {
   return [...new Set(flags.map((flag) => (isLarge(flag) ? smallSemiSpaceFlag : flag)))];
 }
 
-/** The heap size from which the memory saver is on: about 600 clusters. */
+/** The heap size from which the operator turns on V8's memory saver mode: about 600 clusters. */
 const largeHeapBytes = 200e6;
 
 /** How often the heap size is checked, to turn V8's memory saver on or off. */

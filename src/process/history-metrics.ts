@@ -2,7 +2,7 @@
 import { Gauge, type Registry } from 'prom-client';
 import { splitKey } from '../values/object-key.ts';
 
-/** The values behind the history metrics of one cluster. Times are milliseconds since the epoch. */
+/** The values behind the continuous backup metrics of one cluster. Times are milliseconds since the epoch. */
 export interface HistoryMetricValues {
   readonly delayMs?: number;
   readonly intervalMs: number;

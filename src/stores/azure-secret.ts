@@ -63,7 +63,7 @@ export function parseSasToken(pasted: string): URLSearchParams {
   return token;
 }
 
-/** Why Azure refuses this token, if the token itself tells. */
+/** Why Azure would refuse a SAS token, judged by its own fields: it has expired, is not valid yet, or is for one blob only. Otherwise undefined. */
 export function sasTokenProblem(token: URLSearchParams, now: number): string | undefined {
   const timeOf = (name: string): number => Date.parse(token.get(name) ?? '');
   const shown = (time: number): string => new Date(time).toISOString().replace('.000', '');

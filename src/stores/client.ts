@@ -4,8 +4,8 @@ import type { RetryRequest } from './retry.ts';
 import type { StoredObject } from './store.ts';
 
 /**
- * A storage backend. A call with a signal is one attempt. A call of several requests sends each through `ask`. All throw their library's errors or a
- * StoreError.
+ * The interface of a backup storage backend, such as S3. A method that takes a signal makes one attempt. One that needs several requests
+ * sends each through the retry function `ask`. All throw their library's errors or a StoreError.
  */
 export interface StoreClient {
   write(name: string, body: AsyncIterable<Uint8Array>, writing: StoreWriteOptions): Promise<void>;

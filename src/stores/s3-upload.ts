@@ -194,8 +194,8 @@ function isBadRequest(error: unknown): boolean {
 }
 
 /**
- * Writes with CRC32 on AWS or if configured. Otherwise tries no checksum, MD5, then CRC32: a bucket with Object Lock requires one. All stores know MD5, so that
- * refusal tells best what else is wrong.
+ * Runs an S3 write with CRC32 on AWS or if configured. Otherwise tries no checksum, MD5, then CRC32: a bucket with Object Lock requires one.
+ * If all are refused, throws the error of the MD5 attempt: all stores know MD5, so it tells best what else is wrong.
  */
 async function withChecksumFallback<T>(
   { checksums, endpoint }: S3Destination,

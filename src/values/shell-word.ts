@@ -1,7 +1,8 @@
 // Quotes untrusted text for a command that a person copies into a shell. Pure.
 
 /**
- * One word of a shell. Control characters and backticks become byte escapes in `$'…'`: a terminal would obey the former, and the latter
+ * Quotes a text as one shell word, if it needs quotes.
+ * Control characters and backticks become byte escapes in `$'…'`: a terminal would obey the former, and the latter
  * delimit a command in a message. bash and zsh decode the escapes. A shell without `$'…'` reads one word with the escapes as text.
  * No argument of a program can contain U+0000: bash ends the word there.
  */

@@ -34,7 +34,7 @@ export const machineZonePattern = '^(Local|localtime|posixrules|Factory)$';
 /** Regular expression for time zone names under the tzdata folders `posix/` and `right/`. */
 export const zoneFolderPattern = '^(posix|right)/';
 
-/** Whether the time zone name stands for no place, such as `Local`. */
+/** Whether a time zone name, such as `Local`, is accepted by Go but names no geographic zone. */
 export const isMachineZone = (timeZone = ''): boolean => new RegExp(machineZonePattern).test(timeZone);
 
 /** Converts a time zone name to one that Node.js knows. A machine zone such as `Local` is UTC, as is the operator's clock. */

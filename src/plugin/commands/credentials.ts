@@ -101,7 +101,10 @@ export const replaceLoginCommand: Command = {
   },
 };
 
-/** Waits until the Secret has a later login than this EtcdUser has counted. `Ready` does not tell: it is still True right after the request. */
+/**
+ * Waits until an EtcdUser's status counts one more rotation of its password or certificate. Throws a CliError if the EtcdUser is stalled.
+ * `Ready` does not tell: it is still True right after the request.
+ */
 async function waitForNewLogin(call: Invocation, asked: EtcdUser): Promise<void> {
   const isReplaced = ({ status }: EtcdUser): boolean =>
     (status?.secret?.replacements ?? 0) > (asked.status?.replacements ?? 0);

@@ -57,8 +57,8 @@ export const wakeCommand: Command = {
 };
 
 /**
- * The size to wake up with, rounded up to an odd number: a cluster that was hibernated while it grew has an even one, which no spec allows. Undefined: it never
- * had a member.
+ * The member count with which a hibernated cluster wakes up. Undefined if it never had a member.
+ * Rounded up to an odd number: a cluster that was hibernated while it grew has an even count, which no spec allows.
  */
 export function sizeBeforeHibernation({ status }: EtcdCluster): number | undefined {
   const { size = 0 } = status ?? {};

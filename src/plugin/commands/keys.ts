@@ -38,7 +38,7 @@ export async function showKeyHistory(call: Invocation, cluster: EtcdCluster, key
   call.say(changesScreen(changes, { key, command }, clock));
 }
 
-/** Runs `restore --prefix` or `--key`: restores keys from the history into the running cluster. Resolves to the exit code. */
+/** Runs `restore --prefix` or `--key`: restores keys from the continuous backup into the running cluster. Resolves to the exit code. */
 export async function runKeyRestore(call: Invocation): Promise<number> {
   const clock = { now: Date.now(), zone: localZone };
   const keys = parseKeySelection(call);

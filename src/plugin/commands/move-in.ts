@@ -83,8 +83,8 @@ const defaultClusterName = (set: StatefulSet): string =>
     .slice(0, 46)}-new`;
 
 /**
- * Throws a CliError if the name is invalid, or collides with objects of the source. The operator takes no object that is not its own, and charts name theirs as
- * it does.
+ * Throws a CliError if the name for a migration's new cluster is invalid, or collides with the source's StatefulSet or Services.
+ * The operator adopts no foreign object, and Helm charts name their objects as it does.
  */
 function checkName(name: string, { set, services }: SourceInstallation): void {
   if (!/^[a-z]([-a-z0-9]{0,48}[a-z0-9])?$/.test(name))
@@ -153,7 +153,10 @@ async function readSecretOrConfigMap(kubectl: Kubectl, { kind, name }: DataObjec
   return [{ kind, name, data: Object.fromEntries(texts), annotations: metadata?.annotations ?? {} }];
 }
 
-/** The metrics page of a source member, for its real version and quota. Kubernetes shows no certificate to a Pod, so this works only over http. */
+/**
+ * Fetches the metrics page of a member of the migration source, for its real version and quota. Empty if none answers.
+ * Works only over http: the API server's Pod proxy presents no client certificate.
+ */
 async function fetchSourceMetrics(kubectl: Kubectl, set: StatefulSet, settings: SourceEtcdSettings): Promise<string> {
   const listeners = [...listenersOf(settings, 'listen-metrics-urls'), clientListener(settings)];
   const port = listeners.find((each) => each.scheme === 'http')?.port;

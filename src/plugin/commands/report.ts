@@ -124,7 +124,7 @@ async function writeReportFiles(parts: ReportFiles, folder: string): Promise<rea
   return missing.flat();
 }
 
-/** Escapes control characters, because people read the files in a terminal. JSON keeps its data, and kubectl has escaped the YAML. */
+/** Escapes control characters in a file of a bug report, which people read in a terminal. JSON keeps its data, and kubectl has escaped the YAML. */
 function printableFile(file: string, text: string): string {
   if (file.endsWith('.yaml')) return text;
   return file.endsWith('.json') ? printableJSON(text) : printableText(text);
@@ -167,6 +167,6 @@ const secretPatterns: readonly RegExp[] = [
   /(\b(?:key|range_begin|range_end):)[^\s"\\;].*?(?=; (?:[a-z_]+:|\}))/g,
 ];
 
-/** Removes secrets from texts that leave the company. Names of objects, nodes and addresses stay, because a report is useless without them. */
+/** Redacts private keys, tokens, passwords and etcd data in a bug report. Names of objects, nodes and addresses stay: a report is useless without them. */
 export const redactSecrets = (text: string): string =>
   secretPatterns.reduce((rest, secret) => rest.replace(secret, `$1${redactionMarker}`), text);

@@ -24,7 +24,7 @@ export interface CliRestoreSource {
   readonly data: string;
 }
 
-/** Resolves and prints the recovery target, and changes nothing. Throws a CliError if the history does not cover it. */
+/** Resolves `restore --at` to a restore spec, and prints the recovery target. Changes nothing. Throws a CliError if the continuous backup does not cover it. */
 export async function resolvePointInTimeSource(call: Invocation, at: string): Promise<CliRestoreSource> {
   const clock = { now: Date.now(), zone: localZone };
   rejectUnquotedTime(at, call.args, clock);
@@ -54,7 +54,7 @@ export function requireDecryption(call: Invocation, cluster: EtcdCluster): Pick<
 /** Whether the cluster's backups are encrypted. */
 const isEncrypted = ({ spec }: EtcdCluster): boolean => (spec.backup?.encryption?.recipients ?? []).length > 0;
 
-/** The cluster that the first argument names, directly or else through an EtcdSnapshot. */
+/** Gets the EtcdCluster whose backup is to be restored. The first argument names it, or one of its EtcdSnapshots. */
 async function findSavedCluster(
   call: Invocation,
 ): Promise<{ readonly cluster: EtcdCluster; readonly snapshotName?: string }> {

@@ -137,7 +137,10 @@ function recreatedClusterManifest({ metadata, spec }: EtcdCluster, restore: Rest
   };
 }
 
-/** The name of the new cluster. Undefined: in place. `saved`: the name of the saved cluster, which the user can have left out. */
+/**
+ * The name of the cluster that `restore` creates, or undefined for --in-place. Throws a CliError if both or neither are given.
+ * `saved`: the name of the backed-up cluster, for the error message, because the user can have left it out.
+ */
 function parseNewName({ args: [, name], options }: Invocation, saved?: string): string | undefined {
   if ((name === undefined) === (options['in-place'] === true)) return name;
   const how =
@@ -167,7 +170,10 @@ async function snapshotSource(call: Invocation): Promise<CliRestoreSource> {
   return { cluster, restore: { source: 'Snapshot', snapshotName, ...decryptionOf(call) }, data: snapshotName };
 }
 
-/** The manifest of the new cluster: the spec of the saved one, without what only one cluster can have, such as an address, or the tenants. */
+/**
+ * The manifest of a new cluster that starts from a backup. Copies the original's spec, without what only one cluster can have, such as `service` and
+ * delegations.
+ */
 export function restoredClusterManifest(cluster: EtcdCluster, name: string, restore: Restore): object {
   const { metadata, status } = cluster;
   const spec = withGrownSize(cluster.spec, status?.grownSize);

@@ -71,7 +71,10 @@ function keyNotes(user: EtcdUser): readonly string[] {
 
 const readyConditionOf = ({ status }: EtcdUser) => status?.conditions?.find(({ type }) => type === 'Ready');
 
-/** The Ready message of a ready EtcdUser whose spec names no keys: a tenant finds the delegated keys only there. */
+/**
+ * The text that says which etcd keys are delegated to an EtcdUser without `spec.permissions`: its Ready message, the only place where a tenant sees them.
+ * Undefined if the spec has permissions.
+ */
 export const delegatedKeysOf = (user: EtcdUser): string | undefined =>
   user.spec.permissions === undefined ? (readyConditionOf(user)?.message ?? '') : undefined;
 
@@ -91,7 +94,7 @@ export function clusterConnectionInfo(cluster: EtcdCluster, asked?: string): Con
   return { ...info, notes: [...addressNotes(cluster), ...info.notes] };
 }
 
-/** The address outside Kubernetes, and why clients can fail at an address. */
+/** The notes of `kubectl etcdc connect` on a cluster's addresses: the one for use outside Kubernetes, and why clients can fail to connect. */
 export function addressNotes({ spec: { service }, status }: EtcdCluster): readonly string[] {
   if (status === undefined) return [];
   // With `mode: Allow`, one port has both schemes, and the forms need that of the endpoint.

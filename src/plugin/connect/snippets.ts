@@ -67,7 +67,7 @@ function shellAssignment(name: string, value: LiteralOrSecret): string {
 /** Where the example Pod spec mounts the TLS Secret. */
 const mountPath = '/etc/etcd';
 
-/** The variables and volumes for the spec of a Pod. */
+/** Example Pod YAML, with the environment variables and the TLS volume that an application needs to connect to the cluster. */
 export function podEnvSnippet(info: ConnectionInfo): readonly string[] {
   const files = fileVariablesOf(info).map(([name, { key }]) => [name, `${mountPath}/${key}`] as const);
   const secretName = yamlString(info.tls?.secret ?? '');

@@ -32,7 +32,7 @@ const proposedVariables = (installation: SourceInstallation, settings: SourceEtc
       };
     });
 
-/** The volumes with a file that a flag or variable names, unless the manifest covers that setting in another way. */
+/** The migration source's volumes and mounts to propose for `spec.pod`: those with a file that a left-out flag or an extra environment variable names. */
 function proposedVolumes(installation: SourceInstallation, settings: SourceEtcdSettings) {
   const values = [
     ...[...settings.flags].filter(([name]) => isDroppedFlag(name)).map(([, value]) => value),

@@ -77,7 +77,10 @@ export function sourceTLSOf(installation: SourceInstallation, settings: SourceEt
 const isForClients = ({ ca, keyUsage }: X509Certificate): boolean =>
   !ca && (keyUsage?.includes('1.3.6.1.5.5.7.3.2') ?? true);
 
-/** The order of preference. Where etcd has users, the name in the certificate is the user. So root comes first, and that of a server last. */
+/**
+ * Ranks a client certificate for connecting to the migration source, the lowest first: root's, those without alternative names, then those of servers.
+ * Where etcd has users, the common name is the user.
+ */
 const clientCertificateRank = ({ subject, subjectAltName }: X509Certificate): number =>
   /^CN=root$/m.test(subject) ? 0 : subjectAltName === undefined ? 1 : 2;
 
@@ -101,11 +104,14 @@ function findClientCertificate(
 /** For each key of a Secret that a migration needs, the key of an existing Secret or ConfigMap with its content. */
 type SecretFileSources = Readonly<Record<string, DataKeyRef | undefined>>;
 
-/** Whether name and key are valid: a StatefulSet can mount ones that no object can have. Valid ones are plain text for a shell, kubectl and a Go template. */
+/**
+ * Whether a reference to a key of a Secret or ConfigMap has a valid name and key: a StatefulSet can mount ones that no object can have.
+ * Valid ones need no escaping for a shell, kubectl or a Go template.
+ */
 const canExist = (ref: DataKeyRef | undefined): ref is DataKeyRef =>
   ref !== undefined && isObjectName(ref.name) && isSecretKey(ref.key);
 
-/** A Secret that has these files under these keys. If there is none, the user gets the command that makes it. */
+/** Finds a Secret of the migration source that has the wanted files under the wanted keys, or else returns a new name and the command that creates it. */
 function findOrProposeSecret(
   installation: SourceInstallation,
   files: SecretFileSources,
@@ -157,7 +163,7 @@ export function feederSecret(
   };
 }
 
-/** The spec.tls.client with which clients keep the CA that they trust, the names that they ask for, and their own certificates. */
+/** Builds `spec.tls.client` for a migration's new cluster, so that clients keep their trusted CA, host names and own certificates. */
 export function clientTLSSpecOf(
   installation: SourceInstallation,
   settings: SourceEtcdSettings,
@@ -195,7 +201,10 @@ export function clientTLSSpecOf(
 /** The limit of the CRD for spec.tls.client.extraNames. */
 const maxExtraNames = 32;
 
-/** All names and addresses of the old certificate but those of Pods. `serviceNames` come first, also where only a wildcard covers them. */
+/**
+ * The `spec.tls.client.extraNames` for a migration: the names and addresses in the source's server certificate, except localhost and those of Pods.
+ * Those `serviceNames` that the certificate covers come first, also if only by a wildcard.
+ */
 function extraNamesOf(
   installation: SourceInstallation,
   { certificate }: SourceTLS,

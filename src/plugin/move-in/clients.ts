@@ -26,7 +26,7 @@ function stringsBelow(value: unknown, fields: readonly string[], isBelow = false
   );
 }
 
-/** Whether the object is a workload that has ended, or whose owner is searched in its place. */
+/** Whether the search for clients of the migration source can skip this workload: it has finished, or its owner is searched instead. */
 function isRedundant({ kind, metadata, status }: PossibleClient, { unlisted }: SourceInstallation): boolean {
   const owners = kind === 'ConfigMap' ? [] : (metadata.ownerReferences ?? []);
   return (
@@ -36,7 +36,10 @@ function isRedundant({ kind, metadata, status }: PossibleClient, { unlisted }: S
   );
 }
 
-/** The objects of applications. Not those of a standby or of the source, except for ConfigMaps that the source shares with an application. */
+/**
+ * The workloads and ConfigMaps to search for clients of the migration source.
+ * Excludes those of a standby and of the source itself, except for ConfigMaps that the source shares with an application.
+ */
 function applicationObjects(installation: SourceInstallation): readonly PossibleClient[] {
   const isSource = ({ kind, name }: { kind: string; name: string }) =>
     kind === 'StatefulSet' && name === metadataNameOf(installation.set);

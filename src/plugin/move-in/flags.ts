@@ -4,7 +4,7 @@ import { listNote, noteIf, type MigrationNote, type SourceInstallation } from '.
 import { flagOfVariable, type SourceEtcdSettings } from './settings.ts';
 import { clientVisibleFlags } from './tuning.ts';
 
-/** Matches a whole name against patterns, which blanks separate. */
+/** Builds a regular expression that matches a whole name against any of these whitespace-separated patterns. */
 const anyOf = (patterns: string): RegExp => new RegExp(`^(${patterns.trim().split(/\s+/).join('|')})$`);
 
 /** Matches the source's etcd flags that `move-in` carries over to the manifest, or writes a specific note about. */

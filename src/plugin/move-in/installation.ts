@@ -26,7 +26,7 @@ export interface DataObject extends DataObjectRef {
   readonly annotations: Readonly<Record<string, string>>;
 }
 
-/** A ConfigMap or a workload in the namespace of the source. */
+/** A workload or ConfigMap in the namespace of the migration source, which is searched for addresses of the old etcd. */
 export interface PossibleClient {
   readonly kind: string;
   readonly metadata: NonNullable<StatefulSet['metadata']> & { readonly name: string };

@@ -76,7 +76,10 @@ export function buildMigrationManifest(
   };
 }
 
-/** The `service`, `tls`, `auth` and `standby` of the spec. With a password, the operator needs https for itself. Mode Allow leaves http to the applications. */
+/**
+ * Builds the spec fields `service`, `tls`, `auth` and `standby` for a migration's new cluster.
+ * With a password, the operator needs https for itself, so a source without TLS gets mode Allow, which leaves http to the applications.
+ */
 function connectivitySpecOf(
   installation: SourceInstallation,
   settings: SourceEtcdSettings,

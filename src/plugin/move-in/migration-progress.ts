@@ -22,7 +22,7 @@ const readyToSwitchCondition = ({ conditions }: EtcdClusterStatus) =>
 /** Whether a standby's status says that a cutover can start. */
 const isReadyToSwitch = (status: EtcdClusterStatus): boolean => readyToSwitchCondition(status)?.status === 'True';
 
-/** Reasons of ReadyToSwitch whose remedy is a part of the cutover. */
+/** The reasons of the condition ReadyToSwitch that the status screen counts toward a migration's cutover step, and not toward replication. */
 const cutoverReasons = ['OldPodsHaveOwner', 'SourceNotPaused', 'DryRunFailed'];
 
 /**
@@ -43,7 +43,7 @@ function currentMigrationStep({ spec, status }: EtcdCluster): MigrationStep | un
   return status.switch?.completionTime === undefined ? 'Stop the old members' : 'Remove spec.standby';
 }
 
-/** The headline of a standby, instead of "no writes": clients use the source. Undefined after the takeover. */
+/** The status screen's headline for a migration's standby cluster, instead of "no writes": clients use the source. Undefined after the takeover. */
 export function standbyHeadline({ standby }: EtcdClusterStatus): string | undefined {
   if (standby === undefined || standby.phase === 'TakenOver') return undefined;
   return ['Copying', 'Following'].includes(standby.phase)
@@ -95,7 +95,7 @@ function switchDetail({ standby, switch: last }: EtcdClusterStatus, ago: AgoForm
   return completionTime === undefined ? '' : `was rolled back ${ago(completionTime)}`;
 }
 
-/** What the user must do next. The plan does not say that: a standby that follows is settled, and waits for a person. */
+/** The user's next steps in a live migration, for the status screen. The operator's plan lacks them: it treats a replicating standby as settled. */
 export function nextMigrationActions(cluster: EtcdCluster): readonly string[] {
   const { metadata: { name = '', namespace = '' } = {}, status } = cluster;
   if (currentMigrationStep(cluster) === 'Remove spec.standby') {

@@ -52,7 +52,7 @@ const claimFields: MigratedFieldTable = {
   same: { accessModes: 'ReadWriteOnce', volumeMode: 'Filesystem' },
 };
 
-/** Annotations that only restart the Pods of a StatefulSet. */
+/** Matches the Pod annotations that only serve to trigger a rolling restart of a StatefulSet, such as `checksum/config`. */
 const restartAnnotation = /^checksum\/|^kubectl\.kubernetes\.io\/restartedAt$/;
 /** Labels and annotations of service meshes and network plugins. */
 const networkMetadata =

@@ -14,7 +14,7 @@ export interface PasswordSecretRef {
   readonly key: string;
 }
 
-/** The variables of Bitnami's image, and the names that start scripts use. */
+/** The environment variables that can hold the migration source's root password: that of Bitnami's image, and the one that start scripts use. */
 const rootPasswordVariables = ['ETCD_ROOT_PASSWORD', 'ROOT_PASSWORD'];
 
 /** Finds the Secret with the root password of the migration source, or proposes one, with notes for the user. */

@@ -60,7 +60,7 @@ function clientPortOf({ spec }: Service, settings: SourceEtcdSettings) {
 const isGoverning = (service: Service, { set }: SourceInstallation): boolean =>
   metadataNameOf(service) === set.spec?.serviceName && isHeadless(service);
 
-/** The Services that move to the new members at the switch. Headless Services give the source members their names, so they stay. */
+/** The migration source's Services that are pointed at the new members at the cutover. Headless Services stay: they give the source members their names. */
 export function movableServicesOf(
   installation: SourceInstallation,
   settings: SourceEtcdSettings,
@@ -87,7 +87,7 @@ export function movableServicesOf(
 /** The names and numbers of the ports that a member's Pod has. */
 const memberPorts = ['client', 'peer', 'metrics', clientPort, peerPort, metricsPort];
 
-/** Notes if the Service leads to ports that the new members lack: a Service keeps all but its selector when it moves. */
+/** The migration notes for a Service that targets ports which the new members lack: the cutover changes only its selector. */
 function portNotes(service: Service, settings: SourceEtcdSettings): readonly MigrationNote[] {
   const client = clientPortOf(service, settings);
   return (service.spec?.ports ?? []).flatMap((each) => {
@@ -126,21 +126,21 @@ function policyNotes(installation: SourceInstallation): readonly MigrationNote[]
   });
 }
 
-/** All names of a Service or a Pod, the most usual one first. */
+/** The DNS names of a Service or Pod in the namespace of the migration source, with `NAME.NAMESPACE.svc` first. */
 export function hostsOf({ set }: SourceInstallation, { flags }: SourceEtcdSettings, short: string): readonly string[] {
   const domain = /\.svc\.([a-z0-9.-]+)/.exec(flags.get('advertise-client-urls') ?? '')?.[1] ?? 'cluster.local';
   const inNamespace = `${short}.${namespaceOf(set)}`;
   return [`${inNamespace}.svc`, `${inNamespace}.svc.${domain}`, inNamespace, short];
 }
 
-/** A way for the feeder to the source: the short names of its hosts, and what the user must do for it. */
+/** One way for the replication agent to reach the migration source: a port, short host names, and what the user must set up for it. */
 interface SourceRoute {
   readonly port: number;
   readonly names: readonly string[];
   readonly notes: readonly MigrationNote[];
 }
 
-/** The route through a headless Service: by the names of the Pods if it gives them names, or else by its own, which resolves to all Pods. */
+/** The hosts and port that reach the migration source through a headless Service: the Pods' DNS names if it provides them, or else its own name. */
 function headlessRoute(installation: SourceInstallation, settings: SourceEtcdSettings, service: Service): SourceRoute {
   const name = metadataNameOf(service);
   return {
@@ -156,7 +156,10 @@ function headlessRoute(installation: SourceInstallation, settings: SourceEtcdSet
   };
 }
 
-/** The routes to members that advertise their own addresses. Names of Pods come first, because they stay with the source. */
+/**
+ * The candidate addresses of a migration source whose members are discoverable, so that reaching one is enough.
+ * DNS names of Pods come before Services, because they stay with the source.
+ */
 export function routesToAnyMember(
   installation: SourceInstallation,
   settings: SourceEtcdSettings,
@@ -174,7 +177,10 @@ export function routesToAnyMember(
   return [...byPod, ...byService];
 }
 
-/** The routes to members that advertise only a shared address. A cutover needs the address of each, so this takes a headless Service, if necessary a new one. */
+/**
+ * The candidate addresses of a migration source that advertises only a shared URL.
+ * A cutover must reach each member, so these are headless Services, if necessary a new one for the user to create.
+ */
 export function routesToEachMember(
   installation: SourceInstallation,
   settings: SourceEtcdSettings,
@@ -191,7 +197,10 @@ export function routesToEachMember(
   return [{ port, names: [name], notes: [{ kind: 'Do', text }] }];
 }
 
-/** The URLs for the feeder, from the first route that it can verify. `isCertified`: the certificate of the source has this name. */
+/**
+ * Chooses `spec.standby.endpoints.urls`: the first addresses of the migration source that its certificate covers, or else a guess with a note.
+ * `isCertified`: whether that certificate covers a host name.
+ */
 export function sourceURLsOf(
   installation: SourceInstallation,
   settings: SourceEtcdSettings,

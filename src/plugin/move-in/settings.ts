@@ -96,7 +96,7 @@ function branchNotes(commands: Script['commands']): readonly MigrationNote[] {
   );
 }
 
-/** A note if etcd can get flags that no text shows: from a program of the image, or from a word that only the running shell can expand. */
+/** A migration note if the source's etcd can get flags that the plugin cannot see: from a program of the image, a sourced file, or a shell expansion. */
 function commandNotes(commands: Script['commands']): readonly MigrationNote[] {
   const starts = commands.filter((words) => words.length === 0 || startsEtcd(words));
   const isUnexpanded = (word: string, index: number, words: readonly string[]) =>
@@ -115,7 +115,7 @@ const expandKubeVariables = (text: string, variables: ShellVariables): string =>
     name === undefined ? '$' : (variables.get(name) ?? whole),
   );
 
-/** The variables of the container in the first Pod, and where they come from. */
+/** Resolves the environment variables of a container in the migration source's first Pod, and the Secret or ConfigMap key that each comes from. */
 function environmentOf(installation: SourceInstallation, container: Container) {
   const [pod = ''] = statefulSetPodNames(installation.set);
   const fields = new Map([
@@ -278,7 +278,7 @@ interface Listener {
   readonly port: number;
 }
 
-/** Where etcd listens for other Pods. */
+/** The scheme and port of each URL in a flag of the migration source, without URLs that only the member's own Pod can reach. */
 export const listenersOf = (settings: SourceEtcdSettings, flag: string): readonly Listener[] =>
   remoteURLsOf(settings, flag).flatMap((url) => {
     const [, scheme, port] = /^(https?):\/\/.*:(\d+)\/?$/.exec(url) ?? [];

@@ -19,7 +19,7 @@ export function splitCommands(script: string): readonly (readonly string[])[] {
   return commands.filter((words) => words.length > 0);
 }
 
-/** Removes quotes, and expands variables. What only the running shell knows keeps its $. */
+/** Evaluates one word of a shell script: removes quotes, and expands known variables. Unknown variables and command substitutions stay as they are. */
 export const evaluateShellWord = (word: string, variables: ShellVariables): string =>
   word.replaceAll(new RegExp(String.raw`${wordPartPattern}|\$\w+`, 'g'), (text) => {
     if (text.startsWith("'")) return text.slice(1, -1);

@@ -18,7 +18,7 @@ import type { SourceEtcdSettings } from './settings.ts';
 
 const MiB = 1024 ** 2;
 
-/** The version of the new cluster. It has the source's minor version: one change at a time. */
+/** Chooses the etcd version of a migration's new cluster. It has the source's minor version: one change at a time. */
 export function targetVersionFor(
   { metrics }: SourceInstallation,
   { container: { image = '' } }: SourceEtcdSettings,
@@ -37,7 +37,7 @@ export function targetVersionFor(
   return { spec: { version }, notes: noteIf(version !== old, 'Differs', `etcd ${old} becomes ${version}.`) };
 }
 
-/** Reads a flag as a whole number within limits. Any other value gets a note without the value. */
+/** Reads an etcd flag of the migration source as a whole number within limits. An invalid value gives a migration note, which does not quote it. */
 function parseNumberFlag(
   { flags }: SourceEtcdSettings,
   flag: string,
@@ -160,7 +160,10 @@ export function etcdLimitsOf(settings: SourceEtcdSettings) {
   };
 }
 
-/** Keeps a changed heartbeat interval and election timeout: who has raised them has a slow network or slow disks. */
+/**
+ * Carries the migration source's non-default heartbeat interval and election timeout over to the spec: raised ones suggest a slow network or slow disks.
+ * Drops both if the timeout is shorter than five heartbeats.
+ */
 function raftTimersOf(settings: SourceEtcdSettings) {
   const heartbeat = parseNumberFlag(settings, 'heartbeat-interval', [10, 10_000], 'etcd.heartbeatInterval');
   const election = parseNumberFlag(settings, 'election-timeout', [50, 50_000], 'etcd.electionTimeout');
@@ -171,7 +174,9 @@ function raftTimersOf(settings: SourceEtcdSettings) {
   return { spec, notes: [...heartbeat.notes, ...election.notes] };
 }
 
-/** The resources and the placement of the Pods. Rules about other Pods name the labels of the source members, so only those about nodes are kept. */
+/**
+ * Copies the migration source's resources and scheduling settings. Of the affinities only node affinity is kept: the others name labels of the source's Pods.
+ */
 export function placementOf({ set }: SourceInstallation, { container: { resources = {} } }: SourceEtcdSettings) {
   const { nodeSelector, tolerations, priorityClassName, affinity: { nodeAffinity } = {} } = podTemplateSpecOf(set);
   const pod = withoutEmptyFields({
@@ -183,7 +188,7 @@ export function placementOf({ set }: SourceInstallation, { container: { resource
   return { resources: withoutEmptyFields({ requests: resources.requests, limits: resources.limits }), pod };
 }
 
-/** Without its empty fields. Undefined if nothing is left. */
+/** Copies an object without its undefined or empty fields. Undefined if none is left. */
 function withoutEmptyFields(fields: Readonly<Record<string, object | string | undefined>>): object | undefined {
   const left = Object.entries(fields).filter(([, value]) => Object.keys(value ?? {}).length > 0);
   return left.length === 0 ? undefined : Object.fromEntries(left);
