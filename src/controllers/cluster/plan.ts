@@ -29,7 +29,7 @@ export const rules: readonly StagedRule[] = stages.flatMap((stage) =>
 const lacksNeed = ({ needs }: StagedRule, unmet: UnmetNeeds): boolean =>
   unmet === 'everything' || unmet.some((need) => needs.includes(need));
 
-/** The names of the rules that are skipped while these needs are unmet. */
+/** The names of the reconcile rules that are skipped while these preconditions are unmet. */
 export const rulesBlockedBy = (unmet: UnmetNeeds): readonly string[] =>
   rules.filter((rule) => lacksNeed(rule, unmet)).map(({ name }) => name);
 
@@ -49,7 +49,10 @@ export interface Settled {
 /** Decides what one reconcile does for an EtcdCluster, by evaluating all rules on the observation. */
 export const planCluster = (o: Observed): Plan => planWith(rules, o);
 
-/** The first rule with a step acts. If Kubernetes or etcd has refused that act, other rules go first: repairs must not wait for it. */
+/**
+ * Plans one reconcile with these rules: the first that returns steps wins. If Kubernetes or etcd has refused those steps, other rules go
+ * first: repairs must not wait for them.
+ */
 export function planWith(rules: readonly StagedRule[], o: Observed): Plan {
   const { act, held, rest } = evaluateRules(rules, o, []);
   if (act === undefined) return planWithoutAct(o, held);

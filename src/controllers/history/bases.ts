@@ -168,8 +168,9 @@ function deletableBases(o: ObservedHistory): readonly EtcdSnapshot[] {
 }
 
 /**
- * Whether a base is past its retention. Danger avoided: the oldest writes lose their base. So the recorder must have moved on to a later one, and the status
- * too. The age counts from the newest write in the store: while nothing new is stored, nothing is deleted.
+ * Whether a base snapshot of a continuous backup is past its retention. The recorder and the status must both name a later one as the oldest,
+ * or the oldest writes would lose their base. The age counts from the newest write in the store: while nothing new is stored, nothing is
+ * deleted.
  */
 function isExpired(o: ObservedHistory, snapshot: EtcdSnapshot): boolean {
   const { oldestBase, until = '' } = stateForCurrentSpec(o) ?? {};

@@ -4,7 +4,7 @@ import type { BackupStatus } from '../../crd/schema/history.ts';
 import { replacementNote } from '../../crd/helpers/replacement.ts';
 import type { ObservedHistory } from './observed.ts';
 
-/** The backup status in the note, or else in the cluster's status: somebody can have deleted the note. */
+/** The last published status of a continuous backup: from its ConfigMap, or else from the EtcdCluster, because somebody can have deleted the ConfigMap. */
 export const lastReportedBackup = (o: ObservedHistory): BackupStatus =>
   parseHistoryNote(o.published)?.backup ?? o.cluster.status?.backup ?? {};
 

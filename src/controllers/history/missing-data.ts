@@ -41,7 +41,7 @@ function wronglyMarked(o: ObservedHistory): readonly EtcdSnapshot[] {
   });
 }
 
-/** The snapshot's ID in the store. Undefined unless it is complete, and in the folder that the recorder lists. */
+/** An EtcdSnapshot's ID in the backup store. Undefined unless it has succeeded, is not being deleted, and is in the continuous backup's folder. */
 function idInFolder({ cluster }: ObservedHistory, { metadata, status }: EtcdSnapshot): string | undefined {
   const { result, location } = status ?? {};
   if (result !== 'Succeeded' || location === undefined || metadata?.deletionTimestamp !== undefined) return undefined;

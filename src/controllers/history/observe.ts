@@ -59,8 +59,8 @@ interface ListedSnapshots {
 }
 
 /**
- * Reads a cluster's recorder, bases and trials. Undefined if the cluster does not exist or is being deleted. Kubernetes then deletes the recorder, together
- * with the members.
+ * Reads the state of a cluster's continuous backup: recorder Pod, base snapshots and restore tests. Undefined if the cluster does not exist or
+ * is being deleted. Kubernetes then deletes the recorder, together with the members.
  */
 export async function observeHistory(
   sources: HistorySources,
@@ -100,7 +100,7 @@ async function withRecorder(
   return { ...o, others: listed?.others ?? [], ...(member && { member }) };
 }
 
-/** Falls back on the last recorder's report while a new one still reads the store, unless the new one has an error. */
+/** Keeps the previous status report of a continuous backup while a new recorder Pod still reads the store, unless that one reports an error. */
 function withLatestReport(o: ObservedHistory, before: HistoryMemory | undefined): ObservedHistory {
   const { report } = o;
   const { report: earlier, readAt } = before ?? {};
@@ -230,7 +230,7 @@ async function readOtherSnapshotsIfNeeded(
   return { listed, checkedIDs: isMarkingDone({ ...o, others: listed.others }) ? ids : undefined };
 }
 
-/** Lists the other snapshots if a base is due. A list that makes a base needless is reused for 30 s. */
+/** Lists the cluster's other EtcdSnapshots if a base snapshot for continuous backup is due. A list with one that can serve instead is reused for 30 s. */
 async function listBeforeBase(
   kube: Kube,
   o: ObservedHistory,

@@ -56,7 +56,10 @@ const stepsOf = (o: ObservedHistory): readonly Step[] => [
   ...trialSteps(o),
 ];
 
-/** Observes with cached reads, and again without them if there are steps. Cached ones are good enough for the note, whose write names the resourceVersion. */
+/**
+ * Observes a continuous backup from cached reads, and again without the cache if there are steps to execute. Cached reads are good enough for
+ * the status ConfigMap, whose write names the resourceVersion.
+ */
 async function observeFreshIfActing(
   { sources, reads }: HistoryPorts,
   where: Required<Name>,
@@ -84,7 +87,7 @@ async function act({ kube, mayWrite }: HistoryPorts, namespace: string, steps: r
   return refused;
 }
 
-/** Whether the error belongs in the status. Not only refusals: an object of somebody else can have the name, and a CRD can be missing. */
+/** Whether a Kubernetes error belongs in the continuous backup's status: a rejection, a name that is taken, or NotFound, as for a missing CRD. */
 const isReportableRefusal = (error: unknown): error is KubeError =>
   error instanceof KubeError &&
   (isKubeRejection(error) || ['AlreadyExists', 'NotFound'].includes(error.code)) &&
@@ -121,7 +124,7 @@ function execute(kube: Kube, step: Step): Promise<unknown> {
   });
 }
 
-/** Ignores AlreadyExists: the list of Pods can be older than the last reconcile. That is no failure of the trial. */
+/** Ignores AlreadyExists on the creation of a restore test Pod, and rethrows other errors: the list of Pods can be older than the last reconcile. */
 function ignoreAlreadyExists(error: unknown): void {
   if (!(error instanceof KubeError && error.code === 'AlreadyExists')) throw error;
 }
@@ -150,7 +153,7 @@ function writeNoteConfigMap(kube: Kube, { cluster, published }: ObservedHistory,
   return kube.patch(configMapKind, nameOfObject(published), { metadata: { ...metadata, resourceVersion }, data });
 }
 
-/** Deletes recorder, trials and note after `backup.history` was removed. Nothing in the store is deleted, and no EtcdSnapshot. */
+/** Deletes the recorder Pod, restore test Pods and status ConfigMap after `backup.history` was removed. Data in the store and EtcdSnapshots stay. */
 async function stopHistory(ports: HistoryPorts, o: ObservedHistory): Promise<void> {
   const { cluster, published } = o;
   const namespace = cluster.metadata?.namespace ?? '';

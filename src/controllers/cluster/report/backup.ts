@@ -12,7 +12,7 @@ import type { Observed } from '../observed/observed.ts';
 /** Whether the spec enables continuous backup (`backup.history`). */
 const hasHistory = ({ cluster }: Observed): boolean => cluster.spec.backup?.history !== undefined;
 
-/** `status.backup`, from the note of the history controller. Without a note the last range stays: retention needs it. */
+/** `status.backup`, from the status ConfigMap of the continuous backup. Without that ConfigMap the previous value stays: retention needs it. */
 export const backupStatusOf = (o: Observed): EtcdClusterStatus['backup'] =>
   hasHistory(o) ? (o.history?.backup ?? o.cluster.status?.backup) : undefined;
 
@@ -31,7 +31,10 @@ export function combineBackupConditions(
     : ofSchedules;
 }
 
-/** The history controller's verdict, or Unknown if that is stale. Danger avoided: the controller cannot work, and its last good report stays for ever. */
+/**
+ * The BackedUp condition that the continuous backup controller has reported, or Unknown if that report is missing or stale. Otherwise the last
+ * good report of a controller that cannot work would stay for ever.
+ */
 function historyVerdict(o: Observed): ConditionState {
   if (o.history !== undefined && o.now - o.history.at < 2 * historyNoteIntervalMs) return o.history.verdict;
   const name = historyNoteName(clusterName(o).name);

@@ -317,8 +317,8 @@ export function scheduledBackupCondition({ now, schedules = [] }: Observed): Con
 }
 
 /**
- * The last snapshot is older than twice the time between the last two runs. After the last run, a snapshot is never too old: a schedule can
- * leave out weekends.
+ * Whether a snapshot schedule has no snapshot, or its newest is older than twice the time between the last two runs. One taken since the last
+ * run is never too old: a schedule can leave out weekends.
  */
 function isScheduleOverdue({ schedule, timeZone, lastSnapshot }: ScheduleFacts, now: number): boolean {
   const [last, before] = previousCronTimes(schedule, timeZone, now, 2);

@@ -37,7 +37,7 @@ function memberStatus(o: Observed, m: ObservedMember): MemberStatus {
   });
 }
 
-/** The PersistentVolume with the member's data. That of another PVC with the same name does not count: the data is on the first one. */
+/** The name of the PersistentVolume with the member's data. If the PVC was recreated under the same name, the previous volume stays: it has the data. */
 const volumeNameOf = ({ claim, latch }: ObservedMember, before: MemberStatus | undefined): string | undefined =>
   latch.claimUID === undefined || latch.claimUID === claim?.uid
     ? (claim?.volumeName ?? before?.volume)

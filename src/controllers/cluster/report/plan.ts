@@ -64,7 +64,7 @@ export function withOutageImpact(plan: Plan, conditions: EtcdClusterStatus['cond
   return impact !== undefined && isHidden ? { ...plan, message: `${impact} ${plan.message}` } : plan;
 }
 
-/** The progress of a wait. Its estimate goes on when the wait moves between `status.plan` and `also`. */
+/** The `progress` field of a wait in `status.plan`. It builds on the previous one with the same reason, even if that was in `status.plan.also`. */
 function progressOf({ cluster, now }: ReportContext, verdict: Plan | Held | Warning): ProgressStatus | undefined {
   if (!('progress' in verdict) || verdict.progress === undefined) return undefined;
   const { plan } = cluster.status ?? {};

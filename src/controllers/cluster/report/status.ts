@@ -217,7 +217,7 @@ function smallestVolumeSize(o: Observed): string | undefined {
   return sizes.length === 0 ? undefined : formatExactBytes(Math.min(...sizes));
 }
 
-/** `status.auth`. Undefined until clients are let in for the first time: `awaitsAuth` relies on that. */
+/** `status.auth`: whether etcd has authentication on. Undefined until clients are let in for the first time: `awaitsAuth` relies on that. */
 function authStatus(o: Observed): EtcdClusterStatus['auth'] {
   if (latchedClusterID(o) === undefined || awaitsAuth(o)) return undefined;
   if (o.auth !== undefined) return { enabled: isAuthOn(o) };
@@ -301,7 +301,7 @@ function clientSchemeOf(members: readonly { readonly client: string }[], wanted:
   return wanted === 'Off' || members.some(isOff) ? 'http:' : 'https:';
 }
 
-/** The TLS mode of all members, as the API names it. `Changing`: members differ, or have only the first step. */
+/** The TLS mode of all members, as the API names it. `Changing`: members differ, or are halfway through a change of the mode. */
 function commonTLSMode(modes: readonly string[]): string {
   const [mode = 'Off', ...others] = new Set(modes);
   return others.length > 0 ? 'Changing' : (apiTLSModeNames[mode] ?? mode);

@@ -64,7 +64,7 @@ function noClientServiceWarning(o: Observed): Warning | undefined {
   };
 }
 
-/** Passes on the deadline of a CA rotation. Without client TLS it is stale: the controller of certificates can have stopped. */
+/** The certificate controller's warning about the deadline of a CA rotation. None without client TLS: that controller can have stopped, leaving it stale. */
 function caRotationWarning({ certificates, members }: Observed): Warning | undefined {
   return members.some((m) => currentTLS(m).client !== 'Off') ? certificates?.notice : undefined;
 }
@@ -91,7 +91,7 @@ function memoryBytesOf({ pod }: ObservedMember): number {
   return wholeQuantity({ ...requests, ...limits }['memory'] ?? '') ?? Infinity;
 }
 
-/** Warns of an early patch of etcd 3.4, which cannot bump the revision in a restore. */
+/** Warns if a voter runs an early patch release of etcd 3.4, which cannot bump the revision in a restore, so that watchers miss changes. */
 function earlyPatchWarning(o: Observed): Warning | undefined {
   const version = voterVersions(o).find((each) => !supportsRevisionJump(each));
   if (version === undefined) return undefined;

@@ -164,7 +164,7 @@ export class CreationLimiter {
   }
 }
 
-/** Whether a cluster with a slot is still finishing its creation, which has another phase by then. A first member that is late needs no repair. */
+/** Whether the operator still acts on a new cluster, or it is Degraded. It then keeps its creation slot: a first member that is late needs no repair. */
 const isUnsettled = ({ phase, plan }: EtcdClusterStatus): boolean => plan?.kind === 'Act' || phase === 'Degraded';
 
 /** Whether the status is that of a cluster being created. One whose spec stops it at the start asks for a slot again. */

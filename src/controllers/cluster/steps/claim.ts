@@ -85,7 +85,10 @@ export const latchSteps: StepDefinitions<LatchStep> = {
   },
 };
 
-/** The step that writes these notes to the member's PVC. With storage in memory they go to the Pod, and are lost with it, as the data is. */
+/**
+ * The step that records member state (the latch) as annotations on the member's PVC. With storage in memory they go to the Pod, and are lost
+ * with it, as the data is.
+ */
 export function latchStep(m: ObservedMember, latch: Latch): LatchStep[] {
   if (m.claim !== undefined) return [{ kind: 'Latch', member: m.name, on: 'Claim', uid: m.claim.uid, latch }];
   if (m.pod !== undefined) return [{ kind: 'Latch', member: m.name, on: 'Pod', uid: m.pod.uid, latch }];

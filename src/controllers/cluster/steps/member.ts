@@ -124,7 +124,7 @@ interface NewMemberClaim extends Omit<NewMemberPod, 'role'> {
   readonly notes?: Latch;
 }
 
-/** The steps that create PVC and Service, but no Pod: the PVC has the note that it gets the data of a snapshot first. */
+/** The steps that create a member's PVC and Service, but no Pod yet: the PVC is marked to get the data of a snapshot first. */
 export function createMemberToRestoreSteps(o: Observed, { member, ...rest }: NewMemberClaim): Step[] {
   const claim = claimToRestore(o, { member, ...rest });
   const service = applyMemberService(o, o.members.find(({ name }) => name === member) ?? { name: member });

@@ -115,7 +115,10 @@ export const budgetSteps: StepDefinitions<BudgetStep> = {
   },
 };
 
-/** The same fields as the API server writes for an eviction. Kubernetes forgets the Pod when it is deleted, or after two minutes. */
+/**
+ * The patch that counts a member's Pod as disrupted in the PodDisruptionBudget's status, as the API server does for an eviction. Kubernetes
+ * forgets the Pod when it is deleted, or after two minutes.
+ */
 const disruptionStatusPatch = (o: Observed, { member, resourceVersion, healthy, at: time }: CountDisruption) => ({
   apiVersion: disruptionBudgetKind.apiVersion,
   kind: disruptionBudgetKind.kind,

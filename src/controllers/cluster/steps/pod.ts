@@ -114,7 +114,10 @@ export const podSteps: StepDefinitions<PodStep> = {
  */
 const countingRefusal = /exceeded quota|admission webhook "[^"]*" denied the request/;
 
-/** Rethrows, unless the old Pod can explain the error: it still has the name, and counts against limits. The canary then tries the new Pod. */
+/**
+ * Ignores an error of the dry run of a member's next Pod if the old Pod can explain it: that still has the name, and counts against limits.
+ * The canary member then tries the new Pod. Rethrows any other error.
+ */
 function ignoreConflictWithOldPod(error: unknown): void {
   if (error instanceof KubeError && (error.code === 'AlreadyExists' || countingRefusal.test(error.message))) return;
   throw error;
@@ -128,7 +131,7 @@ export const deletePod = ({ name, pod }: ObservedMember): PodStep[] =>
 export const evictPod: typeof deletePod = ({ name, pod }) =>
   pod === undefined || pod.deleting ? [] : [{ kind: 'EvictPod', member: name, uid: pod.uid }];
 
-/** The step that annotates the Pod, so that the kubelet reads the ticket at once. */
+/** The step that annotates a member's Pod with the time, so that the kubelet reads its ticket (startup ConfigMap) at once. */
 export const touchPod = (o: Observed, m: ObservedMember): PodStep[] =>
   m.pod === undefined ? [] : [{ kind: 'TouchPod', member: m.name, uid: m.pod.uid, at: String(o.now) }];
 
@@ -150,7 +153,7 @@ const readinessGatePatch = (o: Observed, step: SetInQuorum) => ({
   },
 });
 
-/** The server-side apply that changes the image. Containers are a list, and a merge patch would need the whole list. */
+/** The server-side apply that changes the etcd image of a member's Pod in place. Containers are a list, and a merge patch would need the whole list. */
 const imagePatch = (o: Observed, { member, uid, image, imageHash, former }: ChangeImage) => ({
   apiVersion: 'v1',
   kind: 'Pod',

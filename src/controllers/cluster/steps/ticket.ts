@@ -82,11 +82,11 @@ export function writeTicket(m: ObservedMember, ticket: ConfigMap): TicketStep {
   };
 }
 
-/** The step that voids the member's ticket, so that etcd starts only on existing data. */
+/** The step that rewrites the member's ticket (startup ConfigMap) so that etcd starts only on existing data. */
 export const voidTicket = (o: Observed, m: ObservedMember): TicketStep =>
   writeTicket(m, voidedTicketOf(o, m, optionsAtStart(o, m)));
 
-/** The step that enables the corruption check at boot in the ticket again, after the member was compared. Its container keeps running. */
+/** The step that enables etcd's corruption check at boot again in a member's startup ConfigMap, after its data was compared. Its container keeps running. */
 export const restoreBootCheck = (o: Observed, m: ObservedMember): TicketStep[] =>
   lacksBootCheck(o, m) ? [writeTicket(m, voidedTicketOf(o, m, ticketOptions(o, m)))] : [];
 
@@ -106,8 +106,8 @@ const voidedTicketOf = (o: Observed, m: ObservedMember, options: TicketOptions):
   desiredVoidedTicket({ cluster: clusterName(o), member: m.name, options });
 
 /**
- * The ticket settings for the member's next start. While a Pod exists, the ticket can lose the check at boot, but not get it back: a missing check says
- * that the member was not compared.
+ * The etcd settings in the ticket (startup ConfigMap) for the member's next start. While a Pod exists, they can lose the corruption check at
+ * boot, but not get it back: its absence says that the member's data was not compared.
  */
 function optionsAtStart(o: Observed, m: ObservedMember): TicketOptions {
   const options = ticketOptions(o, m);

@@ -7,7 +7,10 @@ import { withoutUndefined } from '../../../../values/without-undefined.ts';
 import { isStoredFor, restrictionsOf, violationOf } from '../../../../crd/helpers/destination-policy.ts';
 import type { SnapshotLocation } from '../../desired/restore-pod.ts';
 
-/** The access paths to a snapshot: the destination that stored it, then that of the cluster. Only the first has the ServiceAccount of that time. */
+/**
+ * The locations to read a snapshot from: the destination that stored it, then the cluster's current one if that is the same store with other
+ * settings. Only the first has the ServiceAccount that took the snapshot.
+ */
 export function storedSnapshotLocations({ spec }: EtcdCluster, { status }: EtcdSnapshot): readonly SnapshotLocation[] {
   if (status?.location === undefined) return [];
   const { destination: known, manifest } = status.location;
@@ -29,8 +32,9 @@ export function allowedSnapshotLocations(cluster: EtcdCluster, snapshot: EtcdSna
 }
 
 /**
- * Whether the operator can choose this snapshot by itself when all data is lost. A foreign store can claim any cluster ID. The cluster has
- * possibly started from an EtcdSnapshot that is older than its data.
+ * Whether the operator may pick this snapshot for an automatic restore after all data is lost. With `restrictDestination`, it must be at an
+ * allowed location, because a foreign store can claim any cluster ID, or predate the cluster's start, because the cluster has possibly started
+ * from it.
  */
 export function isLastResortCandidate(cluster: EtcdCluster, snapshot: EtcdSnapshot): boolean {
   const startedAt = parseTimeMs(cluster.status?.bootstrap?.startTime ?? '');

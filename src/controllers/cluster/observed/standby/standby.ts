@@ -90,8 +90,8 @@ function terminationMessage(pod: Pod): string {
 }
 
 /**
- * The phase of a standby. Git or a backup tool can bring an old spec or an old status back, so the PVCs override the status. `latches`: of all PVCs of the
- * cluster. Without a record of first members, the PVCs are those of an earlier cluster.
+ * The phase of a standby: that of the status, or TakenOver if the PVCs' annotations (`latches`, of all PVCs) show data of its own. Git or a
+ * backup tool can bring an old spec or status back. Without `status.bootstrap`, the PVCs are those of an earlier cluster.
  */
 export function standbyPhase({ status }: EtcdCluster, latches: readonly Latch[]): StandbyPhase {
   const phase = status?.standby?.phase ?? 'Copying';

@@ -113,7 +113,10 @@ function replicationStatusFields(o: Observed) {
   };
 }
 
-/** The feeder's note on the hash of a large leader. The status keeps it while no feeder reports, and an empty one withdraws it. */
+/**
+ * `status.standby.leaderCheck`: identifies the data hash check that the leader of a large source has passed, and need not repeat. The status
+ * keeps it while no feeder (replication agent) reports; an empty report clears it.
+ */
 function leaderCheckOf(o: Observed): string | undefined {
   const check = replicationStateOf(o)?.leaderCheck ?? o.cluster.status?.standby?.leaderCheck;
   return check === '' ? undefined : check;

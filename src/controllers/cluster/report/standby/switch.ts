@@ -45,7 +45,10 @@ export function readyToSwitchCondition(
   };
 }
 
-/** The failure of the dry runs before a switch. The rule `switch` does not see this obstacle: it must repeat them to find its end. */
+/**
+ * The obstacle DryRunFailed for the condition ReadyToSwitch, if the dry run of a cutover's Service changes or Pod deletions has failed. The
+ * rule `switch` does not see it: that rule must repeat the dry run to learn when it passes.
+ */
 function dryRunObstacles(plan: Plan, failure: ReportedFailure | undefined) {
   const isDryRun = plannedSteps(plan).some(({ kind }) => kind === 'MoveService' || kind === 'DeleteOldPod');
   if (!isDryRun || failure === undefined) return [];

@@ -75,7 +75,7 @@ function createImagePodSteps(o: Observed, m: ObservedMember): Step[] {
   return [...deleteImagePodSteps(m), { kind: 'CreateImagePod', member, pod, ...unscheduledOn(m, node) }];
 }
 
-/** The node for the step CreateImagePod, if the previous image Pod was not scheduled. */
+/** The field `unscheduledOn` of the step CreateImagePod: the node on which the previous image check Pod was not scheduled. Otherwise empty. */
 const unscheduledOn = ({ imagePod }: ObservedMember, node: string) =>
   imagePod?.isUnscheduled === true ? { unscheduledOn: node } : {};
 

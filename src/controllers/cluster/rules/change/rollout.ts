@@ -82,7 +82,7 @@ export const rolloutRule: Rule = {
   },
 };
 
-/** Passes the remaining gates in order, and then updates the next member. */
+/** Runs the remaining safety checks of a rolling update in order, and updates the next member if none makes it wait. */
 const advanceRollout = (o: Observed, behind: readonly ObservedMember[]): RuleVerdict | undefined =>
   stallOnFailedTrial(o, behind) ??
   renewSnapshotBeforeWindow(o) ??
@@ -92,7 +92,7 @@ const advanceRollout = (o: Observed, behind: readonly ObservedMember[]): RuleVer
   snapshotGate(o) ??
   updateNextMember(o, behind);
 
-/** Stalls if the trial member did not start with the new spec, and was replaced. All members run, but the next one would fail too. */
+/** Stalls a rollout whose canary member did not start with the new spec, and was replaced. All members run, but the next one would fail too. */
 function stallOnFailedTrial(o: Observed, behind: readonly ObservedMember[]): RuleVerdict | undefined {
   const trial = trialOf(o);
   if (trial === undefined || o.members.some((m) => isVoter(m) && m.name === trial.member)) return undefined;
@@ -233,7 +233,7 @@ function canSkipReadyWait(o: Observed, m: ObservedMember): boolean {
   );
 }
 
-/** Whether this observation has read metrics from the port that the kubelet probes. */
+/** Whether the member would pass the kubelet's probes: the operator has just read metrics from the probed port, and the probes fit its etcd version. */
 const answersProbes = (m: ObservedMember): boolean =>
   reachableAnswerOf(m)?.activePeers !== undefined && m.pod?.needsProbes !== true;
 
@@ -320,7 +320,7 @@ const resizeOrRestart = (o: Observed, m: ObservedMember, behind: readonly Observ
       transferLeadershipBefore(o, m, 'is restarted') ??
       restartNow(o, m, behind));
 
-/** With what the member restarts, or for whom, as the end of a sentence. */
+/** The end of the status sentence on why a member restarts: for a new spec or etcd version, on request, or to defragment. */
 const describeRestartPurpose = (o: Observed, m: ObservedMember): string => {
   if (!isBehindSpec(o, m))
     return isRestartRequested(o, m) ? `as ${formatRestartRequester(o)}` : 'to defragment its database';

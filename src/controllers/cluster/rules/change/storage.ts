@@ -41,7 +41,7 @@ export const storageRule: Rule = {
   },
 };
 
-/** Whether the member keeps its volume, or is to be replaced because of the volume. */
+/** Whether the storage rule considers this member's PVC: it is intact, and the member stays, or leaves because its storage must be replaced. */
 function hasRelevantVolume(o: Observed, m: ObservedMember): boolean {
   const { claim, latch } = m;
   if (claim === undefined || claim.deleting || latch.removed !== undefined || isFormerMember(o, m)) return false;

@@ -89,7 +89,7 @@ function removeLostVoter(o: Observed): RuleVerdict | undefined {
   return waitForReplacement(o, first, others, `The operator removes ${first.name} when the replacement is ready.`);
 }
 
-/** Waits for the replacement of `first`, and names the cause for that member only. The others get this text when they are next. */
+/** The wait until a new member is ready to replace the voter `first`. Its message has the cause for that voter only, and just names the others. */
 function waitForReplacement(
   o: Observed,
   first: ObservedMember,
@@ -184,7 +184,7 @@ function isReplacementReady(o: Observed, m: ObservedMember): boolean {
 const replacementConditionClause = (o: Observed, m: ObservedMember): string =>
   isRemovedBeforeReplacement(o, m) ? 'is ready' : 'is a voter';
 
-/** Waits for one more observation after a leader change: a write can still be on its way to the old leader. */
+/** Postpones a voter's removal by one observation after a leader change: a write can still be on its way to the old leader. */
 function waitForNewLeader(o: Observed, m: ObservedMember): RuleVerdict | undefined {
   const leader = leaderOf(o);
   if (leader === undefined || timerStartedAt(o, leadsTimer(leader)) !== undefined) return undefined;

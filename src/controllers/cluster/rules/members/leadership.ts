@@ -53,7 +53,7 @@ function moveLeaderOnRequest(o: Observed, leader: ObservedMember) {
 /** Whether a member is suitable as the next leader. */
 type CandidateFilter = (o: Observed, next: ObservedMember) => boolean;
 
-/** Transfers leadership to the best suitable candidate, if `why` is set. The act yields: a transfer that fails must not stop a repair. */
+/** Transfers leadership to the best suitable candidate, if a cause (`why`) is given. It has low priority: a transfer that fails must not stop a repair. */
 function moveLeaderIfNeeded(o: Observed, leader: ObservedMember, why: string | undefined, isFit: CandidateFilter) {
   const [next] =
     why === undefined ? [] : leaderCandidates(o, leader).filter((m) => m.pod?.inQuorum === true && isFit(o, m));

@@ -63,7 +63,7 @@ function removeLearner(o: Observed, m: ObservedMember, leaving: Departure): Rule
   ]);
 }
 
-/** Waits until the learner is healthy and latched, and was seen caught up twice. */
+/** Postpones a learner's promotion until it is healthy, was seen caught up twice, and is recorded as started, so that it cannot restart empty. */
 function waitForCatchUp(o: Observed, m: ObservedMember): RuleVerdict | undefined {
   const lag = lagOf(o, m);
   // A learner that is cut off knows no new entries, so its lag looks like zero.
@@ -174,8 +174,8 @@ function describeThirdMember(o: Observed): string {
 }
 
 /**
- * Promotes a second voter only when the leader reports a connection to it. In an idle cluster, a learner that is cut off looks caught up. As one of two
- * voters it would stop all writes at once.
+ * Postpones the promotion of a second voter until the leader reports a connection to it. In an idle cluster, a learner that is cut off looks
+ * caught up. As one of two voters it would stop all writes at once.
  */
 function waitForConnection(o: Observed, m: ObservedMember): RuleVerdict | undefined {
   const leader = leaderOf(o);

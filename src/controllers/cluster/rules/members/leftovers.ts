@@ -127,7 +127,7 @@ const isForeignClaim = (m: ObservedMember): boolean =>
   areKnownAndDifferent(m.latch.claimUID, m.claim?.uid) ||
   areKnownAndDifferent(m.latch.volumeUID, m.claim?.volumeUID);
 
-/** Whether a UID in the latch and the observed one are both known, and differ. */
+/** Whether the recorded UID of a member's PVC or volume and the observed one are both known, and differ. */
 const areKnownAndDifferent = (latched: string | undefined, found: string | undefined): boolean =>
   latched !== undefined && found !== undefined && latched !== found;
 

@@ -121,8 +121,8 @@ function setUpOperatorUser(o: Observed, { version }: OperatorSecretFacts): RuleV
 }
 
 /**
- * The steps before and after the password is set. A user that somebody else has created can be one that etcd gives no password. The operator replaces
- * it, unless it depends on this user now.
+ * The steps that create the operator's etcd user (`before` its password is set) and give it the role root (`after`). A user that somebody else
+ * has created can be one that etcd gives no password. The operator replaces it, unless it depends on this user now.
  */
 function operatorUserSteps(
   o: Observed,

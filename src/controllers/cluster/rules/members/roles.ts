@@ -104,7 +104,10 @@ function readinessGateOf(o: Observed, m: ObservedMember): ReadinessGate {
   );
 }
 
-/** A closed gate if the member is no voter, not latched or not compared, or if authentication keeps clients out. Undefined otherwise. */
+/**
+ * A closed readiness gate if the member is no voter, is not recorded as started, has unverified data, or if authentication keeps clients out.
+ * Undefined otherwise.
+ */
 function gateOfUnverifiedMember(o: Observed, m: ObservedMember): ReadinessGate | undefined {
   if (!isVoter(m)) return closedGate('NotVoter', 'The member is not a voter of the cluster.');
   if (!isLatched(m)) return closedGate('NotRecorded', 'The operator has not recorded the member on its PVC yet.');

@@ -60,7 +60,7 @@ function noteNeverJoined(m: ObservedMember): Step[] {
   return latchStep(m, { removed: 'NeverJoined' });
 }
 
-/** Whether the PVC is latched to another member ID than the learner's. */
+/** Whether the learner's PVC is annotated with another etcd member ID than the learner has in the membership list. */
 const hasOtherMemberID = ({ latch, listed }: ObservedMember): boolean =>
   latch.memberID !== undefined && latch.memberID !== listed?.id;
 
@@ -95,7 +95,7 @@ function startLearner(o: Observed, m: ObservedMember): RuleVerdict | undefined {
   return actIfAny('StartingLearner', `The operator starts the new member ${m.name} as a learner.`, steps);
 }
 
-/** Records the member ID and the PVC in the latch, before the ticket lets etcd start. */
+/** The step that annotates a new learner's PVC with its member ID, the cluster ID and the storage UIDs, before etcd may start there. */
 function latchIdentity(o: Observed, m: ObservedMember): Step[] {
   if (m.latch.memberID !== undefined || m.listed === undefined) return [];
   const clusterID = latchedClusterID(o);

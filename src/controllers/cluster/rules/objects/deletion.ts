@@ -48,7 +48,7 @@ function isOrphanDeletion(o: Observed): boolean {
   return isOurs.some(hasNoOwner) || o.members.some((m) => m.pod?.orphaned === true);
 }
 
-/** Skips all other rules while this act is refused: the operator must not create Pods again that Kubernetes has deleted. */
+/** Marks an action so that no other rule runs while it is refused: the operator must not create Pods again that Kubernetes has deleted. */
 const blockingAllRules = (doing: Act): Act => ({ ...doing, lacks: 'everything' });
 
 /** Deletes the PVCs of a deleted cluster with `whenDeleted: Delete`. Quarantined ones stay, except those of a standby. */

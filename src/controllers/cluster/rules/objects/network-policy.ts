@@ -42,12 +42,12 @@ function removeNetworkPolicy(o: Observed): Act | undefined {
   return yieldingIfRefused(o, act('RemovingNetworkPolicy', message, [{ kind: 'DeleteNetworkPolicy', name, uid }]));
 }
 
-/** How long after a refusal of the policy its acts keep yielding. */
+/** How long writes of the NetworkPolicy keep a low priority after Kubernetes has refused one. */
 const recentRefusalMs = 60_000;
 
 /**
- * Lets the act yield only after the policy was refused, and drops it then during a switch. An act that always yields would wait for as long as
- * Kubernetes refuses anything else, and the members would stay unprotected.
+ * Gives a write of the NetworkPolicy low priority (`yields`) if one was refused recently; during a cutover it drops such a write. Always at
+ * low priority, it would wait for as long as Kubernetes refuses anything else, and the members would stay unprotected.
  */
 function yieldingIfRefused(o: Observed, doing: Act): Act | undefined {
   const isRefused = isPolicyRefused(o) || o.now - (o.networkPolicy?.refusedAt ?? -Infinity) < recentRefusalMs;

@@ -143,8 +143,8 @@ function restoreFromStore(o: Observed, clusterID: string, restore: RestoreStatus
 }
 
 /**
- * For a restore to the newest point in time: changes to the members' volumes, or begins again, if the old members have possibly accepted writes since
- * the history was read.
+ * Keeps an in-place restore to the newest point in time from losing writes made since the continuous backup was read. It takes the data from
+ * the members' volumes if they possibly still accept writes, or else restarts the restore if the backup possibly lacked some.
  */
 function ensureNewestWrites(o: Observed, restore: RestoreStatus, { latch }: ObservedMember): RuleVerdict | undefined {
   const reached = parseReachedNote(latch);

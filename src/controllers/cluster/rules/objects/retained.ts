@@ -95,11 +95,14 @@ const isClaimOfMember = (o: Observed, r: RetainedObject): boolean =>
   !hasLatchOfOtherClaim(r) &&
   (r.latch.removed === undefined || o.retained.some((pod) => isOrphanedPod(pod) && pod.name === r.name));
 
-/** Whether the latch names another PVC, as on a clone or after a restore from a backup. No member starts there, so it would be a voter that stays down. */
+/**
+ * Whether a retained PVC's annotations name the UID of another PVC, as on a clone or after a restore from a backup. No member starts there, so
+ * it would be a voter that stays down.
+ */
 const hasLatchOfOtherClaim = ({ uid, latch }: RetainedObject): boolean =>
   latch.claimUID !== undefined && latch.claimUID !== uid;
 
-/** The distinct etcd cluster IDs in the latches of these retained PVCs and Pods. */
+/** The distinct etcd cluster IDs in the annotations of these PVCs and Pods, which a deleted cluster has left. */
 const latchedClusterIDs = (all: readonly RetainedObject[]): readonly string[] => [
   ...new Set(all.flatMap((r) => r.latch.clusterID ?? [])),
 ];

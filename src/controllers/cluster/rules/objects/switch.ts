@@ -81,7 +81,10 @@ function beginSwitch(o: Observed): RuleVerdict | undefined {
 /** The status message while a switch stops the writes of the source. */
 const fencingMessage = 'The operator stops the writes of the source, and the members get the last ones.';
 
-/** Whether this operation may begin a switch. One that has had its switch, or has waited behind one, never begins another. */
+/**
+ * Whether this Switch operation may begin a cutover: it names this etcd cluster's ID, and its start deadline has not passed. One that has had
+ * its cutover, or has waited behind one, never begins another.
+ */
 function isSwitchDue(o: Observed, { spec, createdAt, acceptedAt = 0 }: OpenOperationTask): boolean {
   const last = o.cluster.status?.switch;
   const isNew = last === undefined || createdAt > parseTimeMs(last.askedTime);

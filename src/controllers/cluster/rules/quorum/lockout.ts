@@ -34,7 +34,7 @@ export const lockoutRule: Rule = {
 /** The status sentence that etcd refuses the password of the operator's own user. */
 const passwordRefusedMessage = `etcd refuses the password of the user ${operatorUser}.`;
 
-/** Records in the notes that the operator's password must be set again. */
+/** Records in the ConfigMap of auth notes that etcd has refused the operator's password, so that it is set again. */
 function recordPasswordRefusal(o: Observed): RuleVerdict | undefined {
   const { operator } = currentAuthNotes(o);
   const isNews = operator === undefined ? wantsAuth(o) && !isOperatorNameTaken(o) : operator !== '';
@@ -43,7 +43,7 @@ function recordPasswordRefusal(o: Observed): RuleVerdict | undefined {
     : undefined;
 }
 
-/** The best member to restart: on a volume, and preferably a follower whose node takes the new Pod. */
+/** The member to restart so that the locked-out operator regains access: one with a PVC, preferably on an uncordoned node and a follower. */
 function firstToRestart(o: Observed, refusing: readonly ObservedMember[]): ObservedMember | undefined {
   const cost = (m: ObservedMember) => 2 * Number(isOnCordonedNode(o, m)) + Number(m === leaderOf(o));
   return refusing.filter((m) => !isInMemory(o, m)).sort((a, b) => cost(a) - cost(b))[0];

@@ -125,7 +125,7 @@ function describeSurvivingData(o: Observed, { survivors }: SurvivingData): strin
   return `Data is left on ${formatShortList(all, 2)}. Later writes are lost if only other members had them.`;
 }
 
-/** Says that no member has data, and names the PVC from before the last recovery if that has the newest. */
+/** The status text if no running member has data. It names a PVC that still has some: of a stopped member, or from before the last recovery. */
 function describeOldPVC(o: Observed): string {
   const stopped = claimOfAbandonedRecovery(o);
   if (stopped !== undefined)
@@ -153,7 +153,7 @@ function dataLossAdvice(o: Observed, left: SurvivingData): string {
   return oldPVCAdvice(o, left) ?? `No data is left. ${privateKeyAdvice(o)}${snapshotRestoreAdvice(o, due)}`;
 }
 
-/** Empty if the advised restore needs no private key. */
+/** The status sentence on which Secret must have the private key to decrypt the backup of the advised restore. Empty if none is needed. */
 function privateKeyAdvice(o: Observed): string {
   const secret = advisedRestore(o)?.decryptionSecret;
   return secret === undefined ? '' : `Secret ${secret} must have the private key. `;

@@ -47,7 +47,7 @@ function disarmCorruptAlarm(o: Observed): RuleVerdict | undefined {
   return actIfAny(reason, message, steps);
 }
 
-/** The wait while the alarm CORRUPT is possibly the fence of a switch. */
+/** The wait that leaves the alarm CORRUPT raised until etcd's roles show whether a cutover has raised it on purpose, to stop writes. */
 const waitForFenceCheck = wait(
   'ComparingData',
   'etcd refuses writes (alarm CORRUPT). The alarm stays, because it possibly belongs to a switch to another cluster.',
@@ -57,7 +57,7 @@ const waitForFenceCheck = wait(
   },
 );
 
-/** Whether the member is down, and its note says that clients use it only after a comparison. */
+/** Whether the member is down, and its PVC is marked as having suspect data, which must be compared before clients use it. */
 const isDownAndAwaitingComparison = (o: Observed, m: ObservedMember): boolean =>
   m.latch.data === 'Differs' && (isStoppedByBootCheck(m) || isDown(o, m));
 

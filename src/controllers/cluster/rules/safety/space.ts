@@ -27,7 +27,10 @@ export const spaceRule: Rule = {
   decide: (o) => (isAlarmRaised(o, 'NOSPACE') ? withoutBlockingRules(freeSpace(o)) : undefined),
 };
 
-/** Clears `lacks`, so that no other rule waits: a restart gives members a larger quota. Only the version stays during NOSPACE (`activeUpgradePath`). */
+/**
+ * Makes a wait or stall of the NOSPACE rule block no other rule, by clearing `lacks`: a restart gives members a larger quota. Only version
+ * changes are held back during NOSPACE (`activeUpgradePath`).
+ */
 const withoutBlockingRules = (verdict: RuleVerdict | undefined): RuleVerdict | undefined =>
   verdict === undefined || verdict.kind === 'act' ? verdict : { ...verdict, lacks: [] };
 

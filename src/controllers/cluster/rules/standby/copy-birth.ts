@@ -62,7 +62,7 @@ function distributeBase(o: Observed, record: Bootstrap): RuleVerdict | undefined
   return state && (waitForUsableSource(o) ?? waitForBase(o, state) ?? requestBase(o, state));
 }
 
-/** The feeder's base snapshot, if new members can start from it. One that other members have followed is used up. */
+/** The replication agent's snapshot of the source, if new standby members can start from it: not once others have replicated on top of it. */
 function offeredBase(o: Observed): ReplicationNote | undefined {
   const base = baseOfFeeder(o);
   const { copy, halt } = o.standby?.state ?? {};
@@ -88,7 +88,7 @@ function requestBase(o: Observed, { copy }: FeederState): RuleVerdict | undefine
   return actIfAny('Copying', message, orderFeeder(o, { kind: 'Begin', ...terms }));
 }
 
-/** Creates the missing PVCs, each with its standby notes from its creation on. */
+/** Creates a standby's missing PVCs and their Services. From its creation on, each PVC is annotated as a replica, with its base snapshot. */
 function createStandbyClaims(
   o: Observed,
   { members, version }: Bootstrap,
@@ -173,8 +173,8 @@ function startStandbyMembers(o: Observed, record: Bootstrap): RuleVerdict | unde
 }
 
 /**
- * The first ticket of a standby member: voided from the start, and without the corruption check at boot, with which members that start together wait 15
- * s for each other. The feeder compares them instead.
+ * The step that writes a standby member's first ticket (startup ConfigMap). It lets etcd start only on existing data, and omits the corruption
+ * check at boot, with which members that start together wait 15 s for each other. The feeder (replication agent) compares them instead.
  */
 function firstTicket(o: Observed, m: ObservedMember): Step {
   const options = withoutBootstrapDefrag(withoutInitialCorruptCheck(ticketOptions(o, m)));

@@ -55,7 +55,7 @@ export const standbyMembersRule: Rule = {
 /** The precondition of rules that is unmet while a standby cannot go on with its present members. */
 const lacks = ['copy members'] as const;
 
-/** Stalls if a PVC lacks the standby note. Only that note proves that no client has ever written to a volume. */
+/** Stalls a standby if a PVC lacks the annotation that it has only replicated data. Nothing else proves that no client has ever written to it. */
 function stallOnNonStandbyClaim(o: Observed): RuleVerdict | undefined {
   const others = o.members.filter(({ claim, latch }) => claim !== undefined && latch.standby !== 'Follows');
   const [first] = others.filter(({ latch }) => !isQuarantined(latch));

@@ -83,7 +83,10 @@ function startReplication(o: Observed): RuleVerdict | undefined {
   );
 }
 
-/** Latches the members once all follow, and enables their check at boot. The feeder has compared the members before it names their revision. */
+/**
+ * Once all standby members replicate, records their IDs on their PVCs, and enables etcd's corruption check at boot. The feeder (replication
+ * agent) has compared the members before it reports their revision.
+ */
 function latchFollowingMembers(o: Observed): RuleVerdict | undefined {
   const steps = (m: ObservedMember): Step[] => [...latchStarted(o, m), ...restoreBootCheck(o, m)];
   const members = areAllReplicating(o) ? standbyMembers(o).filter((m) => steps(m).length > 0) : [];

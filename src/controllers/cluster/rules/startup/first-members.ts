@@ -89,7 +89,10 @@ function rechooseAfterSpecChange(o: Observed, record: Bootstrap): RuleVerdict | 
     : recordBootstrap(chosen, 'The spec has changed before any member started. ');
 }
 
-/** With the policy IfPresent, chooses empty members once the agent has found no backup. The record must fit the spec, so the answer is about its location. */
+/**
+ * Starts a new cluster empty if the `fromBackup` policy is IfPresent, and the restore Pod has found no backup. `status.bootstrap` must fit the
+ * spec already, so that this result is about the spec's backup location.
+ */
 function startEmptyWithoutBackup(o: Observed, { members }: Bootstrap): RuleVerdict | undefined {
   const noBackupIn = optionalBackupHash(o);
   const pod = o.members.find(({ name }) => name === members[0])?.restorePod;
@@ -99,7 +102,10 @@ function startEmptyWithoutBackup(o: Observed, { members }: Bootstrap): RuleVerdi
   return act('StartingEmpty', `The cluster starts empty. ${pod.message}`, [{ kind: 'RecordBootstrap', bootstrap }]);
 }
 
-/** With `storage.maxSize`, notes a larger size if the backup does not fit. That counts as a change of the spec, so any StorageClass will do. */
+/**
+ * Records a larger volume size, up to `storage.maxSize`, if the backup that a new cluster restores does not fit. That counts as a change of
+ * the spec, which recreates the PVC, so any StorageClass will do.
+ */
 function sizeForBackup(o: Observed, { members }: Bootstrap): RuleVerdict | undefined {
   const first = o.members.find(({ name }) => name === members[0]);
   const grownSize = volumeSizeForBackup(o, first);
@@ -120,8 +126,8 @@ function deletePodsOfDeletedClaims(o: Observed): RuleVerdict | undefined {
 }
 
 /**
- * Members without a node do not stop the others: the cluster starts with an odd number of members. The rule `scale` creates
- * the others again, and they join as learners.
+ * Drops unschedulable members from a new cluster's first members, so that it starts with an odd number of the ready ones. The rule `scale`
+ * creates the others again, and they join as learners.
  */
 function leaveOutUnschedulable(o: Observed, bootstrap: Bootstrap): RuleVerdict | undefined {
   const all = o.members.filter((m) => bootstrap.members.includes(m.name));

@@ -43,7 +43,7 @@ function noteFailedChecks(o: Observed): RuleVerdict | undefined {
   return actIfAny('ComparingData', message, failed.flatMap(markDataDiffers));
 }
 
-/** The step that notes in the member's latch that its data differs, or must be compared. */
+/** The step that annotates a member's PVC to say that its data differs from that of the others, or must be compared. */
 const markDataDiffers = (m: ObservedMember) => latchStep(m, { data: 'Differs' });
 
 /** Marks members as verified that awaited a hash comparison and have the data of the majority, and enables their corruption check at boot again. */

@@ -35,7 +35,10 @@ function stallOnForeignClusterID(o: Observed): RuleVerdict | undefined {
   );
 }
 
-/** Latches started members with the ID that the others confirm, and then voids their tickets, which could still start etcd on an empty disk. */
+/**
+ * Records on the PVCs of started members the ID that the others confirm, and then rewrites (voids) their startup ConfigMaps (tickets), which
+ * could still start etcd on an empty disk.
+ */
 function latchAndVoid(o: Observed): RuleVerdict | undefined {
   const latching = o.members.filter((m) => !hasStarted(m) && latchStarted(o, m).length > 0);
   const voiding = o.members.filter((m) => (hasStarted(m) || latching.includes(m)) && needsVoiding(o, m));
@@ -46,8 +49,8 @@ function latchAndVoid(o: Observed): RuleVerdict | undefined {
 }
 
 /**
- * Whether the member needs a voided ticket. A missing ticket is written again, except for a removed member: the operator deleted that ticket. The ticket
- * of an adopted member still belongs to the old cluster, so it is written again as well.
+ * Whether the member's ticket (startup ConfigMap) must be rewritten so that etcd starts only on existing data. A missing one is written again,
+ * except for a removed member: the operator deleted it. So is that of an adopted member, which still belongs to the old cluster.
  */
 const needsVoiding = (o: Observed, m: ObservedMember): boolean =>
   m.ticket === undefined ? !isFormerMember(o, m) : !m.ticket.voided || m.ticket.orphaned === true;
@@ -73,7 +76,7 @@ function latchStarted(o: Observed, m: ObservedMember): Step[] {
   return identity === undefined ? [] : latchStep(m, { ...identity, started: rfc3339(o.now) });
 }
 
-/** Touches Pods that still wait for a ticket that exists, so that their kubelets read it. */
+/** Annotates member Pods that still wait for their ticket (startup ConfigMap) although it exists, so that their kubelets read it at once. */
 export function notifyKubelets(o: Observed): RuleVerdict | undefined {
   const due = o.members.filter((m) => awaitsTicket(m) && m.ticket !== undefined && isTouchDue(o, m));
   const steps = due.flatMap((m) => touchPod(o, m));
@@ -84,7 +87,10 @@ export function notifyKubelets(o: Observed): RuleVerdict | undefined {
   );
 }
 
-/** Whether to touch the Pod again. A kubelet needs less than a second. One that does not react is slow or failing, so the interval grows. */
+/**
+ * Whether to annotate a waiting Pod again, to make its kubelet read the ticket (startup ConfigMap). A kubelet needs less than a second. One
+ * that does not react is slow or failing, so the interval grows.
+ */
 function isTouchDue(o: Observed, m: ObservedMember): boolean {
   const { touched = 0 } = m.pod ?? {};
   const { madeAt = touched } = m.ticket ?? {};

@@ -57,7 +57,7 @@ function restoreFirstMember(o: Observed, record: Bootstrap): RuleVerdict | undef
   return prepareRestore(o, record, first) ?? restoreData(o, purpose, first) ?? startRestoredMember(o, record, first);
 }
 
-/** What must be right before the data is restored: the PVC and the version. */
+/** Before a restore to the first member: replaces or expands its PVC, or corrects its etcd version. Undefined if none of that is needed. */
 const prepareRestore = (o: Observed, record: Bootstrap, first: ObservedMember): RuleVerdict | undefined =>
   replaceClaim(o, first) ?? growVolume(o, record, first) ?? reconcileRecoveryVersion(o, record, first);
 
@@ -92,7 +92,10 @@ function growVolume(o: Observed, record: Bootstrap, m: ObservedMember): RuleVerd
   );
 }
 
-/** The advice for a recovery that always fails. Of the other survivors, the one with the longest log is next. */
+/**
+ * The status advice if a quorum recovery from one survivor's data keeps failing: fix the Pod's settings, or else use the survivor with the
+ * next longest log, or a snapshot if there is none.
+ */
 function otherSourceAdvice(o: Observed, record: Bootstrap): string {
   const chosen = survivorOf(o, record) ?? '';
   const note = `annotate pvc ${chosen} --overwrite ${annotations.lastEntry}=0/0`;
