@@ -54,7 +54,7 @@ interface RunningOperator {
   readonly stop: () => Promise<void>;
 }
 
-/** The deadline of a write. A write begins only if it ends before another replica can own the namespace. */
+/** The timeout of a write to Kubernetes or etcd. A write begins only if it ends before another replica can own the namespace. */
 const writeDeadlineMs = 4_000;
 
 /** The entry point of the operator process. */
@@ -278,7 +278,7 @@ function leaseErrorTracker(log: Logger) {
   };
 }
 
-/** The kubelet's probes. A replica without shards is ready, too. A replica that waits for CRDs, or lacks a necessary permission, is not. */
+/** The HTTP routes /healthz and /readyz. A replica without shards is ready, too. One that waits for CRDs, or lacks a necessary permission, is not. */
 const healthPages = (running: () => RunningOperator | undefined, crds: InstalledCRDs): HTTPRoutes => ({
   '/healthz': () => healthCheckPage(() => running()?.stuckReason()),
   '/readyz': () => healthCheckPage(() => crds.notReadyReason() ?? running()?.notReadyReason()),

@@ -8,7 +8,7 @@ import { limitBelowRequest, messages, noQuantity, noResource, tooOld } from './s
 import { requiredCipherSuite, patterns, allowedClusterSizes } from './schema/patterns.ts';
 import { isValidSchedule, isKnownTimeZone } from './helpers/windows.ts';
 
-/** Facts about running members that a spec must respect. */
+/** The recorded etcd versions and storage media of a cluster's members, against which its spec is validated. */
 export interface LatchedMemberFacts {
   /** The versions that the voters were last asked to run. */
   readonly versions?: readonly string[];
@@ -30,7 +30,10 @@ export function validateSpec(spec: EtcdClusterSpec, latched: LatchedMemberFacts 
   return found.map((sentence) => `${sentence}.`);
 }
 
-/** Mistakes that the CRD accepts once they are stored (`unlessStored`), and versions that a newer CRD accepts and this operator does not know. */
+/**
+ * The validation messages for an invalid size, version, storage size or cipher list in a stored EtcdCluster spec.
+ * The CRD accepts these once they are stored (`unlessStored`), and a newer CRD accepts versions that this operator does not know.
+ */
 function storedProblems({ size, version, storage, tls }: EtcdClusterSpec): string[] {
   return [
     ...problemIf(!allowedClusterSizes.some((allowed) => allowed === size), messages.size),
@@ -90,11 +93,14 @@ function windowProblems({ maintenance }: EtcdClusterSpec): string[] {
   ];
 }
 
-/** Whether a certificate can have the name. The pattern of the CRD accepts wrong IPv6 addresses. */
+/** Whether the text is a DNS name or IP address that a server certificate can have. The CRD's pattern alone accepts invalid IPv6 addresses. */
 export const isServerName = (name: string): boolean =>
   new RegExp(patterns.serverName).test(name) && hasValidAddress(name);
 
-/** Conflicts between the spec and what the members run. A rule of the CRD compares one edit, and cannot know that. The rule `storage` checks the volumes. */
+/**
+ * The validation messages for a spec that conflicts with the etcd versions or storage media that the members have now.
+ * A CEL rule sees only one edit, and cannot know these. The planner rule `storage` checks the volumes.
+ */
 function transitionProblems(
   { size, version, storage }: EtcdClusterSpec,
   { versions = [], media = [] }: LatchedMemberFacts,

@@ -169,7 +169,7 @@ function identityFlags(member: MemberArguments): FlagValues {
   };
 }
 
-/** Arguments with the same name in all minors. */
+/** The etcd flags that have the same name in all minor versions, such as quota, timeouts and logging. */
 function commonFlags(options: EtcdOptions): FlagValues {
   return {
     'strict-reconfig-check': 'true',
@@ -234,7 +234,10 @@ const corruptionCheckOptions = (
   return { ...(checkAtBoot ? atBoot : {}), ...(every === '0s' ? {} : { [interval]: every }) };
 };
 
-/** The default of `snapshot-count`. Before 3.6 etcd's own is 100,000, and until its first raft snapshot, a member compares nothing at boot. */
+/**
+ * The operator's default for etcd's flag `snapshot-count`, unless the spec sets one: 10,000 before 3.6, and 1,000 on a 3.6 that leads to 3.7.
+ * Before 3.6 etcd's own is 100,000, and a member skips the corruption check at boot until its first raft snapshot.
+ */
 function snapshotCountOptions(
   minor: Minor,
   { snapshotCount, leadsTo37 }: EtcdOptions,
@@ -272,6 +275,7 @@ const featureGatesVariable = 'ETCD_FEATURE_GATES';
 const parseFeatureGates = (variables: Variables): readonly string[] =>
   variables[featureGatesVariable]?.split(',') ?? [];
 
+/** A member's environment variables with etcd's feature gates replaced by these. Without gates, the variable is removed. */
 function withFeatureGates(variables: Variables, gates: readonly string[]): Variables {
   const { [featureGatesVariable]: _, ...others } = variables;
   return gates.length === 0 ? others : { ...variables, [featureGatesVariable]: gates.join() };

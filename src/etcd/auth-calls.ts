@@ -9,7 +9,7 @@ import { toEtcdError } from './grpc-errors.ts';
 import { UnsupportedCall } from './rpc-versions.ts';
 import { derivePassword } from './seeded-password.ts';
 
-/** Reads the existing entries of these users and roles, and the names of all roles of EtcdUsers. */
+/** Reads etcd's auth state: whether it is enabled, these users and roles with their grants, and the names of all roles of EtcdUsers. */
 export async function readAuth(call: MemberCall, names: AuthNames): Promise<readonly AuthEntry[]> {
   const listRoles = () => call.sendUnary(Auth.method.roleList, {}).then((answer) => answer.roles);
   const [isOn, users, listed] = await Promise.all([

@@ -22,7 +22,7 @@ export type AuthEntry =
   /** The user has the role. */
   | { readonly kind: 'UserRole'; readonly user: string; readonly role: string };
 
-/** The user of the operator and its agents, where members ask for no certificate. */
+/** The etcd user as which the operator and its agents log in, where members ask for no client certificate. */
 export const operatorUser = '_operator';
 
 /** An auth entry to add to etcd, or to remove from it. */
@@ -34,7 +34,10 @@ export interface AuthChange {
 /** The roles of EtcdUsers start with this. */
 export const etcdUserRolePrefix = 'etcdoperator.dev/user/';
 
-/** The role of a fence is named with this prefix and the ID of the cluster that takes over. As a name in `AuthNames`, it asks for all such roles. */
+/**
+ * The name prefix of the etcd role that marks a migration's source as fenced. The ID of the cluster that takes over follows it.
+ * As a name in `AuthNames`, it asks for all such roles.
+ */
 export const fenceRolePrefix = 'etcdoperator.dev/replaced-';
 
 /** Whether a read of the auth entries returns this role by name only, without its permissions. */
@@ -54,7 +57,7 @@ export interface AuthNames {
   readonly roles: readonly string[];
 }
 
-/** One character for each byte of the text in UTF-8. */
+/** Encodes text as UTF-8, and returns a string with one character for each byte. */
 const toByteString = (text: string): string =>
   Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join('');
 
@@ -64,7 +67,7 @@ export const rangeOfKey = (key: string, rangeEnd = ''): AuthKeyRange => ({
   rangeEnd: toByteString(rangeEnd),
 });
 
-/** All keys that start with this text. */
+/** The key range of an etcd permission that covers all keys with this prefix. */
 export function rangeOfPrefix(prefix: string): AuthKeyRange {
   const bytes = toByteString(prefix);
   const start = bytes.replace(/\u00ff+$/, '');

@@ -107,7 +107,10 @@ export class EtcdConnection {
  */
 const maxTLSConnectionAgeMs = 600_000;
 
-/** Up to this many clusters with TLS, each member is probed with a new connection in each interval: about 30 handshakes a second. */
+/**
+ * The most TLS clusters for which every member is probed with a new connection in each interval: about 30 handshakes a second.
+ * With more clusters, the members of each cluster take turns.
+ */
 const maxClustersProbedPerMember = 100;
 
 /** A gRPC connection to one etcd member in the pool, with its endpoint, certificate, and the time of the last connection attempt. */

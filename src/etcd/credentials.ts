@@ -21,10 +21,10 @@ export interface EtcdCredentials {
   readonly isStandIn?: boolean;
 }
 
-/** Finds the identity for a member that needs TLS. The answer can change: certificates are renewed. */
+/** Looks up the TLS client certificate, key and CAs for calls to a member, by their Secret. The answer can change: certificates are renewed. */
 export type FindIdentity = (secret: string) => Promise<ClientIdentity>;
 
-/** A lookup that always fails, for tools that only know members without TLS. */
+/** A lookup of TLS client certificates that always fails, for tools that only call members without TLS. */
 export const rejectIdentityLookup: FindIdentity = (secret) =>
   Promise.reject(new EtcdError('Unavailable', `the certificate in Secret ${secret} is unknown`));
 

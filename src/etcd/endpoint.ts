@@ -35,7 +35,7 @@ export const toEtcdEndpoint = (a: MemberTarget): Endpoint => ({
   ...(a.allowedHost === undefined ? {} : { allowedHost: a.allowedHost }),
 });
 
-/** The first name in a `host-whitelist` that a request can have. */
+/** The first entry of etcd's `--host-whitelist` that is usable as the Host header of a request. */
 export const firstAllowedHost = (list: string): string | undefined =>
   list.split(',').find((name) => /^[\w.:*-]*$/.test(name));
 

@@ -46,7 +46,10 @@ const goTruePattern = /^(1|t|T|true|True|TRUE)$/;
 /** Matches what Go parses as the boolean false. */
 const goFalsePattern = /^(0|f|F|false|False|FALSE)$/;
 
-/** Converts arguments to feature gates, without those that etcd does not start with. One variable has all gates, so no other text gets there. */
+/**
+ * Converts extraArgs to etcd feature gates, with a refusal message for each one that would keep etcd from starting.
+ * Only true and false pass as values: all gates share one environment variable, which no other text may reach.
+ */
 function toFeatureGates(gated: readonly GateArgument[]): {
   readonly gates: readonly string[];
   readonly refusals: readonly string[];
@@ -92,7 +95,7 @@ function resolveVersionedArgument(
   return { refusal: `etcd has no "${stem}" before ${experimental ?? plain ?? ''}: left out for ${version}.` };
 }
 
-/** First versions with `experimental-…` and with the plain name, and the first version without the argument. */
+/** The etcd versions in which a flag appears as `experimental-…`, gets its plain name, and is removed, and its name as a feature gate. */
 interface ArgumentLifecycle {
   readonly experimental?: string;
   readonly plain?: string;
@@ -101,7 +104,7 @@ interface ArgumentLifecycle {
   readonly gate?: string;
 }
 
-/** All arguments that differ by minor and are not denied. */
+/** For each etcd flag that is allowed in extraArgs and differs by version: the versions that introduce, rename or remove it. */
 export const argumentLifecycles: Readonly<Record<string, ArgumentLifecycle>> = {
   'backend-bbolt-freelist-type': { experimental: '3.4.0', plain: '3.5.0' },
   'bootstrap-defrag-threshold-megabytes': { experimental: '3.5.0', plain: '3.6.0' },

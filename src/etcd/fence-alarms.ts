@@ -5,12 +5,18 @@ import { hash } from '../values/hash.ts';
 /** A 32-bit hash of the text, as 8 hexadecimal digits. */
 const hash32Hex = (text: string): string => hash(text).slice(8);
 
-/** The ID of the alarm that only this attempt raises and ends. Its first half identifies the standby, and its second half the attempt. */
+/**
+ * The member ID for the CORRUPT alarm with which one cutover attempt blocks writes on a standby's source. Only this attempt raises and clears it.
+ * Its first half identifies the standby, and its second half the attempt.
+ */
 export const attemptAlarmID = (copy: string, attempt: string): string =>
   `${hash32Hex(copy)}${hash32Hex(attempt)}`.replace(/^0+/, '');
 
 /** Whether the alarm ID belongs to one of this standby's attempts to fence its source. */
 export const isAttemptAlarm = (copy: string, id: string): boolean => id.padStart(16, '0').startsWith(hash32Hex(copy));
 
-/** Whether the alarm belongs to this standby's fence. All attempts also share an alarm with the standby's ID, the only one that earlier releases know. */
+/**
+ * Whether the ID is that of a CORRUPT alarm with which this standby blocks writes on its source.
+ * Besides its own alarm, each attempt shares one with the standby's cluster ID, the only one that earlier releases know.
+ */
 export const isFenceAlarm = (copy: string, id: string): boolean => id === copy || isAttemptAlarm(copy, id);

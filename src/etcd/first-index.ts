@@ -3,11 +3,15 @@
 // Danger avoided: each call with a token of the earlier cluster waits until its deadline, so the client never logs in again.
 // Why the clock: docs/decisions/0023-restores.md
 
-/** How far above a known index restored data starts if the clock is implausible. With 10,000 entries a second, a log needs three years for this. */
+/**
+ * What a restore adds to the highest known raft index to get its first index, if the clock is too implausible to derive one from.
+ * With 10,000 entries a second, a log needs three years for this.
+ */
 export const raftIndexLead = 1n << 40n;
 
 /**
- * The highest plausible index from the clock, reached in the year 2112. Metrics and the status hold indexes as floats, which are exact up to twice this value.
+ * The highest plausible raft index that a restore derives from the time in microseconds, reached in the year 2112.
+ * Metrics and the status hold indexes as floats, which are exact up to twice this value.
  */
 const maxClockIndex = 1n << 52n;
 

@@ -15,7 +15,7 @@ export function toEtcdError(what: string, error: unknown): EtcdError {
   return new EtcdError(code, `${what}: ${message.replace(openSSLErrorPattern, '$1')}`, { cause: error });
 }
 
-/** OpenSSL puts its reason between numbers and the name of a source file. */
+/** Matches an OpenSSL error text and captures its reason, which stands between numbers and the name of a source file. */
 const openSSLErrorPattern = /\w+:error:\w+:SSL routines:[^:]*:([^:]*).*/s;
 
 /**
@@ -80,7 +80,8 @@ function codeOfMessage(text: string): EtcdCode | undefined {
 }
 
 /**
- * The code for a host that answers that nothing listens on the port, or accepts the connection and then ends it. A lost or disconnected host does not answer.
+ * Classifies an error text as ConnectionRefused (nothing listens on the port) or ConnectionEnded (reset, or TLS failure).
+ * Undefined otherwise, such as for a lost or disconnected host, which does not answer.
  */
 function connectionFailureCode(text: string): EtcdCode | undefined {
   if (/\bconnect ECONNREFUSED\b/.test(text)) return 'ConnectionRefused';

@@ -105,7 +105,10 @@ function ignoreAuthOff(error: unknown): undefined {
   throw error;
 }
 
-/** One client at one member. It keeps the token that works there: for a newer one, a member that lags or is cut off would wait. */
+/**
+ * The login state of one client at one etcd member: sends requests with an auth token, and logs in when necessary.
+ * It keeps the token that works there: for a newer one, a member that lags or is cut off would wait.
+ */
 export class MemberSession {
   readonly #session: AuthSession;
   #token: AuthToken | undefined;

@@ -77,7 +77,10 @@ export function parseJoinProgress(metrics: string): JoinProgress {
   });
 }
 
-/** X.Y of `{"etcdserver":"3.6.16","etcdcluster":"3.6.0","storage":"3.6.0"}`. A new cluster first answers `not_decided`. */
+/**
+ * Parses etcd's cluster version as X.Y from a member's /version page, such as `{"etcdserver":"3.6.16","etcdcluster":"3.6.0","storage":"3.6.0"}`.
+ * Undefined for `not_decided`, which a new cluster answers at first.
+ */
 export function parseClusterVersion(answer: string): string | undefined {
   const { etcdcluster = '' }: { readonly etcdcluster?: string } = JSON.parse(answer);
   return /^\d+\.\d+(?=\.)/.exec(etcdcluster)?.[0];

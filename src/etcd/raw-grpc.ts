@@ -254,7 +254,7 @@ const deadlineError = () => new GrpcStatusError(status.DEADLINE_EXCEEDED, 'no an
 /** The numbers of all gRPC status codes. */
 const statusCodes = Object.values(status).filter((code) => typeof code === 'number');
 
-/** The error in the trailers of a stream. Without a status, the stream was cut off. */
+/** Builds the gRPC error from the trailers of an HTTP/2 stream. UNAVAILABLE if they have no status: the stream was cut off. */
 const statusError = (trailers: IncomingHttpHeaders): GrpcStatusError =>
   new GrpcStatusError(
     statusCodes.find((code) => String(code) === trailers['grpc-status']) ?? status.UNAVAILABLE,

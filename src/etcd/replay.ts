@@ -8,11 +8,11 @@ import {
   type RestoreCommand,
 } from './restore.ts';
 
-/** The peer URLs of the replay etcd and of the agent (`ownURL`). `host`: the loopback address. */
+/** The raft peer URLs of the temporary etcd that replays the continuous backup, and of the agent that feeds it (`ownURL`). `host`: the loopback address. */
 export const replayURLs = (host: string) =>
   ({ peerURL: `http://${host}:${peerPort}`, ownURL: `http://${host}:${peerPort + 2}` }) as const;
 
-/** The version and folders of the temporary etcd that replays a history during a restore. */
+/** The version and folders of the temporary etcd that replays the continuous backup during a restore. */
 export interface ReplayingMember {
   /** X.Y.Z of the commands. */
   readonly version: string;
@@ -21,12 +21,15 @@ export interface ReplayingMember {
   readonly copy: string;
 }
 
-/** The member name of the temporary etcd that replays a history. */
+/** The member name of the temporary etcd that replays the continuous backup. */
 const replayMemberName = 'copy';
 const { hostname: loopback } = new URL(isolatedPeerURL);
 const { peerURL, ownURL } = replayURLs(loopback);
 
-/** Makes the data directory from the snapshot. The jump of revisions comes after the replay: otherwise each replayed revision would be off. */
+/**
+ * Builds the `snapshot restore` command that creates the data directory of the temporary etcd that replays the continuous backup.
+ * It does not bump the revision. That comes after the replay: otherwise each replayed revision would be off.
+ */
 export function replayPrepareCommand({ version, folder, copy }: ReplayingMember): RestoreCommand {
   const { args, ...rest } = snapshotRestoreCommand({
     version,
@@ -44,7 +47,7 @@ export function replayPrepareCommand({ version, folder, copy }: ReplayingMember)
   return { ...rest, args: [...other, ...own] };
 }
 
-/** The arguments and variables that start the temporary etcd that replays a history. */
+/** The arguments and variables that start the temporary etcd that replays the continuous backup. */
 export function replayCommand({ copy }: Pick<ReplayingMember, 'copy'>): Omit<RestoreCommand, 'program'> {
   const { args, variables } = isolatedTLSCommand(replayMemberName, restorePaths(copy).data, copy);
   // The agent enforces the quota. Old minors would keep 100,000 entries in memory.

@@ -72,7 +72,7 @@ interface RestoredOrigin {
   readonly restore?: { readonly revisionJump?: number };
 }
 
-/** Adds to a message what people must do because this version leaves out the jump. */
+/** Appends to a message the advice to restart watching clients, if the restore's etcd version could not bump the revision as wanted. */
 export const withJumpWarning = (message: string, restored: RestoredOrigin | undefined): string =>
   restored === undefined || supportsRevisionJump(restored.version) || restored.restore?.revisionJump === 0
     ? message

@@ -24,7 +24,7 @@ export type OpenSnapshot = (at: Endpoint, behindMs?: number) => Promise<Snapshot
 /** How long a member gets to catch up with the leader before it streams a snapshot. */
 const catchUpTimeoutMs = 10_000;
 
-/** A window of 1 MiB: the default of 64 KiB makes the member wait for us. */
+/** The gRPC channel option for a flow control window of 1 MiB on snapshot streams: the default of 64 KiB makes the member wait for us. */
 const flowControlOptions = { 'grpc-node.flow_control_window': 1024 * 1024 };
 
 /** Returns the function that opens the snapshot stream of a member. `findIdentity`: for members that need TLS. */

@@ -55,7 +55,7 @@ const protocolArguments = (version: string, { minVersion, cipherSuites }: TLSOpt
   ...(cipherSuites === undefined ? {} : { 'cipher-suites': cipherSuites.map(cipherNameFor(version)).join() }),
 });
 
-/** Early patches know the ciphers with ChaCha20 only by a shorter name, and do not start with the other one. */
+/** Maps a TLS cipher suite to the name that this etcd version accepts. Before 3.4.22, etcd starts only with the shorter names of the ChaCha20 suites. */
 const cipherNameFor = (version: string) => (cipher: string) =>
   isVersionAtLeast(version, '3.4.22') ? cipher : cipher.replace(/(_CHACHA20_POLY1305)_SHA256$/, '$1');
 

@@ -27,5 +27,5 @@ export function tracingVariables(version: string, tracing: Tracing): Readonly<Re
   return toEtcdVariables(translateExtraArguments(version, flags).renamed);
 }
 
-/** etcd has no flag for TLS to the collector. Its library reads the path of a CA from this variable. */
+/** The environment variable with the path of the CA by which etcd verifies the OpenTelemetry collector. etcd has no flag for this TLS. */
 export const collectorCAVariable = 'OTEL_EXPORTER_OTLP_CERTIFICATE';

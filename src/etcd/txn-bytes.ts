@@ -45,7 +45,7 @@ export function skipField(reader: BinaryReader, tag: number): void {
   else reader.pos += (tag & 7) === 5 ? 4 : 8;
 }
 
-/** Skips fields up to `end`, and stops behind this tag. False: there is none. */
+/** Advances a protobuf reader to just behind the wanted tag, skipping other fields. False if there is no such field before `end`. */
 export function seekField(reader: BinaryReader, wanted: number, end: number): boolean {
   while (reader.pos < end) {
     const tag = reader.uint32();
@@ -126,7 +126,7 @@ export function* mutationsOf(request: Uint8Array): Generator<KeyMutation> {
   }
 }
 
-/** Reads a PutRequest, or the key of a DeleteRangeRequest, which has the same number. */
+/** Decodes key, value and lease of a protobuf PutRequest. Also reads the key of a DeleteRangeRequest, which has the same field number. */
 function readPutRequest(reader: BinaryReader, end: number): LeasedValue & { readonly key: Uint8Array } {
   const found = { key: noBytes, value: noBytes, lease: 0n };
   while (reader.pos < end) {

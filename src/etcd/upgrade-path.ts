@@ -48,7 +48,7 @@ export function unreachableVersionMessage(versions: readonly string[], target: s
   return `version cannot change ${from}: etcd goes down one minor version at a time. Choose ${below} first`;
 }
 
-/** etcd has no downgrade from 3.5. */
+/** The lowest minor (the Y of 3.Y) that a downgrade can reach: etcd has no downgrade from 3.5. */
 const minDowngradeMinor = 5;
 
 /** The minors above the first version, up to the minor of the second one. */

@@ -37,5 +37,5 @@ export function isVulnerable(version: string, vulnerability: Vulnerability): boo
   return minorOf(version) !== undefined && (fix === undefined || !isVersionAtLeast(version, fix));
 }
 
-/** The first 3.5 patch that checks admin rights under the alarm CORRUPT, which is the fence of a switch. */
+/** The first etcd 3.5 patch that still checks admin rights under the alarm CORRUPT, with which a cutover blocks writes on its source. */
 export const checksRightsWhileCorruptFrom = fixedIn.AlarmSkipsChecks['3.5'];

@@ -49,7 +49,10 @@ const membershipCells = (o: Observed, m: ObservedMember, { role }: Partial<Membe
   isHealthy(m) ? 'yes' : 'no',
 ];
 
-/** The cells id, role, leader and healthy of a standby member. The operator asks no such member, and the feeder leads. */
+/**
+ * The table cells id, role, leader and healthy of a standby's member, from the status: the operator does not query such members.
+ * The leader cell is a dash, because the replication agent (feeder) is the raft leader.
+ */
 const standbyMembershipCells = ({ id = '-', role, healthy }: Partial<MemberStatus> = {}): string[] => [
   id,
   role ?? 'of an earlier standby',
@@ -81,7 +84,7 @@ function formatClaim({ claim, claimGone }: ObservedMember): string {
   return parts.join(', ');
 }
 
-/** The table cell for a member's ticket: its initial cluster state, or that it is voided or missing. */
+/** The table cell for a member's bootstrap settings (its ticket): the initial cluster state, or that they are voided or missing. */
 const formatTicket = ({ ticket }: ObservedMember): string =>
   ticket === undefined ? 'none' : ticket.voided ? 'voided' : (ticket.data[ticketKeys.state] ?? 'empty');
 

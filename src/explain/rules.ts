@@ -45,7 +45,7 @@ export function explainRules(o: Observed): RulesExplanation {
   };
 }
 
-/** Describes the answer of a rule that runs beside the plan, or that the plan goes first. */
+/** Describes the decision of a planner rule that runs in the background, beside the main plan. Says so if the main plan keeps it from acting. */
 function explainBackgroundRule(rule: Rule, o: Observed, plan: Plan): string {
   const answer = evaluateRule(rule, o);
   const isAsked = answer?.kind !== 'act' || (plan.reason !== 'Bug' && planBackgroundAct(o, plan) !== undefined);
@@ -79,7 +79,10 @@ function explainRule(rule: Rule, o: Observed, plan: Plan, asked: ReadonlyMap<str
     : `not asked: ${whyNotAsked(rule, asked)}; alone it ${formatAnswer(answer)}`;
 }
 
-/** Describes the answer of a rule that the plan asked. Another act goes first if this one was refused, or if it can wait while anything is refused. */
+/**
+ * Describes the decision of a rule that the planner has evaluated, and names the action that goes first if that is another one.
+ * That happens if this rule's action was refused, or if it can wait while anything is refused.
+ */
 function explainEvaluatedRule(answer: RuleAnswer, o: Observed, plan: Plan): string {
   if (answer?.kind !== 'act' || answer.reason === plan.reason) return formatAnswer(answer);
   const refused = answer.reason === o.refused?.plan ? `The last attempt was refused: ${o.refused.message}. ` : '';
@@ -114,6 +117,6 @@ const verdictLabels = { act: 'acts', wait: 'waits', stalled: 'is stalled' } as c
   string
 >;
 
-/** Lists the rules that these unmet needs block. */
+/** Lists, as text, the planner rules that these unmet preconditions block. */
 const formatHeldRules = (unmet: UnmetNeeds): string =>
   unmet === 'everything' ? 'all other rules' : formatList(rulesBlockedBy(unmet));

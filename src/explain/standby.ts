@@ -7,7 +7,7 @@ import { isPaused, specProblems } from '../controllers/cluster/assess/wanted.ts'
 import type { Observed } from '../controllers/cluster/observed/observed.ts';
 import { standbySpecChangeCause } from '../controllers/cluster/rules/standby/copy-members.ts';
 
-/** What an edit does to the members of a standby. Empty where the plan says it all. */
+/** Predicts, as sentences, what a spec edit does to a standby's members: a new seed, restarts, or nothing. Empty if the plan already explains the outcome. */
 export function forecastStandbyEdit(o: Observed): readonly string[] {
   const record = o.cluster.status?.bootstrap;
   if (isSwitching(o)) return ['A switch is at work. The edit reaches the members afterwards.'];

@@ -11,7 +11,7 @@ const minHalvingIntervalMs = 1_000;
 /** The smallest fraction of the workers that backpressure from the API server leaves. */
 const minWorkerFraction = 1 / 8;
 
-/** The time to get from no workers back to all. */
+/** The time in which the share of reconcile workers grows from zero back to all, after backpressure from the API server has cut it. */
 const recoveryMs = 20_000;
 
 /** Cap on Retry-After. Shorter than a minute: after a longer gap between two observations, the timers of a cluster begin again. */

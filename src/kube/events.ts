@@ -47,13 +47,16 @@ const eventBurst = 25;
 /** The time in which an object earns one more Event in the rate limit's token bucket. */
 const refillMs = 60_000;
 
-/** Queue limit: beyond it, the API server is slow or away, and later Events wait for their next repeat. Warnings have room of their own. */
+/**
+ * The most Kubernetes Events that wait to be sent, by type: Warnings have room of their own.
+ * Beyond it, the API server is slow or away, and later Events wait for their next repeat.
+ */
 const maxQueuedEvents = { Normal: 200, Warning: 400 };
 
 /** A namespace with fewer queued Events than this can exceed the queue limit. So one namespace cannot displace the Events of all others. */
 const fairShareOfQueue = 20;
 
-/** The longest name that the API server accepts. */
+/** The longest name of a Kubernetes Event that the API server accepts. */
 const maxNameLength = 253;
 
 /** The longest message that the API server accepts, in bytes. */

@@ -14,10 +14,10 @@ export interface ReconcileMemory {
   release(): void;
 }
 
-/** Up to this size, a reconcile never waits. One for a cluster of three members reads about a third of this. */
+/** The bytes that a reconcile can read without waiting for its namespace's memory budget. A cluster of three members needs about a third of this. */
 const smallReconcileBytes = 256 * 1024;
 
-/** The longest wait for memory. Below the deadline of a request, during which a reconcile can wait. */
+/** The longest time that a reconcile waits for room in its namespace's memory budget. Below the deadline of the request during which it waits. */
 const maxWaitMs = 8_000;
 
 /** The bytes that one reconcile has read, and whether it has ended. */

@@ -2,7 +2,7 @@
 import { KubeError, type KubeCode, errorMessage } from '../errors.ts';
 import { tryParseJSON } from '../values/json.ts';
 
-/** The part that we read of a Status object. Every refusal has one. */
+/** The fields that we read of a Kubernetes Status, the body of every error response of the API server. */
 interface Status {
   readonly code?: number;
   readonly reason?: string;
@@ -45,7 +45,7 @@ function errorText(error: unknown): string {
   return errorMessage(error);
 }
 
-/** The causes that are about a disruption budget. Only these name the budget and its counts. */
+/** The entries of a Kubernetes Status's `details.causes` that are about a PodDisruptionBudget. Only these name the budget and its counts. */
 const budgetCauses = ({ details }: Status): readonly Cause[] =>
   (details?.causes ?? []).filter(({ reason }) => reason === 'DisruptionBudget');
 

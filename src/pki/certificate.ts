@@ -35,7 +35,7 @@ export const parseCertificateBundle = (pem: string): readonly CertificateFacts[]
 export const splitPEMCertificates = (pem: string): readonly string[] =>
   (pem.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? []).map((block) => `${block}\n`);
 
-/** Whether a client that looks for this name accepts the certificate. Most clients ignore the common name, and Go knows no `a*`. */
+/** Whether the certificate is valid for this host name. As in most clients the common name is ignored, and as in Go partial wildcards (`a*`) do not match. */
 export const isValidForHost = (certificate: string, name: string): boolean =>
   tryParseCertificate(certificate)?.checkHost(name, { subject: 'never', partialWildcards: false }) !== undefined;
 
@@ -52,7 +52,7 @@ export function isSignedByCA(certificate: string, authority: string): boolean {
   return leaf !== undefined && issuer !== undefined && isIssuedBy(leaf, issuer);
 }
 
-/** Normalizes a CA's pair to the form that `issue.ts` needs. Undefined if it is no root CA, has another type of key, or is one that etcd refuses. */
+/** Normalizes a CA's certificate and key to the PEM that `issue.ts` needs. Undefined if it is no root CA, has no P-256 key, or is one that etcd refuses. */
 export function toUsableCA({ certificate, key }: KeyPair): KeyPair | undefined {
   const found = new X509Certificate(certificate);
   const { asymmetricKeyDetails } = found.publicKey;

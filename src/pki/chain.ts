@@ -11,10 +11,10 @@ export type CertificateChain = readonly X509Certificate[];
 
 /** A limit on the length of a chain. No real CA has so many levels. */
 const maxChainLength = 8;
-/** A limit on the search: CAs that have all signed each other would give more chains than the operator has time for. */
+/** The number of candidate certificate chains at which the search stops: CAs that have all signed each other would give more than the operator has time for. */
 const maxChains = 64;
 
-/** All chains that begin with the leaf, the shorter ones first, wherever they end. */
+/** Builds the certificate chains from the leaf through its issuers, shorter ones first, also incomplete ones. Limited by `maxChains` and `maxChainLength`. */
 export function chainsFrom(leaf: X509Certificate, others: readonly X509Certificate[]): readonly CertificateChain[] {
   const unique = [...new Map(others.map((each) => [each.fingerprint256, each])).values()];
   const chains: CertificateChain[] = [[leaf]];
@@ -64,7 +64,7 @@ function validityProblem({ validFrom, validTo }: X509Certificate, now: number): 
 /** Matches the OIDs of the accepted signature algorithms: RSA with PSS, SHA-256, SHA-384 or SHA-512, ECDSA with these three hashes, and Ed25519. */
 const acceptedSignatureOIDs = /^(?:1\.2\.840\.113549\.1\.1\.1[0-3]|1\.2\.840\.10045\.4\.3\.[2-4]|1\.3\.101\.112)$/;
 
-/** Why the key or the signature is unacceptable. Nobody checks the signature of a CA that they trust. */
+/** Why clients refuse a certificate's public key or signature algorithm, or undefined. The signature check is optional: nobody checks that of a trusted CA. */
 function weakCryptoProblem(certificate: X509Certificate, isSignatureChecked: boolean): string | undefined {
   const why = publicKeyProblem(certificate);
   if (why !== undefined) return `has ${why}. Use RSA with 2048 to 8192 bits, P-256, P-384, P-521 or Ed25519`;
@@ -82,7 +82,7 @@ function signatureProblem(certificate: X509Certificate): string | undefined {
 }
 
 const rsaPSSOID = '1.2.840.113549.1.1.10';
-/** SHA-256, SHA-384 and SHA-512 by the length of their result in bytes, as hexadecimal. */
+/** The OIDs of SHA-256, SHA-384 and SHA-512 by RSA-PSS salt length, which is the length of their digest in bytes, as hexadecimal. */
 const hashOIDBySaltLength: Readonly<Record<string, string>> = {
   '20': '2.16.840.1.101.3.4.2.1',
   '30': '2.16.840.1.101.3.4.2.2',
@@ -166,7 +166,10 @@ function pathLengthLimitOf(issuer: X509Certificate): number {
   return content?.length === 1 ? content.readUInt8(0) : Infinity;
 }
 
-/** Why Go refuses the name constraints. It knows those for mail addresses, DNS names, URIs and IP addresses. CAs of Windows often have more. */
+/**
+ * A message if a CA has critical X.509 name constraints of a type that Go refuses, as CAs of Windows often do.
+ * Go knows those for mail addresses, DNS names, URIs and IP addresses.
+ */
 function constraintTypeProblem(certificate: X509Certificate): string | undefined {
   const found = parseCertificateFields(certificate).extensions.find(({ id }) => id === extensionIDs.nameConstraints);
   const tags = derChildrenOf(found?.value)
@@ -198,7 +201,7 @@ function nameConstraintProblem(issuer: X509Certificate, [leaf]: CertificateChain
   return `does not allow ${name} in tls.crt (name constraints)`;
 }
 
-/** `range`: a domain, or an address with its mask. */
+/** Whether a certificate's DNS name or IP address is within an X.509 name constraint. `range`: a domain, or an address with its mask. */
 function matchesNameConstraint({ tag, content: name }: DERElement, range: Buffer): boolean {
   if (tag === ipAddress) {
     const differs = (byte: number, i: number) => ((byte ^ range.readUInt8(i)) & range.readUInt8(name.length + i)) !== 0;

@@ -32,6 +32,7 @@ import { clusterStatusSchema, type EtcdClusterStatus } from './status.ts';
 import { storageSchema, storageTransitionRules } from './storage.ts';
 import { tlsSchema } from './tls.ts';
 
+/** The CEL rules of `spec.version`: an etcd version X.Y.Z of a supported minor, and not below the oldest supported patch. */
 const versionRules: readonly CELRule[] = [
   unlessStored({ rule: `self.matches('${versionPattern}')`, message: messages.version }),
   ...Object.values(minors).map(({ oldest, newest }) => {
@@ -250,7 +251,7 @@ const rootRules: readonly CELRule[] = [
   },
 ];
 
-/** The schema of the whole object, without apiVersion, kind and metadata. */
+/** The schema of a whole EtcdCluster, without apiVersion, kind and metadata. */
 export const etcdCluster = object(
   'An etcd cluster. Each member has its own volume.',
   { spec: clusterSpecSchema, status: Type.Optional(clusterStatusSchema) },

@@ -33,7 +33,7 @@ const lateSpanSchema = object('A time in which the recorder was more than 5 s be
   until: time('Its end.'),
 });
 
-/** The schema of a time span of the history that only a newer etcd version can restore. */
+/** The schema of a time span of the continuous backup that only a newer etcd version can restore. */
 const newerVersionSpanSchema = object('A time whose snapshots the current version of etcd cannot read.', {
   from: time('Its beginning.'),
   until: time('Its end.'),
@@ -43,7 +43,7 @@ const newerVersionSpanSchema = object('A time whose snapshots the current versio
 /** Builds the schema of a status field with an etcd revision as a string. */
 const revisionField = (description: string) => text(description, { maxLength: 32 });
 
-/** The schema of the result of the last restore test of the history. */
+/** The schema of the result of the last restore test of the continuous backup. */
 const historyTrialSchema = object(
   'The last restore test: after each run of a schedule with verify: Restore, the operator restores the last hours to a temporary volume. Absent without such a schedule.',
   {
@@ -116,5 +116,5 @@ export const historyIntegrityFields = {
 
 /** The type of `status.backup`: the recovery window of the continuous backup, its gaps and its last restore test. */
 export type BackupStatus = Static<typeof backupStatusSchema>;
-/** The result of the last restore test of the history. */
+/** The result of the last restore test of the continuous backup. */
 export type TrialStatus = Static<typeof historyTrialSchema>;

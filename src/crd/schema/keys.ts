@@ -13,7 +13,7 @@ const int64Schema = (description: string) => integer(description, { format: 'int
 const keyField = (description: string, message: string) =>
   text(description, { maxLength: 1024, rules: [{ rule: "self != ''", message }] });
 
-/** The schema of the field that names the Secret with the age keys of an encrypted history. */
+/** The schema of the field that names the Secret with the private age keys that decrypt the continuous backup. */
 const decryptionSecret = Type.Optional(
   text('Name of a Secret in the same namespace, with private keys of age. Default: the history is not encrypted.', {
     minLength: 1,
@@ -120,9 +120,9 @@ export const keysStatusFields = {
   changes: Type.Optional(keyChangesSchema),
 };
 
-/** The parameters of the operation that restores single keys from the history into a running cluster. */
+/** The parameters of the operation that restores single etcd keys from the continuous backup into a running cluster. */
 export type RestoreKeys = Static<typeof restoreKeysSchema>;
-/** The parameters of the operation that lists the changes of one key in the history. */
+/** The parameters of the operation that lists the changes of one etcd key in the continuous backup. */
 export type ListChanges = Static<typeof listChangesSchema>;
 export type KeyRestoreOutcome = Static<typeof previewSchema>;
 /** The result of a ListChanges operation: the newest writes and deletions of one etcd key. */

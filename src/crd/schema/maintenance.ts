@@ -16,8 +16,8 @@ const windowSchema = object('A time in which changes can reach the members.', {
 const maxWindows = 16;
 
 /**
- * A rule for one field of each window. Only the list has a stored value, so it has the rules. A stored value also passes while others in the list change.
- * Kubernetes cannot estimate the cost of a loop over the stored list, so the loop is over its indexes.
+ * Builds a CEL rule that validates one field of each maintenance window. An already stored value passes, also while other windows change.
+ * The rule is on the list, because its items have no `oldSelf`. It loops over indexes: Kubernetes cannot estimate the cost of a loop over the stored list.
  */
 function eachWindowRule(field: string, isRight: (value: string) => string, message: string): CELRule {
   const places = `[${Array.from({ length: maxWindows }, (_, i) => i).join(', ')}]`;

@@ -3,7 +3,7 @@ import type { TUnsafe } from '@sinclair/typebox';
 import { patterns, reservedLabels, reservedPrefix } from './patterns.ts';
 import { strings, unlessStored } from './schema.ts';
 
-/** The messages for a reserved name, and for an invalid one. */
+/** The validation messages for a label or annotation name that is reserved, and for one that is malformed. */
 interface RuleMessages {
   readonly reserved: string;
   readonly form: string;

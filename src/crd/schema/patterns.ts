@@ -55,13 +55,13 @@ export const maxOperationNameLength = 63;
 export const maxScheduleNameLength = 42;
 export const allowedClusterSizes = [0, 1, 3, 5, 7, 9] as const;
 
-/** A DNS subdomain, as Kubernetes demands for the names of most kinds. kubectl reads no such name as an option. */
+/** Whether the text is a DNS subdomain, as Kubernetes demands for the names of most kinds. kubectl reads no such name as an option. */
 export const isObjectName = (name: string): boolean => name.length <= 253 && new RegExp(patterns.secretName).test(name);
 export const isSecretName = isObjectName;
 /** Whether the text is a valid key in the data of a Secret. */
 export const isSecretKey = (key: string): boolean => /^[\w.-]{1,253}$/.test(key);
 
-/** Names with this prefix belong to the operator. */
+/** The prefix of the label and annotation names that belong to the operator. */
 export const reservedPrefix = 'etcdoperator.dev/';
 /** The standard Kubernetes labels that the operator sets, and that users therefore cannot set. */
 export const reservedLabels = ['app.kubernetes.io/name', 'app.kubernetes.io/managed-by'] as const;

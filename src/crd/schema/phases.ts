@@ -17,5 +17,5 @@ export const phases = [
 /** A value of an EtcdCluster's `status.phase`. */
 export type Phase = (typeof phases)[number];
 
-/** A value of `status.standby.phase`. Only a Switch leads beyond the first two. */
+/** A value of `status.standby.phase`. Only a cutover (the operation Switch) leads beyond Copying and Following. */
 export type StandbyPhase = 'Copying' | 'Following' | 'Fencing' | 'TakingBack' | 'TakingOver' | 'TakenOver';

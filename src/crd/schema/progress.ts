@@ -21,5 +21,5 @@ export const progressSchema = object('How far the current step is. Absent for wo
 /** The progress of a long step in a status: amount done, total, unit and estimated time left. */
 export type ProgressStatus = Static<typeof progressSchema>;
 
-/** One measurement of long work, in whole numbers. */
+/** One measurement of the progress of a long step: the amount done and the total, in whole numbers. */
 export type Progress = Readonly<Pick<ProgressStatus, 'done' | 'total' | 'unit'>>;

@@ -118,7 +118,7 @@ const commonMemoryAmounts = [
   1500, 1536, 2000, 2048, 3072, 4000, 4096, 8192,
 ];
 
-/** CEL for the memory and the stored memory, as a pair. 0 if there is none. */
+/** Builds CEL for the pair [new, stored] of the memory amount in `requests` or `limits`. A missing amount is 0. */
 function memoryPairCEL(field: string): string {
   const memory = (of: string) => `has(${of}) && has(${of}.memory) ? ${of}.memory : dyn(0)`;
   return `[${memory(`dyn(self).${field}`)}, oldSelf.hasValue() && ${memory(`dyn(oldSelf.value()).${field}`)}]`;
@@ -131,8 +131,8 @@ const hasNoNewUnitMistakeCEL = commonMemoryAmounts
   .join(' && ');
 
 /**
- * For an object with `requests` and `limits`: refuses 512m and 512 for 512Mi. CEL can compare a value without a type only with a constant, not
- * even with its stored value. So the rule knows the usual numbers, and validate.ts finds all others.
+ * The CEL rule that refuses a memory request or limit with a wrong or missing unit, such as 512m or 512 for 512Mi.
+ * CEL can compare an untyped value only with a constant, not even with its stored value. So the rule knows the usual numbers, and validate.ts finds all others.
  */
 export const memoryUnitRule: CELRule = unlessStored({
   rule: `[${memoryPairCEL('requests')}, ${memoryPairCEL('limits')}].all(m, ${hasNoNewUnitMistakeCEL})`,

@@ -194,7 +194,7 @@ export const observedGeneration = Type.Unsafe<number>({
   description: 'The generation of the spec that this status is about. -1: the operator has not seen the object yet.',
 });
 
-/** CEL: this write begins a recovery. The status notes a recovery in the same write that begins it. */
+/** CEL: this status update changes `status.recoveries`. A restore or quorum recovery is recorded there in the same update that begins it. */
 const beginsRecoveryCEL = 'has(self.recoveries) && (!has(oldSelf.recoveries) || self.recoveries != oldSelf.recoveries)';
 
 /** The CEL rules that keep the cluster ID and bootstrap status from changing, and a standby's phase from going back. */

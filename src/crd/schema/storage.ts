@@ -37,7 +37,7 @@ const sizeBefore = `string(${oldStorageCEL}.size)`;
 /** CEL: the new `storage.size` is at least this size. */
 const sizeAtLeastCEL = (size: string): string => `quantity(${sizeNow}).compareTo(quantity(${size})) >= 0`;
 
-/** CEL: the size is at least that of the volumes. So a size that they never got can be set back. */
+/** CEL: the new `storage.size` is at least `status.volumeSize`, the actual size. So an increase that the volumes never got can be reverted. */
 const fitsVolumesCEL = `(has(oldSelf.status.volumeSize) && isQuantity(oldSelf.status.volumeSize) && ${sizeAtLeastCEL('oldSelf.status.volumeSize')})`;
 
 /** Rules for changes of size, class and medium. They are on the whole object, because they need the status. */

@@ -122,8 +122,8 @@ export class PriorityQueues {
 }
 
 /**
- * The next key, if a worker is free. While one namespace has all workers, the others get one more: its reconciles can be slow on purpose. `part`: the fraction
- * of the workers that can be used.
+ * Takes the next key to reconcile from one priority's queue, if a worker is free. `part`: the fraction of the workers that can be used.
+ * While one namespace has all workers, the others get one more: its reconciles can be slow on purpose.
  */
 function takeNextKey(lane: FairQueue, workers: number, part: number): string | undefined {
   const { working, background } = lane;

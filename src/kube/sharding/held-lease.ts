@@ -22,10 +22,10 @@ export interface HeldLeaseOptions {
   readonly now?: (() => Date) | undefined;
 }
 
-/** A null removes the annotation. */
+/** The annotations in a merge patch of a Lease. A null removes the annotation. */
 type Annotations = Readonly<Record<string, string | null>>;
 
-/** The annotation with the last holder's handover note, prefixed with the time of its last renewal. */
+/** The Lease annotation with the text that the last holder leaves for the next one, prefixed with the time of its last renewal. */
 const noteAnnotation = 'etcdoperator.dev/note';
 
 /** Acquires, renews and releases one Lease, and remembers its last state. */
@@ -159,7 +159,7 @@ export class HeldLease {
 /** The `spec.renewTime` of a Lease. Empty if it has none. */
 const renewTimeOf = ({ spec }: Lease): string => spec?.renewTime ?? '';
 
-/** When the API server stored the last change of the spec, by its own clock: holders have other clocks. NaN if the API server does not say it. */
+/** When a Lease's spec last changed, from `managedFields`, so by the API server's clock: holders have other clocks. NaN if that is not recorded. */
 function storedAt({ metadata }: Lease): number {
   const changes = metadata?.managedFields?.filter(({ fieldsV1 }) => Object(fieldsV1)['f:spec'] !== undefined) ?? [];
   return Math.max(...changes.map(({ time }) => Date.parse(time ?? '')));
@@ -172,7 +172,7 @@ export const isWriteConflict = (error: unknown): boolean =>
 /** The error codes which say that a Lease has changed or was deleted since it was read. */
 const staleLeaseCodes = new Set(['Conflict', 'NotFound']);
 
-/** A patch that fails if another client has written since. */
+/** Builds a patch of a Lease with its UID and resourceVersion, so that it fails if another client has written since it was read. */
 function conditionalPatch(
   { metadata = {} }: Lease,
   spec: NonNullable<Lease['spec']>,

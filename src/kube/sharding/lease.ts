@@ -246,7 +246,7 @@ function nextPollMs(replicas: readonly Replica[], isDone: boolean): number {
   return isDone && !isSoonGone ? pollMs : fastPollMs;
 }
 
-/** An error handler that adds advice to a NotFound: the Lease's namespace does not exist. */
+/** Returns an error handler that rethrows a NotFound with the advice to create the Lease's namespace, or to set --lease-namespace. */
 function withNamespaceAdvice(namespace: string) {
   return (error: unknown): never => {
     if (!(error instanceof KubeError && error.code === 'NotFound')) throw error;

@@ -239,7 +239,10 @@ async function retryOnConflict<T>(renew: () => Promise<T>, tries = 5): Promise<T
   }
 }
 
-/** Says that another operator works there. The holder is any text that somebody has written, so only the length of two names is quoted. */
+/**
+ * The message that another installation of the operator holds a namespace's Lease, and what this one does meanwhile.
+ * The holder is any text that somebody has written, so only the length of two names is quoted.
+ */
 function formatOtherOperatorMessage({ description, lease }: LeaseState, holder: string): string {
   const [namespace, name] = holder.slice(0, 317).split('/');
   const minutes = Math.ceil(lease.durationMs() / 60_000);

@@ -2,7 +2,7 @@
 import type { Clock } from '../clock.ts';
 import { shardCount, shardOf, type HandoverNotes } from './shard-table.ts';
 
-/** Whether a namespace is in the shards that have opened or left. */
+/** A function that says whether a namespace is in the shards that this replica has just gained or lost. */
 export type NamespacePredicate = (namespace: string) => boolean;
 
 /** Callbacks for when this replica gains or loses shards of namespaces. */

@@ -88,7 +88,7 @@ function chooseLeader(present: readonly Replica[], leader: string, me: string): 
   return ends ? ([...eligibleOwners(others), ...others][0]?.identity ?? me) : me;
 }
 
-/** Tracks each replica's load of the shards that have a weight, and moves shards in `owners`. */
+/** Evens the load of operator replicas: sums the weights of each one's shards, and reassigns shards in `owners`. Ignores shards of weight zero. */
 class ShardBalancer {
   readonly #owners: string[];
   readonly #weight: (shard: number) => number;
