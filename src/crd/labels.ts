@@ -160,5 +160,5 @@ export const snapshotFinalizer = `${group}/stored-data`;
 /** The label that identifies the ValidatingAdmissionPolicy against the deletion of clusters, and its binding. Tools such as kustomize change their names. */
 export const protectionPolicy = { [`${group}/policy`]: 'deletion-protection' };
 
-/** Readiness gate of the Pods of members. The operator sets it. */
+/** The condition type of the readiness gate on members' Pods, with which the operator decides whether a member gets client traffic. */
 export const inQuorumGate = `${group}/in-quorum`;

@@ -22,7 +22,7 @@ import {
 } from '../agent-pod/pod.ts';
 import { earlierClusterIDs } from '../shared/bases.ts';
 
-/** The value of `app.kubernetes.io/name` on recorders and notes. */
+/** The value of `app.kubernetes.io/name` on the Pods of the continuous backup agent (recorder), and on the ConfigMap with the backup's state. */
 export const historyAppName = 'etcd-history';
 
 /** The namespace, name and UID of an object. */
@@ -32,7 +32,10 @@ export const objectIdentityOf = ({ metadata: { namespace = '', name = '', uid = 
   uid,
 });
 
-/** The recorder's task. Undefined without a history, for a standby, and while the cluster has no ID: before its first member runs, and during a restore. */
+/**
+ * The task for a cluster's continuous backup agent (recorder): what to record, and where to store it.
+ * Undefined without `backup.history` or a destination, for a standby, and while the cluster has no ID: before its first member runs, and during a restore.
+ */
 export function recordTask(cluster: EtcdCluster): RecordTask | undefined {
   const { spec, status } = cluster;
   const { namespace, name, uid } = objectIdentityOf(cluster);
@@ -107,7 +110,10 @@ export function historyObjectMetadata({ metadata }: EtcdCluster, name: string): 
   };
 }
 
-/** Whether the recorder needs the password. A change replaces the Pod: a new one has it at once, and a running one only after a minute. */
+/**
+ * Whether the continuous backup agent logs in to etcd with a password: authentication is on, and client certificates are not required.
+ * A change replaces its Pod: a new one has the password at once, and a running one only after a minute.
+ */
 const usesPasswordLogin = ({ spec, status }: EtcdCluster): boolean =>
   spec.tls?.client.requireCertificate === false && status?.auth?.enabled === true;
 

@@ -80,8 +80,9 @@ const isHibernated = ({ cluster: { spec, status } }: ObservedHistory): boolean =
   spec.size === 0 && status?.conditions?.some((c) => c.type === 'Available' && c.reason === 'Hibernated') === true;
 
 /**
- * Whether the recorder must free the store's volume for an unschedulable restore Pod. That needs a node that suits a member, and the recorder's possibly does
- * not. Without a recorder it gets any node, and the next recorder follows. For a minute only: the Pod can lack something else, and etcd keeps writes for five.
+ * Whether the continuous backup Pod (recorder) must stop, to free the store's volume for an unschedulable restore Pod.
+ * The restore needs a node that suits a member, and the recorder's possibly does not. Without a recorder it gets any node, and the next recorder follows.
+ * For a minute only: the restore Pod can lack something else, and etcd keeps writes for five.
  */
 export const yieldsToRestore = ({ volume, now }: ObservedHistory): boolean =>
   (volume?.sharers ?? []).some(
@@ -148,7 +149,7 @@ export const currentRecorderState = (o: ObservedHistory): HistoryState | undefin
 export const stateForCurrentCluster = ({ report, cluster }: ObservedHistory): HistoryState | undefined =>
   report?.clusterID === cluster.status?.clusterID ? report?.state : undefined;
 
-/** What the recorder says, if it has the store and the `keep` of the current spec. */
+/** The state that the continuous backup Pod (recorder) reports. Undefined unless that Pod has the current spec's settings, such as the store and `keep`. */
 export function stateForCurrentSpec(o: ObservedHistory): HistoryState | undefined {
   const live = currentRecorderOf(o);
   const wanted = wantedRecorder(o);

@@ -18,7 +18,10 @@ import { trialEvents } from './trial-result.ts';
 import { nextTrialStatus } from './trials.ts';
 import { historyLagMs, historyVerdictOf, type StepRefusals } from './verdict.ts';
 
-/** The note to write. Undefined: the published one is good enough. The recovery window moves once a minute. What changes its meaning is written at once. */
+/**
+ * The next state of the continuous backup to publish in its ConfigMap. Undefined: the published one is good enough.
+ * The recovery window moves once a minute. What changes its meaning is written at once.
+ */
 export function nextHistoryNote(o: ObservedHistory, refused: StepRefusals): HistoryNote | undefined {
   const before = parseHistoryNote(o.published);
   const backup = backupOf(o, refused);
@@ -34,13 +37,13 @@ export function nextHistoryNote(o: ObservedHistory, refused: StepRefusals): Hist
 }
 
 /**
- * Whether only the message differs, in a way that is no news: that of a store can have another request ID each time. Those of Kubernetes about a Pod or a
- * snapshot tell something new.
+ * Whether two versions of the continuous backup's condition differ at most in their message, which is then not worth a write.
+ * A store's error can have another request ID each time. False for AgentNotStarted and NoBase, whose messages about a Pod or a snapshot tell something new.
  */
 const isRewording = ({ verdict: a }: HistoryNote, { verdict: b }: HistoryNote): boolean =>
   a.status === b.status && a.reason === b.reason && !['AgentNotStarted', 'NoBase'].includes(a.reason);
 
-/** The fields of a history's note whose change is published at once. */
+/** The fields of the continuous backup's state whose change is written to its ConfigMap at once, not at the next periodic update. */
 const significantFields = ({
   backup: { from, interruptions, newerVersions, trial },
   replacedBy,
@@ -55,7 +58,7 @@ const significantFields = ({
   trial ?? {},
 ];
 
-/** The backup status. Until a recorder has read the store, what was stored before is still there. */
+/** Computes a cluster's `status.backup`: recovery window and restore test. Keeps the last reported window until the backup agent has read the store. */
 function backupOf(o: ObservedHistory, refused: StepRefusals): BackupStatus {
   const state = trustedState(o);
   const range = state === undefined ? lastReportedBackup(o) : toBackupStatus(state);
@@ -125,14 +128,17 @@ const interruptionMessages: Readonly<Record<InterruptionCause, string>> = {
 /** `interruptionMessages`, typed for a lookup by any string. */
 const interruptionMessageByCause: Readonly<Partial<Record<string, string>>> = interruptionMessages;
 
-/** The Events for what is new in this note. */
+/** The Kubernetes Events for changes in a continuous backup's state: lost restore times, gaps, a new condition reason, and restore test results. */
 export const historyEventsOf = (o: ObservedHistory, note: HistoryNote): readonly EventContent[] => [
   ...lossEvents(o, note.backup),
   ...recordingEvents(o, note),
   ...trialEvents(lastReportedBackup(o).trial, note.backup.trial),
 ];
 
-/** A Warning if the recovery window has lost times within `keep`. Retention never does that, and a downgrade moves times to `newerVersions`. */
+/**
+ * The Warning Event HistoryShortened, if times within the retention period `keep` can no longer be restored.
+ * Retention never causes that, and a downgrade only moves times to `newerVersions`.
+ */
 function lossEvents(o: ObservedHistory, backup: BackupStatus): readonly EventContent[] {
   const before = lastReportedBackup(o);
   const oldest = oldestRestorableTime(backup) ?? before.until ?? '';

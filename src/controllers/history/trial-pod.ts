@@ -19,7 +19,7 @@ import { buildAgentPod, podVariantsOf, type PodVariants } from '../agent-pod/pod
 import type { HealthyMember } from '../shared/healthy-members.ts';
 import { objectIdentityOf, historyObjectMetadata } from './recorder-pod.ts';
 
-/** The labels of a restore test's Pod. Without the label `records`, so it is no recorder. Its owner tells its cluster. */
+/** The labels of a restore test's Pod. Without the label `records`, which would mark it as a continuous backup Pod. Its ownerReference names its cluster. */
 export const restoreTestLabels = { [labels.name]: 'etcd-trial' };
 
 /** The names of the containers of a restore test's Pod, which run one after another. */

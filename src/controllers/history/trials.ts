@@ -41,15 +41,15 @@ function wantedPods(o: ObservedHistory): PodVariants | undefined {
 }
 
 /**
- * The name of the next restore test's Pod.
- * It follows from the last result, so two operators create the same Pod, and one whose result is in the note has an old name.
+ * The name of the next restore test's Pod, derived from the time of the last result.
+ * So two operators create the same Pod, and a Pod whose result is already published has an outdated name.
  */
 function trialPodName(o: ObservedHistory): string {
   const { name, uid } = objectIdentityOf(o.cluster);
   return `${name}-trial-${hash([uid, lastReportedBackup(o).trial?.time]).slice(0, 7)}`;
 }
 
-/** The Pod of the current restore test, whose result is not in the note yet. */
+/** The Pod of the current restore test, whose result has not been published yet. */
 const runningTrial = (o: ObservedHistory): Pod | undefined =>
   o.schedules?.length === 0 ? undefined : o.trials.find(({ metadata }) => metadata?.name === trialPodName(o));
 

@@ -29,8 +29,8 @@ import {
 export type StepRefusals = Readonly<Partial<Record<'CreateRecorder' | 'CreateBase' | 'CreateTrial', string>>>;
 
 /**
- * How far the continuous backup in the store lags behind the cluster.
- * Undefined: no recorder has said. A line is some seconds old when it is read, and that is no lag.
+ * How far the continuous backup in the store lags behind the cluster or, with clock skew, the size of the skew. Undefined: no backup agent has reported yet.
+ * The agent's log line is some seconds old when it is read, which does not count as lag.
  */
 export function historyLagMs(o: ObservedHistory): number | undefined {
   const { now, report, cluster } = o;
@@ -95,7 +95,7 @@ function clockSkewVerdict(o: ObservedHistory, skewMs: number): ConditionState {
   );
 }
 
-/** For a store's PVC that is being deleted. The recorder goes on, but Kubernetes starts no other Pod with this PVC. */
+/** The status message for a backup destination whose PVC is being deleted. The continuous backup goes on, but Kubernetes starts no other Pod with this PVC. */
 const claimDeletedMessage =
   'The PVC in backup.destination is being deleted: no restore can mount it, and it goes when the recorder ends. To keep the data, set the reclaim policy of its volume to Retain.';
 
@@ -106,14 +106,17 @@ const isLate = (o: ObservedHistory): boolean =>
 /** A condition state with the status False. */
 const falseVerdict = (reason: string, message: string): ConditionState => ({ status: 'False', reason, message });
 
-/** The verdict for a store that has the newest writes. It can still refuse to delete old ones, and the message says so. */
+/** The continuous backup's condition HistoryOnTime: the store has the newest writes. If the store refuses to delete old ones, the message says so. */
 const onTimeVerdict = ({ trouble }: HistoryState): ConditionState => ({
   status: 'True',
   reason: 'HistoryOnTime',
   message: `The store has the newest writes. ${trouble?.reason === 'StoreRefused' ? trouble.message : ''}`.trim(),
 });
 
-/** The verdict during hibernation, which makes no history complete that was late before. Members that stop are no such cause. */
+/**
+ * The continuous backup's condition while the cluster is hibernated: True only if a recovery window exists and the backup was on time before.
+ * Being late only because the members were stopping (NoHealthyMember) counts as on time.
+ */
 function hibernatedVerdict(o: ObservedHistory): ConditionState {
   const before = parseHistoryNote(o.published)?.verdict;
   const wasWell = before?.status === 'True' || before?.reason === 'NoHealthyMember';

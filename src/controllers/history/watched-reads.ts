@@ -4,7 +4,7 @@ import { CacheBudget, type CacheAccount } from '../../kube/cache-budget.ts';
 import type { Kind, KubeObject } from '../../kube/objects.ts';
 import { estimateHeapBytes } from '../../values/size-of.ts';
 
-/** Runs `read`, or reuses its earlier answer. `read` asks Kubernetes about objects of a watched kind. `about` tells two questions about one kind apart. */
+/** A function that runs `read`, a Kubernetes query on a watched kind, or returns its cached answer. `about` is the cache key within that kind. */
 export type CachedRead = <T extends object>(
   kind: Kind<KubeObject>,
   about: string,

@@ -119,7 +119,7 @@ function whyNoFaults({ operation }: ObservedOperation, { spec, status }: EtcdClu
     : no(`need a maintenance window, and the next one opens at ${nextWindowTime}. Or set ignoreWindow`);
 }
 
-/** Refuses KillLeader on etcd 3.4. The result would show the short gap of a handover as that of a dead node. */
+/** Refuses the fault KillLeader on etcd 3.4, whose leader hands over first. The test would report that short write gap as the gap after a node failure. */
 const whyNoKill = ({ faults }: CheckRequest, { status }: EtcdCluster): Obstacle =>
   faults.includes('KillLeader') && minorOf(status?.version ?? '') === '3.4'
     ? refusedProgress(

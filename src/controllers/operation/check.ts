@@ -109,7 +109,10 @@ function runningProgress(o: ObservedOperation, cluster: EtcdCluster): OperationP
 /** Type guard for the progress line in the log of a performance test's agent. */
 const isCheckLine = (value: object): value is CheckProgressLine => 'check' in value;
 
-/** The progress while the agent writes. In steps of 5 s: each new status makes the operator ask the members, while they are measured. */
+/**
+ * The progress of a performance test while its agent writes keys and reads them back. Undefined before it writes.
+ * Advances in steps of 5 s: each new status makes the operator query the members, while they are measured.
+ */
 function writingProgress(
   { now, operation, lastLine }: ObservedOperation,
   cluster: EtcdCluster,

@@ -67,7 +67,7 @@ function operationEvent(plan: OperationPlan): EventContent | undefined {
   return { type: ['stalled', 'refused', 'failed'].includes(kind) ? 'Warning' : 'Normal', reason, message };
 }
 
-/** Notes that the operator has seen the operation, keeps its agent, and deletes it after its time to live. */
+/** Executes an EtcdOperation's plan: writes its origin annotation, creates or deletes its agent Pods, or deletes it after its time to live. */
 async function actOnOperation(
   { kube, mayWrite }: GuardedWriter,
   operation: EtcdOperation,

@@ -112,7 +112,10 @@ const isFinalFailure = ({ now, operation }: ObservedOperation, reason: string): 
   (reason === 'DecryptionFailed' && decryptionSecretOf(operation) === undefined) ||
   (natureOf(reason) === 'person' && now - parseTimeMs(operation.status?.startTime ?? '') >= 600_000);
 
-/** Keeps a Pod that ran out of memory until its settings change. An operation that only reads is refused if nobody corrects them. */
+/**
+ * The progress of a RestoreKeys or ListChanges whose agent ran out of memory: stalled, with the Pod kept until its settings change. Otherwise undefined.
+ * An operation that only reads is refused if nobody corrects them in time.
+ */
 function progressIfOutOfMemory(o: ObservedOperation, pod: Pod, wanted?: PodVariants): OperationProgress | undefined {
   const killed = outOfMemoryOf(pod, steps);
   if (killed === undefined) return undefined;
@@ -169,7 +172,7 @@ function wantedPods(o: ObservedOperation, cluster: EtcdCluster, task: KeysTask):
   return program && keysPods({ operation, cluster, program, task, earlier });
 }
 
-/** Adds the amounts that the agent has last logged. */
+/** Adds the work done and the time left to the progress of a RestoreKeys or ListChanges, from its agent's last log line. */
 function withMeasurement(
   { lastLine, operation, now }: ObservedOperation,
   progress: OperationProgress,

@@ -171,7 +171,7 @@ const isDefragmented = (
   { healthy, defragmentedTime = '' }: MemberStatus,
 ): boolean => healthy && isCreatedAfter(parseTimeMs(defragmentedTime), parseTimeMs(metadata?.creationTimestamp ?? ''));
 
-/** Whether NOSPACE must still end: with `compact`, the operation is the whole cure of a full database. */
+/** Whether a Defragment operation with `compact` must still wait for the NOSPACE alarm to clear: it is meant to make a full database writable again. */
 const awaitsAlarmDisarm = ({ operation: { spec } }: ObservedOperation, { status }: EtcdCluster): boolean =>
   spec.compact === true && (status?.alarms ?? []).some((alarm) => alarm.startsWith('NOSPACE'));
 

@@ -44,7 +44,7 @@ function beforeRecovery(o: ObservedOperation, cluster: EtcdCluster): OperationPr
 const acceptedAt = ({ operation: { status }, now }: ObservedOperation): number =>
   status?.startTime === undefined ? now : parseTimeMs(status.startTime);
 
-/** Reasons of the condition Available without a quorum. The status then does not always say whose data is left. */
+/** The reasons of a cluster's condition Available that mean that it has no quorum. The status then does not always say which members still have data. */
 const noQuorumReasons: ReadonlySet<string> = new Set([
   'QuorumLost',
   'WaitingForQuorum',
@@ -54,8 +54,8 @@ const noQuorumReasons: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * How long the operation waits for a quorum loss to be reported. Longer than a loss counts as that of the operation, so the rule never begins an operation that
- * is refused at the same time.
+ * How long a RecoverQuorum waits for the cluster to report a quorum loss, before it is refused.
+ * Longer than `lossDetectionDelayMs`, so the cluster controller never begins a recovery that is being refused at the same time.
  */
 const quorumLossWaitMs = lossDetectionDelayMs + 5_000;
 

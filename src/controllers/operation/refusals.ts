@@ -12,7 +12,7 @@ import { refusedProgress, waitingProgress, type OperationProgress } from './prog
 export const hasOperationBegun = ({ operation }: ObservedOperation): boolean =>
   operation.status?.startTime !== undefined;
 
-/** Refuses a task whose `spec.clusterID` is not the cluster's, or waits for an ID. A task on the data of a cluster names its etcd cluster. */
+/** Refuses an EtcdOperation whose `spec.clusterID` is not the cluster's current etcd cluster ID, or waits until there is one. Undefined if they match. */
 export function whyOtherCluster(o: ObservedOperation, { status }: EtcdCluster): OperationProgress | undefined {
   const { clusterID, recoveries = [] } = status ?? {};
   const { clusterID: wanted = '' } = o.operation.spec;
@@ -106,7 +106,7 @@ export function whyClusterUnavailable({ metadata, spec, status }: EtcdCluster): 
 export const whyPaused = ({ status }: EtcdCluster): OperationProgress | undefined =>
   status?.phase === 'Paused' ? waitingProgress('ClusterPaused', 'the cluster is paused') : undefined;
 
-/** Refuses a member that the cluster does not have: its name is never used again. A cluster without members has not looked for them yet. */
+/** Refuses an EtcdOperation whose `spec.member` is not in the cluster: member names are never reused. Not while the status lists no members yet. */
 export function whyNoMember(
   { status }: EtcdCluster,
   member: string | undefined,

@@ -25,7 +25,11 @@ export function rotateCertificatesProgress(
     : openRotationProgress(cluster);
 }
 
-/** Adds the plan of the cluster only where the rotation depends on it. Between the rolling restarts, that plan is about other work. */
+/**
+ * The progress of an unfinished RotateCertificates. Includes the cluster's `status.plan` only during a rollout, or if the
+ * cluster is stalled, paused or the like.
+ * Between the rolling restarts, that plan is about other work.
+ */
 function openRotationProgress(cluster: EtcdCluster): OperationProgress {
   const own = noticeProgress(cluster);
   const withPlan = progressWithClusterPlan(cluster, own.reason, own.message);

@@ -55,7 +55,10 @@ function permanentRefusal(
   return refusedProgress('OtherSwitch', `${first} came first. status.switch of the cluster has its result`);
 }
 
-/** How long a Switch waits to begin. Longer than the rule waits, so the rule never begins an operation that is refused at the same time. */
+/**
+ * How long a Switch operation waits for its cutover to begin, before it is refused.
+ * Longer than `switchStartDeadlineMs`, so the cluster controller never begins a cutover that is being refused at the same time.
+ */
 const beginTimeoutMs = switchStartDeadlineMs + 5_000;
 
 /** The progress of a Switch before its cutover: it waits for ReadyToSwitch, and is refused after the timeout or without a standby. */

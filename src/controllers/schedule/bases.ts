@@ -8,7 +8,7 @@ import { durationMs } from '../../values/duration.ts';
 import { parseTimeMs } from '../../values/time.ts';
 import { baseIntervalMs, isBase, isReplayTooLong, isUsableBaseSnapshot, snapshotTakenAt } from '../shared/bases.ts';
 
-/** The snapshots that the history needs as bases. `all`: the EtcdSnapshots of the cluster, of any schedule or of none. */
+/** The EtcdSnapshots that retention must keep, because point-in-time recovery starts from them. `all`: those of the cluster, of any schedule or of none. */
 export function neededBases(cluster: EtcdCluster | undefined, all: readonly EtcdSnapshot[]): ReadonlySet<EtcdSnapshot> {
   const keep = cluster?.spec.backup?.history?.keep;
   if (cluster === undefined || keep === undefined) return new Set();
@@ -77,7 +77,10 @@ const revisionOf = ({ status }: EtcdSnapshot): number => Number(status?.revision
 /** The tolerance for comparing the times of snapshots with the recovery window: the status is up to a minute old, and clocks differ. */
 const windowToleranceMs = 300_000;
 
-/** The bases up to where the recovery window should begin. The recorder moves on to the next base by itself, and possibly has done so. */
+/**
+ * The base snapshots taken up to `keep` before the end of the recovery window, where it should begin.
+ * The continuous backup agent moves the window's start to the next base by itself, and possibly has done so.
+ */
 const basesAroundWindowStart = (bases: readonly EtcdSnapshot[], { until = '' }: BackupStatus, keepMs: number) =>
   bases.filter((each) => snapshotTakenAt(each) <= parseTimeMs(until) - keepMs + windowToleranceMs);
 

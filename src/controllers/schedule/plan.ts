@@ -117,7 +117,10 @@ const isDeleting = ({ now, deletingSince }: ObservedSchedule): boolean =>
 /** How long the deletion of one snapshot holds up that of the next. */
 const deletionWaitMs = 30_000;
 
-/** Whether the snapshot is that of this run: an operator created it, and stopped before it wrote the status. The next attempt to create it ends the run. */
+/**
+ * Whether the EtcdSnapshot has the name of the schedule's run at `due`.
+ * Then an operator created it, and stopped before it wrote the status. The next attempt to create it ends the run.
+ */
 const isOfRun = ({ schedule }: ObservedSchedule, { metadata }: EtcdSnapshot, due: number): boolean =>
   metadata?.name === scheduledSnapshotName(schedule.metadata?.name ?? '', due);
 

@@ -14,7 +14,10 @@ export const earlierClusterIDs = ({ status }: EtcdCluster): readonly string[] =>
   ...new Set((status?.recoveries ?? []).map(({ clusterID }) => clusterID)),
 ];
 
-/** Whether the snapshot is a base: it has succeeded, has sound data of this very EtcdCluster, and is in the folder that has its history. */
+/**
+ * Whether point-in-time recovery can start from the snapshot: it has succeeded, has sound data of this very EtcdCluster,
+ * and is in the continuous backup's folder.
+ */
 export function isBase(cluster: EtcdCluster, { status }: EtcdSnapshot): boolean {
   const { result, location, clusterID = '', contains } = status ?? {};
   if (result !== 'Succeeded' || location === undefined || hasCorruptAlarm(contains)) return false;
@@ -51,7 +54,7 @@ export function isInHistoryFolder({ metadata, spec }: EtcdCluster, { destination
 export const snapshotTakenAt = ({ metadata, status }: EtcdSnapshot): number =>
   parseTimeMs(status?.startTime ?? metadata?.creationTimestamp ?? '');
 
-/** A history has a base for each day. */
+/** The time between two base snapshots of a continuous backup: one day. */
 export const baseIntervalMs = 24 * 3_600_000;
 
 /** The size of the next snapshot: the largest database of a member. 0 if none is known. */

@@ -21,7 +21,10 @@ export interface UserScopes {
 export const namesCluster = (user: EtcdUser, { metadata: { namespace = '', name } = {} }: EtcdCluster): boolean =>
   clusterOfUser(user).namespace === namespace && clusterOfUser(user).name === name;
 
-/** The lists that find the EtcdUsers of a cluster, and those with `otherUIDs`: one for all namespaces, or one for each that is watched. `skipped`: the namespaces left out. */
+/**
+ * The Kubernetes list options that find a cluster's EtcdUsers, and those with `otherUIDs`: one list for all namespaces, or one for each that is watched.
+ * `skipped`: the other namespaces that are left out because their EtcdUsers exceed the size limit.
+ */
 export function userListOptions(
   { namespaces = [], sizes }: UserScopes,
   cluster: EtcdCluster,

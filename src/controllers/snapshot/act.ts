@@ -71,7 +71,8 @@ async function writeKeptSettings(
 }
 
 /**
- * Deletes the ConfigMap if the cluster has no other EtcdSnapshot. Reads after the end of this one: of two that end together, the later one then finds no other.
+ * Deletes the ConfigMap with a cluster's saved backup agent settings, unless the cluster has another EtcdSnapshot.
+ * Checks after this snapshot is gone: of two that are deleted together, the later one then finds no other.
  */
 async function deleteKeptSettings(kube: Kube, snapshot: EtcdSnapshot, uid: string): Promise<void> {
   const at = agentSettingsRefOf(snapshot);

@@ -10,7 +10,7 @@ import { joinKey } from '../../values/object-key.ts';
 /** For each client: the name of the EtcdSnapshot that last matched each question of `hasMatchingSnapshot`. */
 const lastMatches = memoizeByObject<Kube, Map<string, string>>(() => new Map());
 
-/** Whether a snapshot in the namespace `fits`. `about` is the cache key: questions with the same text mostly have the same answer. */
+/** Whether any EtcdSnapshot in the namespace satisfies `fits`. Tries the last match for the cache key `about` before it lists them all. */
 export async function hasMatchingSnapshot(
   kube: Kube,
   namespace: string,

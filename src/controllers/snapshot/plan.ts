@@ -33,7 +33,10 @@ function planUnfinished(o: ObservedSnapshot): SnapshotPlan {
   return o.isSought === true ? planFindData(o) : planTakeSnapshot(o);
 }
 
-/** Defers a new agent while the namespace has enough. Thousands of EtcdSnapshots are deleted or come back at once, and must not fill the nodes. */
+/**
+ * Makes an EtcdSnapshot wait instead of creating its agent Pod, while the namespace is at its limit of agents.
+ * Thousands of EtcdSnapshots can be deleted or restored at once, and their Pods must not fill the nodes.
+ */
 function deferIfCrowded({ isCrowded }: ObservedSnapshot, plan: SnapshotPlan): SnapshotPlan {
   const { progress, steps } = plan;
   if (isCrowded !== true || progress === undefined || !steps.some(({ kind }) => kind === 'CreateAgent')) return plan;
@@ -63,7 +66,7 @@ function withOriginNote({ snapshot, isSought }: ObservedSnapshot, plan: Snapshot
   return note === undefined ? plan : { ...plan, steps: [...plan.steps, { kind: 'NoteOrigin', note }] };
 }
 
-/** Whether a reconcile would change nothing but the kept settings. A Pod that is left triggers its own reconcile. */
+/** Whether an EtcdSnapshot is finished, and a reconcile would at most update the saved agent settings. A leftover agent Pod triggers its own reconcile. */
 export const isSnapshotIdle = (snapshot: EtcdSnapshot): boolean =>
   isSnapshotFinished(snapshot) &&
   !hasUnobservedEdit(snapshot) &&

@@ -139,7 +139,10 @@ const dataNotFoundCondition: Record<string, ConditionState> = {
   },
 };
 
-/** The conditions. By kstatus, a snapshot is Ready when it is complete. `isDeleting`: for `hasDeletionBegun`, also while an attempt has failed. */
+/**
+ * The conditions Ready, Reconciling, Stalled and Complete of an EtcdSnapshot. By kstatus, it is Ready when it is complete.
+ * `isDeleting` records in Complete that the deletion of the data has begun (`hasDeletionBegun`), also while an attempt has failed.
+ */
 function conditionsOf(
   { kind, reason }: DataPresenceChange,
   message: string,

@@ -74,7 +74,10 @@ export async function reconcileUser(
   return runReconcile(userController(ports.sources), ports, key);
 }
 
-/** The watches. That of EtcdUsers is optional: an installation with its own, older role works without them. */
+/**
+ * The watches of the EtcdUser controller: EtcdUsers, EtcdClusters and the operator's ConfigMaps.
+ * That of EtcdUsers is optional: an installation with its own, older role works without them.
+ */
 const watchesOf = (namespaces: readonly string[]): readonly WatchTarget[] =>
   watchScopesOf(namespaces).flatMap((scope): WatchTarget[] => [
     { kind: etcdUsers, scope, optional: true },
@@ -82,7 +85,10 @@ const watchesOf = (namespaces: readonly string[]): readonly WatchTarget[] =>
     { kind: configMapKind, scope: { ...scope, labels: { [labels.managedBy]: 'etcd-operator' } } },
   ]);
 
-/** The EtcdUsers that a change of a cluster or of its notes concerns. */
+/**
+ * The keys of the EtcdUsers to reconcile after a watch event of an EtcdCluster or its grants ConfigMap.
+ * Also evicts that object's cache entry, and updates the index.
+ */
 function affectedUsers(
   object: KubeObject,
   change: WatchChangeType,

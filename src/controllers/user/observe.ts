@@ -34,7 +34,7 @@ export async function observeUser(sources: UserSources, at: Required<Name>): Pro
     : observeUserDependencies(sources, user);
 }
 
-/** All reads besides that of the EtcdUser. */
+/** Reads the cluster and Secrets that an EtcdUser depends on. A refused read or an unwatched namespace is recorded in the observation, not thrown. */
 export async function observeUserDependencies(sources: UserSources, user: EtcdUser): Promise<ObservedUser> {
   const { namespaces, now } = sources;
   const alone = { now: now(), user, access: resolveUserAccess(user, undefined) };

@@ -118,7 +118,7 @@ function readiness(o: ObservedUser, cluster: EtcdCluster, given: GrantedState): 
   return clusterOutageOf(cluster) ?? loginWorksState(o);
 }
 
-/** The Secret as it should be. Undefined while the cluster lacks something for it. */
+/** The step that writes the desired content of an EtcdUser's Secret. Undefined while the cluster lacks the CA or the password for it. */
 function wantedWrite(o: ObservedUser, offer: ClusterOffer, given: GrantedState): WriteSecretStep | undefined {
   const { user, access, secret } = o;
   const replacements = replacementsOf(o, given);
@@ -141,7 +141,10 @@ function wantedWrite(o: ObservedUser, offer: ClusterOffer, given: GrantedState):
 const usernameOf = ({ access }: ObservedUser, password: PasswordGeneration | undefined): string =>
   password?.username ?? access.user;
 
-/** Whether to keep or issue the client certificate. Also where no member asks for one: the application must load it before the first member does. */
+/**
+ * Whether to keep an EtcdUser's client certificate, or the inputs to issue a new one. Undefined while neither is possible.
+ * Also where no member asks for one: the application must load it before the first member does.
+ */
 function wantedCertificate(
   o: ObservedUser,
   offer: ClusterOffer,

@@ -136,7 +136,7 @@ export function clusterOutageOf(cluster: EtcdCluster): UserCondition | undefined
   );
 }
 
-/** Why the cluster changes no user now. */
+/** The state of an EtcdUser whose cluster cannot change etcd users now: it is paused, serves no clients, or has no authentication yet. Otherwise undefined. */
 export function clusterBlockerOf(cluster: EtcdCluster): UserCondition | undefined {
   const { auth, tls } = { ...cluster.status };
   if (cluster.spec.paused || isPausedByAnnotation(cluster))

@@ -33,7 +33,7 @@ export function reportUser(o: ObservedUser, plan: UserPlan): EtcdUserStatus | un
 const loginOf = ({ user, access, offer }: ObservedUser): EtcdUserStatus['login'] =>
   offer?.grant?.given === undefined ? user.status?.login : access.login;
 
-/** The status fields that count replacements. A deleted Secret counts once, because its UID goes in the same write. */
+/** The fields of an EtcdUser's status that count its credential rotations. A deleted Secret counts once, because its UID goes in the same write. */
 function replacementFields(o: ObservedUser, { replaces }: UserPlan): StatusChanges {
   const { secret, replacements: before = 0, replacementRequest } = { ...o.user.status };
   if (secret === undefined) return { replacementRequest: replacementRequestOf(o) };

@@ -26,7 +26,7 @@ interface KnownUser {
   readonly certificateExpiryTime: string | undefined;
 }
 
-/** By the key of an EtcdUser: a hash of its entries in the notes. */
+/** By the `namespace/name` of an EtcdUser: a hash of its entries in a cluster's grants ConfigMap. */
 type GrantHashes = Readonly<Record<string, string>>;
 
 /** Maps watch events to the EtcdUsers that need a reconcile. All keys are `namespace/name`. */

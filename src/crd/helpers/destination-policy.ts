@@ -16,7 +16,7 @@ export interface DestinationRestriction {
   readonly encryption?: EtcdSnapshotSpec['encryption'] | undefined;
 }
 
-/** What the author of an object has chosen. An absent field comes from the cluster. */
+/** The backup destination, encryption and paths that an object asks for, to check against restrictions. An absent field comes from the cluster. */
 export interface DestinationRequest {
   readonly destination?: Destination | undefined;
   readonly encryption?: EtcdSnapshotSpec['encryption'] | undefined;

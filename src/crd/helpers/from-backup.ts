@@ -23,7 +23,10 @@ function restoreOfOwnBackup({ metadata: { namespace = '', name = '' } = {}, spec
   return withoutUndefined<Restore>({ source: 'Location', location, target: 'Newest', decryptionSecret, acceptLoss });
 }
 
-/** Whether restores take their revision from the clock. That outlasts the field: a fixed jump would go back below such a revision. */
+/**
+ * Whether restores derive the new etcd revision from the current time, as with `bootstrap.fromBackup`.
+ * It stays so after that field is removed: a fixed revision jump would go back below such a revision.
+ */
 export const takesRevisionFromClock = ({ spec, status }: EtcdCluster): true | undefined =>
   status?.revisionFromClock === true || fromBackupPolicy(spec) !== 'Never' ? true : undefined;
 

@@ -48,7 +48,7 @@ export interface GrantedState {
   readonly shownAt?: number;
 }
 
-/** How long `former` works after the Secret has got the newer user. */
+/** How long an EtcdUser's previous password still works after its Secret has got the new one. */
 export const passwordOverlapMs = 3_600_000;
 
 /** The user name of one password, and the inputs from which the password is derived. */

@@ -27,10 +27,10 @@ export const historyNoteName = (cluster: string): string => `${cluster}-history`
 /** The key of the ConfigMap with the `HistoryNote` as JSON. */
 export const historyNoteKey = 'history.json';
 
-/** The controller writes the note this often, also if nothing has changed. So an old note tells that the controller cannot work. */
+/** How often the continuous backup's state is written to its ConfigMap, also without a change. So an old timestamp tells that its controller cannot work. */
 export const historyNoteIntervalMs = 60_000;
 
-/** Parses the note in the ConfigMap. Undefined if somebody has damaged it: the controller then writes it again. */
+/** Parses the continuous backup's state from its ConfigMap. Undefined if it is missing or damaged: the controller then writes it again. */
 export function parseHistoryNote(configMap: ConfigMap | undefined): HistoryNote | undefined {
   const note = tryParseJSON(configMap?.data?.[historyNoteKey]);
   return isNote(note) ? note : undefined;

@@ -55,8 +55,8 @@ export function isOwnRestore(
 }
 
 /**
- * Whether the recovery belongs to this operation. The time of the note is by the clock of the operator, which can be behind that of the API server. So the
- * earlier of both times counts.
+ * Whether a recovery in a cluster's status belongs to this EtcdOperation. The record's time is by the operator's clock, which can be behind the API server's.
+ * So it is compared with the earlier of the operation's creation and acceptance.
  */
 export function isOwnRecovery(note: RecoveryStatus, operation: OperationIdentity): boolean {
   const existedAt = Math.min(operation.createdAt, operation.acceptedAt ?? Infinity);

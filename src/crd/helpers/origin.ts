@@ -37,7 +37,7 @@ export function originAnnotationToWrite({ metadata }: KubeObject, location?: Sto
 
 const lastAppliedAnnotation = 'kubectl.kubernetes.io/last-applied-configuration';
 
-/** The annotation of `kubectl apply`, reduced to what `notedOrigin` reads. Empty unless it has an exported object. */
+/** Reduces kubectl's last-applied annotation to the identity and data location of the exported object that it holds. Empty if it holds no export. */
 export function exportedOrigin(notes: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
   const origin = originInExport(notes);
   if (origin === undefined) return {};
@@ -52,7 +52,7 @@ function originInExport(notes: Readonly<Record<string, string>>): ObjectOrigin |
   return parseOrigin({ ...Object(metadata), location: location ?? incompleteLocation });
 }
 
-/** The origin by our annotation, or by what `kubectl apply` has kept of an exported object. */
+/** The identity that an object had before a backup or export: from the origin annotation, or else from kubectl's last-applied annotation. */
 function notedOrigin({ metadata }: KubeObject): ObjectOrigin | undefined {
   const notes = metadata?.annotations ?? {};
   return parseOrigin(parseAnnotationObject(notes[annotations.origin])) ?? originInExport(notes);
@@ -108,7 +108,7 @@ export function isRestoredObject(object: ObjectWithConditions, hasOtherSign = fa
 
 // Rediscovery: for an EtcdSnapshot that a backup tool has restored, the operator searches the store until it finds the data.
 
-/** The reason of the condition Complete during rediscovery. It records that state, because each other indication can go. */
+/** The reason of the condition Complete while the data of a restored EtcdSnapshot is looked for in the store. Each other sign of that state can disappear. */
 export const rediscoveryReason = 'CameBack';
 
 /** Whether the status of an EtcdSnapshot says that its data is being looked for in the store. */
@@ -125,7 +125,7 @@ export function isRecentlyRestored(snapshot: EtcdSnapshot, now: number): boolean
   return isBack && now - createdAt < restoreSettleMs;
 }
 
-/** What creates EtcdSnapshots. Absent if it does not exist. */
+/** The EtcdCluster and the schedule that can have created an EtcdSnapshot. Each is absent if it does not exist. */
 export interface SnapshotCreators {
   readonly cluster?: KubeObject | undefined;
   readonly schedule?: EtcdSnapshotSchedule | undefined;

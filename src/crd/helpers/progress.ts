@@ -5,10 +5,13 @@ import { withoutUndefined } from '../../values/without-undefined.ts';
 
 /** The least time between two changes of the progress. Each change is a write of the status. */
 const updateIntervalMs = 5_000;
-/** Without any advance for this long, the estimate is withdrawn. */
+/** How long work can make no progress before its estimated time left is removed from the status. */
 const estimateExpiryMs = 30_000;
 
-/** The status for a measurement. `before` is the last status of the same work. Another unit or a smaller amount starts a new estimate. */
+/**
+ * Converts a measurement of work done to a progress status with the estimated time left. `before` is the last status of the same work.
+ * Another unit or a smaller amount starts a new estimate.
+ */
 export function progressStatusOf(progress: Progress, before: ProgressStatus | undefined, now: number): ProgressStatus {
   if (before?.unit !== progress.unit) return firstStatus(progress, now);
   const ageMs = now - parseTimeMs(before.updateTime);
@@ -18,7 +21,7 @@ export function progressStatusOf(progress: Progress, before: ProgressStatus | un
   return { ...firstStatus(progress, now), ...estimate(progress, before, now) };
 }
 
-/** A status without an estimate, whose measurement begins now. */
+/** The initial progress status of some work: the amounts done and in total, without an estimate of the time left. */
 const firstStatus = ({ done, total, unit }: Progress, now: number): ProgressStatus =>
   withoutUndefined<ProgressStatus>({
     done,

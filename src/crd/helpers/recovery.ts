@@ -36,7 +36,7 @@ export interface RecoveryRequest {
   readonly givenUp?: readonly string[] | undefined;
 }
 
-/** The members that the cluster can continue with. Without a member that has data, a person can name the old PVC. */
+/** The members whose data a quorum recovery can continue with. Without a member that has data, a person can name the old PVC. */
 export function recoveryCandidates(
   left: SurvivingData,
   { survivor, givenUp = [] }: RecoveryRequest,
@@ -47,8 +47,8 @@ export function recoveryCandidates(
 }
 
 /**
- * Why the cluster does not continue with the data that is left. Undefined: it does. Time alone never gives a member up: members that do not
- * answer can still serve clients behind a broken network.
+ * Why a quorum recovery cannot go ahead with the surviving data now. Undefined: it can.
+ * Time alone never gives a member up: members that do not answer can still serve clients behind a broken network.
  */
 export function recoveryObstacle(left: SurvivingData, asked: RecoveryRequest): string | undefined {
   const { survivors, away, lost } = left;
@@ -88,7 +88,7 @@ function whyNoCandidate({ survivors, oldPVC }: SurvivingData, { survivor, givenU
 
 // An EtcdOperation is for the outage of its time. All times are by the clock of the operator, in milliseconds since the epoch.
 
-/** The status reports a loss this much later at most, because members that hang hold up an observation. */
+/** The longest delay until a cluster's status reports a loss of quorum: members that hang hold up an observation. */
 export const lossDetectionDelayMs = 10_000;
 
 /** Whether `time` is so late that the author of the operation could not know of the event. `acceptedAt`: when the operator first saw the operation. */
@@ -101,7 +101,11 @@ export const availableConditionOf = (status: EtcdClusterStatus | undefined): Con
 export const isLaterOutage = (status: EtcdClusterStatus | undefined, acceptedAt: number): boolean =>
   isAfterAcceptance(acceptedAt, parseTimeMs(availableConditionOf(status)?.lastTransitionTime ?? ''));
 
-/** Survivors that possibly came back after a person has chosen another one, or has given them up. They can have more data. `since`: of these lists. */
+/**
+ * The members with data that a RecoverQuorum would discard, although they possibly came back after it was accepted. They
+ * can have more data than the chosen one.
+ * `since`: since when the lists of surviving members hold.
+ */
 export function overlookedSurvivors(
   left: SurvivingData,
   asked: RecoveryRequest,

@@ -4,7 +4,10 @@ import type { EtcdCluster, EtcdClusterSpec } from '../schema/etcdcluster.ts';
 /** Whether the cluster delegates key prefixes to the EtcdUsers of other namespaces. */
 const hasDelegations = ({ auth }: EtcdClusterSpec): boolean => (auth?.delegations ?? []).length > 0;
 
-/** Whether members must not start on data without authentication. After the last tenant, only the spec can turn it off. */
+/**
+ * Whether members may start only on data with authentication on, because the cluster has or had tenants (EtcdUsers of other namespaces).
+ * After the last tenant, only the spec can turn authentication off.
+ */
 export function needsAuthInData({ spec, status }: EtcdCluster): boolean {
   const { tenants } = { ...status };
   return hasDelegations(spec) || (tenants !== undefined && (tenants.present || spec.auth?.enabled === true));

@@ -27,7 +27,7 @@ const currentOrNextOpening = (
   now: number,
 ): number | undefined => nextCronTime(schedule, timeZone, now - durationMs(duration));
 
-/** A sentence if a window has a zone such as Local. */
+/** The warning that a maintenance window's time zone, such as Local, stands for the machine's own and is read as UTC. Empty if there is no such window. */
 export function timeZoneWarnings({ maintenance }: EtcdClusterSpec): readonly string[] {
   const zone = maintenance?.windows?.map(({ timeZone }) => timeZone).find(isMachineZone);
   return zone === undefined ? [] : [readAsUTC('maintenance.windows: timeZone', zone)];

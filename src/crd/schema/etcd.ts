@@ -57,7 +57,7 @@ const intervalRules: readonly CELRule[] = [
   },
 ].map(unlessStored);
 
-/** The flags with a duration, a whole number or a switch, and what Go reads as such. With another value, etcd does not start. */
+/** Patterns for the etcd flags that take a duration, an integer or a boolean, and for the values that Go accepts. With another value, etcd does not start. */
 const typedArguments = [
   {
     names: '.*-(interval|timeout|duration|min-time)',

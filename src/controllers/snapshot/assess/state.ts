@@ -43,8 +43,8 @@ export const deletesData = (snapshot: EtcdSnapshot): boolean =>
   possibleDataLocationOf(snapshot) !== undefined;
 
 /**
- * Whether an agent has possibly deleted data. The reason of the condition Complete remembers this, because the newer EtcdSnapshot that has allowed it can go.
- * The data of that one stays, or that of a still newer one.
+ * Whether an agent has possibly begun to delete an EtcdSnapshot's data from the store, as the reason of the condition Complete records.
+ * It is recorded because the newer EtcdSnapshot that allowed the deletion can be deleted too. The data of that one stays, or that of a still newer one.
  */
 export const hasDeletionBegun = ({ status }: EtcdSnapshot): boolean =>
   status?.conditions?.some(({ type, reason }) => type === 'Complete' && reason === 'DeletingSnapshot') === true;
@@ -56,8 +56,8 @@ export function isCloneOfOtherSnapshot(snapshot: EtcdSnapshot): boolean {
 }
 
 /**
- * Whether a finished snapshot still has its cluster's agent settings saved, because an older operator has kept none. Not the many snapshots of a schedule: its
- * next run keeps them.
+ * Whether a finished EtcdSnapshot must still save its cluster's agent settings in a ConfigMap, because an older operator has saved none.
+ * True with `deletionPolicy: Delete`, except for the many snapshots of a schedule: its next run saves them.
  */
 export const keepsSettingsWhenFinished = ({ metadata, spec }: EtcdSnapshot): boolean =>
   spec.deletionPolicy === 'Delete' && metadata?.labels?.[labels.schedule] === undefined;

@@ -59,7 +59,7 @@ export function verificationPodSpec(input: VerificationInput): Raw<V1PodSpec> {
 /** The folder on the temporary volume in which a snapshot is verified. */
 const verificationFolder = '/var/lib/etcd/proof';
 
-/** The task that downloads the snapshot. Everything is accepted: no client uses this member, and it ends after the comparison. */
+/** The agent's task that downloads a snapshot for verification. It accepts any size, and data with authentication: no client uses this temporary member. */
 const fetchTask = ({ destination, manifest }: CompareTask, { version }: HealthyMember): FetchTask => ({
   kind: 'Fetch',
   destination,

@@ -26,7 +26,10 @@ export function chooseAccessPath<T>(
 /** The failure reasons of a snapshot agent that point to the backup store: it refuses, is unreachable, or lacks the snapshot. */
 const storeFailureReasons: ReadonlySet<string> = new Set(['StoreRefused', 'StoreUnreachable', 'SnapshotNotFound']);
 
-/** Appends advice to a failure of the store. Its message names a Secret or an address that possibly no spec has any more. */
+/**
+ * If the backup store has failed, appends to an EtcdSnapshot's message the advice to update its `destination`.
+ * The failure names a Secret or an address that possibly no spec has any more.
+ */
 export function withEditAdvice(plan: SnapshotPlan, more = ''): SnapshotPlan {
   const { progress } = plan;
   if (progress === undefined || !storeFailureReasons.has(progress.reason)) return plan;

@@ -69,7 +69,7 @@ function withAttemptNumber(
   return { attempt: isSame ? last.attempt : nextAttemptNumber(snapshot), ...failure, time: rfc3339(now) };
 }
 
-/** Whether the agent has another task, or waits with old settings. Other settings stop no agent that works. */
+/** Whether a snapshot agent's Pod must be replaced: it has another task, or cannot start with outdated settings. New settings stop no running agent. */
 function isOutdated({ now }: ObservedSnapshot, work: AgentJob, { name, content, wait }: ObservedAgent): boolean {
   if (content !== work.content) return true;
   if (wait === undefined) return false;
@@ -78,7 +78,7 @@ function isOutdated({ now }: ObservedSnapshot, work: AgentJob, { name, content, 
     .steps.some((step) => step.kind === 'CreateAgent' && shouldReplaceWaitingPod(wait, step.pod, now));
 }
 
-/** Creates an agent that needs only the store. Without the cluster, it has the settings that the operator has kept. */
+/** Plans the agent Pod that finds or deletes a snapshot's data, which needs no etcd. Without the EtcdCluster, it uses the settings saved in a ConfigMap. */
 export function planStoreAgent(
   o: ObservedSnapshot,
   work: AgentJob,

@@ -17,7 +17,10 @@ import { planAttempt, planStoreAgent, deleteAgentSteps, waitingPlan, type AgentJ
 import { planWithoutCluster } from './taking.ts';
 import { chooseAccessPath, withEditAdvice } from './access-paths.ts';
 
-/** Plans the search for the data. Without the `timeout`: the Secret of the store, or the cluster, can come back much later. */
+/**
+ * Plans the search in the backup store for the data of an EtcdSnapshot that was restored without its status.
+ * `spec.timeout` does not apply: the Secret of the store, or the cluster, can come back much later.
+ */
 export function planFindData(o: ObservedSnapshot): SnapshotPlan {
   const origin = originOf(o.snapshot);
   const destination = destinationOf(o, origin);
@@ -31,7 +34,10 @@ export function planFindData(o: ObservedSnapshot): SnapshotPlan {
   return first === undefined ? restrictedPlan(o, violations[0]?.cause) : planSearch(o, first, others);
 }
 
-/** The paths that the task reads, to check against restrictions. Anybody who creates an EtcdSnapshot can write the annotation that they come from. */
+/**
+ * The paths in the backup store that a search for a snapshot's data reads, to check against the destination restrictions.
+ * Anybody who creates an EtcdSnapshot can write the annotation that they come from.
+ */
 const pathsOf = ({ destination, cluster, manifest }: FindTask): readonly string[] =>
   [clusterPrefix(destination, cluster), manifest].filter((path) => path !== undefined);
 
@@ -57,7 +63,7 @@ const cameBackMessage = 'This EtcdSnapshot came back without its status.';
 /** The message for an EtcdSnapshot that was restored without its status, and has no destination to search. */
 const noStoreMessage = `${cameBackMessage} Set \`destination\` to the store that has its data.`;
 
-/** Advice for the failures that end the search, because another attempt would find the same. */
+/** Advice by reason, for the failures that end the search for a restored EtcdSnapshot's data, because another attempt would find the same. */
 const finalFailureAdvice: Readonly<Partial<Record<Reason, string>>> = {
   SnapshotNotFound:
     'If the data is in another store, set `destination`. Any change of the spec makes the operator look again.',
@@ -65,7 +71,10 @@ const finalFailureAdvice: Readonly<Partial<Record<Reason, string>>> = {
   SnapshotUnclear: 'To restore one of them, name its manifest in a restore with `source: Location`.',
 };
 
-/** Where to look first. The annotation says where the data went, whatever the spec said later. Only an edit since the return goes before it. */
+/**
+ * The backup destination to search first for the data of an EtcdSnapshot that was restored without its status.
+ * The origin annotation says where the data went, so it goes before the spec, unless that was edited since the restore. The cluster's destination is last.
+ */
 function destinationOf(
   { snapshot, cluster }: ObservedSnapshot,
   origin: ObjectOrigin | undefined,
@@ -76,7 +85,10 @@ function destinationOf(
   return first ?? second ?? cluster?.spec.backup?.destination;
 }
 
-/** Where else to look: the Secrets in the annotation are possibly gone. A person who has set another destination wants only that one. */
+/**
+ * Further destinations to search for a restored EtcdSnapshot's data: the same store with newer settings, as the Secrets in its annotation are possibly gone.
+ * None if a person has set another destination.
+ */
 function alternativeDestinations(
   { snapshot, cluster }: ObservedSnapshot,
   first: Destination,

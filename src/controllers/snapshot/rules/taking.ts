@@ -42,7 +42,10 @@ export function planTakeSnapshot(o: ObservedSnapshot): SnapshotPlan {
   };
 }
 
-/** Whether a snapshot in trouble has lost its purpose. An attempt that works goes on: ending it would leave partial data in the store. */
+/**
+ * Whether a stalled or failing EtcdSnapshot was for an etcd version change that no longer waits for it.
+ * A running attempt goes on: ending it would leave partial data in the store.
+ */
 function isRetryUseless({ snapshot, cluster, agents }: ObservedSnapshot, { progress }: SnapshotPlan): boolean {
   const hasProblem =
     progress?.kind === 'stalled' || (snapshot.status?.lastFailure !== undefined && agents.length === 0);
@@ -92,7 +95,7 @@ export function planWithoutCluster({ snapshot: { metadata, spec }, agents, now }
   return isJustCreated(metadata?.creationTimestamp, now) ? { ...plan, progress } : plan;
 }
 
-/** An edit has changed the cluster after the data was stored. */
+/** Whether an EtcdSnapshot's stored data is of another cluster than `spec.clusterName`, because that field was edited after the upload. */
 const isOfOtherCluster = (
   { metadata, spec }: EtcdSnapshot,
   { destination, manifest }: StoredSnapshot['location'],
@@ -244,7 +247,10 @@ function planAfterUpload(o: ObservedSnapshot, stored: StoredSnapshot, warning = 
   };
 }
 
-/** Nobody knows which data is right: the status says that data differs, and in the last comparison no majority had the same. */
+/**
+ * Whether the cluster is reported as Corrupt, and no majority of members had the same hash in the last integrity check.
+ * Nobody then knows which data is right.
+ */
 function hasNoDataMajority({ status }: EtcdCluster): boolean {
   const { plan, integrity } = status ?? {};
   const isReported = [plan, ...(plan?.also ?? [])].some((each) => each?.reason === 'Corrupt');
