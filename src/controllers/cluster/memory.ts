@@ -330,8 +330,8 @@ export class ClusterMemory {
 }
 
 /**
- * Whether a recorded refusal by Kubernetes carries over to the next plan, which can meet it too: another rule finishes a half-done act.
- * Refused image checks are skipped instead.
+ * Whether a recorded failure is a refusal by Kubernetes that the next reconcile must remember: another rule can finish the half-done steps, and be
+ * refused too. Not for image checks, which are skipped instead.
  */
 const carriesRefusalOver = ({ isRefused, plan }: RecordedFailure): boolean =>
   isRefused === true && plan !== 'PullingImages';
@@ -375,7 +375,7 @@ const hasStaleReads = ({ reads, readAt = 0 }: ClusterEntry, now: number): boolea
 /** How long reads are cached if they include objects without a watch: volumes, StorageClasses and admission policies. */
 const unwatchedReadsTtlMs = 60_000;
 
-/** The most recently executed acts that are remembered for a cluster. More than any cluster needs in a minute. */
+/** How many of a cluster's last executed reconcile plans are remembered, to count repeats. More than any cluster needs in a minute. */
 const maxRecordedActs = 300;
 
 /** The longest gap between two observations of a cluster over which its timers keep running. After a longer one, every timer restarts. */

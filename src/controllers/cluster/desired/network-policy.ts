@@ -59,7 +59,10 @@ export function desiredNetworkPolicy(input: NetworkPolicyInput): NetworkPolicy {
   };
 }
 
-/** The namespaces in the last rule of a stored NetworkPolicy. If the policy has tenants, these are they. */
+/**
+ * The namespaces that the last ingress rule of a stored NetworkPolicy admits. If the policy admits tenants (namespaces with EtcdUsers), this rule lists
+ * them.
+ */
 export function namespacesInLastRule({ spec }: NetworkPolicy): readonly string[] {
   const rules: readonly IngressRule[] = spec?.ingress ?? [];
   return rules.at(-1)?.from?.[0]?.namespaceSelector?.matchExpressions?.[0]?.values ?? [];

@@ -60,7 +60,7 @@ interface SnapshotRestoreInput {
   readonly terms?: RestoreTerms;
 }
 
-/** The options of a restore that follow from its occasion, and not from its spec: whether less data is accepted, the request time, and `fromBackup`. */
+/** The replay options that depend on what triggered a restore, not on its spec: whether less data is accepted, the request time, and `fromBackup`. */
 export type RestoreTerms = Pick<ReplayOptions, 'orLess' | 'askedTime' | 'fromBackup'>;
 
 /** The inputs of a restore Pod that takes its data from the PVC of a member that survived a loss of quorum. */
@@ -171,7 +171,7 @@ function restorePodSpec(input: RestorePodInput): Raw<V1PodSpec> {
   });
 }
 
-/** The containers and volumes that bring a snapshot to the volume. */
+/** The containers, volumes and ServiceAccount with which a restore Pod gets its snapshot: from a store, or from a surviving member. */
 interface RestoreDataSource {
   readonly containers: readonly Raw<V1Container>[];
   readonly volumes: readonly Raw<V1Volume>[];
@@ -214,7 +214,7 @@ function recoveryTargetOf({ target, time = '', revision }: Restore): ReplayTarge
   return target === 'Newest' ? { target } : undefined;
 }
 
-/** The replay of a history up to the recovery target. Undefined without a target. */
+/** The options with which a restore Pod replays the history (continuous backup) up to the recovery target. Undefined without a target. */
 function replayOf(input: RestoreContainerInput & SnapshotRestoreInput): ReplayOptions | undefined {
   const { restore, terms } = input;
   const target = recoveryTargetOf(restore);
@@ -275,7 +275,10 @@ function restoreToolContainer(input: RestorePodInput): Raw<V1Container> {
   return { ...container, resources: { ...container.resources, requests: { cpu: '0', memory: '0' } } };
 }
 
-/** The same Pod for policies that refuse requests of zero: the restore tool requests what the etcd sidecar does. Undefined without a sidecar. */
+/**
+ * A variant of a restore Pod for policies that refuse resource requests of zero: the restore tool gets the resources of the etcd sidecar. Undefined
+ * without a sidecar.
+ */
 export function withFullRequests(pod: Pod): Pod | undefined {
   const { initContainers: all = [], containers = [] } = pod.spec ?? {};
   const { resources } = all.find(({ name }) => name === sidecarEtcdName) ?? {};

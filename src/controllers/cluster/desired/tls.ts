@@ -38,7 +38,7 @@ export const wantedTLS = ({ tls }: Pick<EtcdClusterSpec, 'tls'>): MemberTLS => (
 
 type Annotations = Readonly<Record<string, string | undefined>>;
 
-/** How a member uses TLS, by the notes on its PVC or its Pod. */
+/** Parses a member's peer and client TLS modes, as recorded on its PVC or its Pod. A missing or unknown mode is Off. */
 export const notedTLS = ({
   peerTLS,
   clientTLS,
@@ -82,8 +82,8 @@ export function tlsAnnotations(tls: MemberTLS, authorities: Authorities): Record
 }
 
 /**
- * The Secret that the operator needs for a member with https, and a server name that every certificate has. So a mistake shows at the first member, while
- * clients still have http.
+ * The Secret with the operator's client certificate, and the server name to verify, for a member with https. Every server certificate has that name, so
+ * a mistake shows at the first member, while clients still have http.
  */
 export const operatorTLSIdentity = (
   { namespace, name }: ClusterName,
@@ -158,8 +158,8 @@ export function tlsVolumes(cluster: string, tls: MemberTLS | undefined): readonl
 }
 
 /**
- * Lets one member try a certificate before all: the files of the second Secret win while it exists. Members do the same with and without this,
- * so the hash of a Pod does not cover it, and no member restarts for it.
+ * Overlays a member's server certificate volume with an optional Secret of its own, so that one member can try a new certificate before all get it. The
+ * Pod hash ignores the overlay, because members behave the same with it: none restarts for it.
  */
 export function withTrialSecret(volume: Raw<V1Volume>, cluster: string, member: string): Raw<V1Volume> {
   if (volume.name !== 'server-tls') return volume;
@@ -168,7 +168,7 @@ export function withTrialSecret(volume: Raw<V1Volume>, cluster: string, member: 
   return { name: volume.name, projected: { defaultMode: 0o440, sources } };
 }
 
-/** A downward API file with the CAs in this annotation. */
+/** An item of a downward API volume that exposes the CA bundle in this Pod annotation as a file. */
 const authoritiesFile = (path: string, annotation: string) => ({
   path,
   fieldRef: { fieldPath: `metadata.annotations['${annotation}']` },

@@ -58,14 +58,17 @@ export function planDefragmentation(
   );
 }
 
-/** The step that closes the readiness gate. None for the only member that serves: its clients can wait, but a Service without endpoints refuses them. */
+/**
+ * The step that takes a member out of the client Service before its defragmentation, by closing its readiness gate. None for the only member that
+ * serves: its clients can wait, but a Service without endpoints refuses them.
+ */
 function withdrawalSteps(o: Observed, m: ObservedMember): readonly Step[] {
   if (m.pod?.inQuorum !== true || !doesAnotherServe(o, m)) return [];
   const gate = { inQuorum: false, reason: withdrawalReason, message: 'The member defragments its database.' };
   return [{ kind: 'SetInQuorum', member: m.name, uid: m.pod.uid, ...gate, at: rfc3339(o.now) }];
 }
 
-/** Names the previous member while it is not back in the client Service, so that only one is missing at a time. */
+/** Why the next defragmentation must wait: the previous member is not back in the client Service yet. So only one is missing at a time. */
 function returningMemberBlocker(o: Observed, m: ObservedMember): string | undefined {
   const previous = healthyVoters(o).find((other) => other !== m && isReturningToService(o, other));
   return previous && `${previous.name} is not back in the client Service yet`;

@@ -15,7 +15,10 @@ import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import { stalled, wait, type RuleVerdict } from './rule.ts';
 
-/** Holds back restarts until the new images are pulled and verified. Undefined: all images are verified, or the next member that restarts is the trial. */
+/**
+ * Holds back member restarts until the new etcd images are pulled and verified on their nodes. Undefined if all are verified, or if the check cannot run
+ * and the first restart tests the image instead.
+ */
 export function imageGate(o: Observed, members: readonly ObservedMember[] = o.members): RuleVerdict | undefined {
   const unseen = members.filter(
     (m) => isVoter(m) && m.pod?.deleting === false && !areImagesVerified(o, m) && !isImageCheckSkipped(o, m),
@@ -35,7 +38,7 @@ export function imageGate(o: Observed, members: readonly ObservedMember[] = o.me
   );
 }
 
-/** Whether a trial restart replaces an image check that cannot run. A trial can fail, so all voters must be healthy. */
+/** Whether a member may restart with an unverified image, because no Pod can check the image first. That restart can fail, so all voters must be healthy. */
 const isImageCheckSkipped = (o: Observed, m: ObservedMember): boolean =>
   imageCheckBlocker(o, m) !== undefined && healthyVoters(o).length === voterCount(o);
 
@@ -131,9 +134,8 @@ export const areImagesVerified = (o: Observed, m: ObservedMember): boolean =>
   upcomingVersions(o, m).every((version) => isImagePodCurrent(o, m) && imageFactsOf(o, m, version)?.says === version);
 
 /**
- * Why no Pod can check the images on the node of the member: Kubernetes refuses the Pod, or the node has had no room for
- * 30 s. The first member that restarts is then the trial. Undefined also where a failed trial costs too much: for the
- * only voter, and for a downgrade.
+ * Why no Pod can check the new etcd images on the member's node: Kubernetes refuses the Pod, or the node has had no room for 30 s. The first restart
+ * then tests the image instead. Undefined also where a failed restart costs too much: for the only voter, and for a downgrade.
  */
 export const imageCheckBlocker = (o: Observed, m: ObservedMember): string | undefined =>
   voterCount(o) === 1 || isAboutToDowngrade(o, m) ? undefined : (imagePodRefusal(o, m) ?? imagePodNoRoomMessage(o, m));
@@ -152,5 +154,5 @@ const imagePodNoRoomMessage = ({ now }: Observed, { imagePod }: ObservedMember):
 const isAboutToDowngrade = (o: Observed, m: ObservedMember): boolean =>
   upcomingVersions(o, m).some((version) => compareVersionStrings(version, m.latch.version ?? version) < 0);
 
-/** How long a node may fail to run the image Pod before the rollout stalls, or goes on with a trial. */
+/** How long a node may fail to run the Pod that checks new etcd images, before the rollout stalls or goes on with unverified images. */
 export const imagePodTimeoutMs = 30_000;

@@ -269,7 +269,7 @@ function compareRanks(a: readonly (number | string)[], b: readonly (number | str
   return index === -1 || (a[index] ?? 0) < (b[index] ?? 0) ? -1 : 1;
 }
 
-/** The note on the PVC of a voter that leaves. It decides later whether the PVC is deleted. */
+/** The removal reason to record on the PVC of a leaving voter: Scaled, Corrupt or Replaced. It decides later whether the PVC is deleted. */
 export const removalNoteOf = ({ kind }: Departure): RemovalReason =>
   kind === 'Surplus' ? 'Scaled' : kind === 'Corrupt' ? 'Corrupt' : 'Replaced';
 

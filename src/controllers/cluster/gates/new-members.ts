@@ -14,7 +14,10 @@ import { versionAllowedNow } from './version-gate.ts';
 // Capacity for Pods: room on a node, and room in a quota. A new member must never take the capacity that an existing member needs, also
 // without quorum.
 
-/** Whether the member is new, also without quorum. Without a membership list, the ticket decides: a new member has none. First members are never new. */
+/**
+ * Whether a new member has yet to join the etcd cluster. Without a membership list (no quorum), that is a member without a ticket (startup ConfigMap).
+ * The members that bootstrap the cluster never count.
+ */
 export function isYetToJoin(o: Observed, m: ObservedMember): boolean {
   if (o.membership.known) return isNewMember(o, m);
   const isFirst = o.cluster.status?.bootstrap?.members.includes(m.name) === true;

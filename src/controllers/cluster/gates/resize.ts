@@ -63,7 +63,7 @@ function recordAppliedResize(o: Observed, { m, fields }: MemberResize): RuleVerd
   ]);
 }
 
-/** When and in which container the resize took effect. Undefined if none is open, or it was refused. */
+/** The record of a completed in-place Pod resize: the present time, and the container ID at its start. Undefined if no resize is open, or it was refused. */
 const resizeRecordOf = ({ now }: Observed, facts: ResourceFacts | undefined) =>
   facts?.open === undefined || facts.refusal !== undefined ? undefined : { at: now, container: facts.open.container };
 
@@ -111,7 +111,10 @@ function waitAfterPreviousResize(o: Observed, next: ObservedMember): RuleVerdict
 /** How long a member must run with a lower memory limit before the next one gets it. */
 const resizeSoakMs = 30_000;
 
-/** Resizes the Pod in place. The note comes first: without it, the new amounts would look like those of an autoscaler, and stay if the spec is set back. */
+/**
+ * The steps that resize a member's Pod in place. They first record the resize in an annotation: without that, the new resources would look like those of
+ * an autoscaler, and stay if the spec is set back.
+ */
 function requestResize(
   o: Observed,
   { m, fields, amounts }: MemberResize,

@@ -91,7 +91,7 @@ export const act = (
   ...details,
 });
 
-/** An act of these steps; undefined where there are none. */
+/** Creates a rule's verdict that executes these steps. Undefined if there are no steps. */
 export function actIfAny(
   reason: Reason,
   message: string,
@@ -102,7 +102,7 @@ export function actIfAny(
   return first === undefined ? undefined : act(reason, message, [first, ...rest], details);
 }
 
-/** Marks an act that nothing depends on: while anything is refused, all later rules go first. */
+/** Marks a rule's steps as low priority, because nothing depends on them: while any request is refused, all later rules go first. */
 export const withLowPriority = (act: Act | undefined): Act | undefined =>
   act === undefined ? act : { ...act, yields: true };
 

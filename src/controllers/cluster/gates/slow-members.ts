@@ -6,7 +6,10 @@ import type { Observed } from '../observed/observed.ts';
 import { kubectl } from './commands.ts';
 import { wait, type Held } from './rule.ts';
 
-/** Waits if a quorum of `needed` voters is only slow. Not if one lacks a leader, or names one that is gone: reads time out during an election too. */
+/**
+ * Reports a wait with the reason MembersSlow if at least `needed` voters accept connections but answer too slowly. Not if a voter lacks a leader, or
+ * names one that is gone: reads time out during an election too.
+ */
 export function waitForSlowMembers(o: Observed, voters: readonly ObservedMember[], needed: number): Held | undefined {
   const slow = voters.filter(isSlow);
   const leaders = voters.flatMap((m) => reachableAnswerOf(m)?.leader ?? []);

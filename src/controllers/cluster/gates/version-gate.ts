@@ -106,8 +106,8 @@ function gateUpgrade(o: Observed, path: UpgradePath, { to, clusterVersion }: Min
 }
 
 /**
- * Waits while an outdated recorder could crash members before 3.4.31. The history controller replaces it within seconds, but `version` can change
- * together with the operator.
+ * Holds back a version change while an outdated recorder (the agent of the continuous backup) could crash members before 3.4.31. The history controller
+ * replaces it within seconds, but `version` can change together with the operator.
  */
 function waitForRecorderUpdate(o: Observed, path: UpgradePath): RuleVerdict | undefined {
   const isAtRisk = o.members.flatMap(versionsOf).some(panicsOnAuthStatus);
@@ -276,7 +276,10 @@ export function renewSnapshotBeforeWindow(o: Observed): RuleVerdict | undefined 
   return opensAt - completedAt > maxLeadMs && opensAt - o.now <= leadMs ? createVersionSnapshot(o, path) : undefined;
 }
 
-/** Time for an idle cluster to be reconciled, and for the gates that come before the snapshot in a window. */
+/**
+ * The margin after a maintenance window opens, for which the snapshot before a version change must still be recent enough. It covers the reconcile of an
+ * idle cluster, and the checks that come before the snapshot.
+ */
 const windowMarginMs = 600_000;
 
 /** The upgrade path, if its next version needs a snapshot first. */
@@ -291,7 +294,7 @@ function wantsVersionSnapshot({ cluster: { spec } }: Observed): boolean {
   return snapshotBefore === 'Always' || (snapshotBefore === 'IfDestination' && spec.backup?.destination !== undefined);
 }
 
-/** Whether a downgrade is enabled, or voters differ in version. They must not wait for a store then. */
+/** Whether an etcd version change is under way: a downgrade is enabled, or voters differ in version. It must then no longer wait for a backup. */
 const hasVersionChangeBegun = (o: Observed): boolean =>
   downgradeTo(o) !== undefined || new Set(voters(o).flatMap(versionsOf)).size > 1;
 

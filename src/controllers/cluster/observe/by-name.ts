@@ -124,7 +124,7 @@ async function observeSchedules(kube: Kube, { namespace, name }: Required<Name>)
   return (found?.items ?? []).map(scheduleFacts).toSorted((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-/** The snapshot that the status names while the version changes. No watch reports it, so each observation reads it. */
+/** Reads the EtcdSnapshot taken before an etcd version change, which `status.rollout` names. No watch reports it, so each observation reads it. */
 export async function observeVersionSnapshot(
   kube: Kube,
   { metadata, status }: EtcdCluster,
@@ -302,7 +302,10 @@ function lastResortSource(
 const isAllDataLost = ({ quorumLoss, plan }: NonNullable<EtcdCluster['status']>): boolean =>
   quorumLoss === undefined ? plan?.reason === 'QuorumLost' : quorumLoss.survivors.length + quorumLoss.away.length === 0;
 
-/** Whether quorum is lost, or being recovered. The data then comes from an old member, and only the agent is needed. Or no data is left. */
+/**
+ * Whether the status says that quorum is lost, or being recovered. A restore then needs only the agent, because the data comes from an old member,
+ * unless no data is left.
+ */
 const isWithoutQuorum = (status: EtcdCluster['status']): boolean =>
   status?.quorumLoss !== undefined ||
   status?.plan?.reason === 'QuorumLost' ||

@@ -2,7 +2,10 @@
 import type { Observed } from '../observed/observed.ts';
 import type { LabelledObjects } from './kube.ts';
 
-/** Asks for a creation slot. Only a cluster that never had an object waits. One that finds PVCs of an earlier cluster brings data back. */
+/**
+ * Asks for one of the slots that limit how many new clusters are created at once, and sets `waitsForTurn` if none is free. Only a cluster that never had
+ * an object waits: one that finds PVCs of an earlier cluster brings data back.
+ */
 export function observeCreationSlot(
   takeTurn: ((key: string) => boolean) | undefined,
   { cluster: { metadata = {}, status }, services, claims, pods }: LabelledObjects,

@@ -115,7 +115,7 @@ interface MemberReply {
   readonly list?: VoterMemberList;
 }
 
-/** Fills in the leader where an answer lacks it. Without a user, the operator sees who leads only at the leader. */
+/** Fills in the leader's ID in the answers of members that demand a login. Without credentials, only the leader's own reply shows who leads. */
 function withLeader(replies: readonly MemberReply[]): readonly MemberReply[] {
   const leading = replies.find(({ list }) => list?.leads === true)?.answer;
   const leader = leading?.reachable === true ? leading.memberID : undefined;
@@ -132,7 +132,7 @@ async function queryMember(etcd: Etcd, asked: MemberTarget): Promise<MemberReply
   return reply.answer.asksForUser === true ? queryWithoutUser(etcd, asked, reply) : reply;
 }
 
-/** The client port of a learner is open before it serves clients, and a call waits there. So the operator reads its metrics first. */
+/** Queries the state of a learner, by its metrics first: its client port is open before it serves clients, and a call would wait there. */
 async function queryLearner(etcd: Etcd, asked: MemberTarget): Promise<MemberReply> {
   const progress = await etcd.progress(toEtcdEndpoint(asked));
   if (progress?.isCopying === true) return { name: asked.name, answer: copyingAnswer(asked, progress) };
@@ -158,7 +158,10 @@ const copyingAnswer = ({ host }: MemberTarget, { receivedBytes }: JoinProgress):
   ...(receivedBytes === undefined || host.includes(':') ? {} : { receivedBytes }),
 });
 
-/** The timeout of a call to a learner that does not serve clients yet. A learner usually hears its own announcement right after it has the data. */
+/**
+ * The short timeout of a call to a learner that has the data but does not serve clients yet. It usually does right afterwards, once it has published
+ * itself through raft.
+ */
 const announcementTimeoutMs = 100;
 
 /** Queries a member without credentials, for when somebody has turned authentication on and the member has no https. Returns `refused` if that fails. */
@@ -287,7 +290,10 @@ export async function observeAuth(
   return entries && { at, entries, ...passwords };
 }
 
-/** With authentication, etcd answers the operator only over https. A cluster that has neither is not asked. */
+/**
+ * Chooses the serving member to ask for etcd's users and roles, preferably one with https: with authentication, etcd answers the operator only there.
+ * Undefined for a cluster with neither https nor users.
+ */
 function memberForAuthQuery(asked: readonly MemberTarget[], o: AuthInputs): MemberTarget | undefined {
   const serving = asked.filter(({ name }) =>
     o.members.some((m) => m.name === name && m.answer.reachable && m.answer.linearizable),

@@ -156,7 +156,10 @@ function restorePodOf(cluster: ClusterName, { restorePods }: KubeReads, name: st
   return pod && restorePodFacts(pod);
 }
 
-/** The member that gets the data of a snapshot while old members serve, until its PVC belongs to the cluster. */
+/**
+ * Builds the `ObservedMember` for the new member that an in-place restore fills while the old members still serve. Undefined once its PVC belongs to the
+ * cluster.
+ */
 export function joinSuccessor(cluster: ClusterName, reads: KubeReads): ObservedMember | undefined {
   const { restore, bootstrap } = reads.cluster.status ?? {};
   const [name = ''] = (restore?.bootstrap ?? bootstrap)?.members ?? [];

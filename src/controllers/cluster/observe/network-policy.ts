@@ -31,8 +31,8 @@ export async function observeNetworkPolicy(
 }
 
 /**
- * Whether the last read can be reused. A watch reports changes of our own policy, if the operator is allowed to watch. Nothing reports a new permission,
- * or a foreign policy.
+ * Whether the last read of the NetworkPolicy can be reused: 5 minutes for our own, whose changes a watch reports if it is allowed. Else 30 s: nothing
+ * reports a new permission, or a foreign policy.
  */
 const isCacheFresh = ({ at, live }: NetworkPolicyFacts, now: number): boolean =>
   Math.abs(now - at) < (live === undefined ? 30_000 : 300_000);

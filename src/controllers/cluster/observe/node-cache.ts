@@ -2,7 +2,7 @@
 // Danger avoided: the change of a node triggers a reconcile, and that reconcile sees the node as it was before.
 import type { Node } from '../../../kube/objects.ts';
 
-/** Short, because the operator also works without the permission to watch nodes. */
+/** How long a Kubernetes Node is cached. Short, because the operator also works without the permission to watch nodes. */
 const nodeCacheTtlMs = 2_000;
 
 /** A short-lived cache of Kubernetes Nodes that all clusters share. Watch events invalidate its entries. */

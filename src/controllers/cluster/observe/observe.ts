@@ -193,7 +193,10 @@ const readRelated = (
   { scheduled, consistent }: ObservationContext,
 ) => observeRelated(kube, relatedToRead(cluster, labelled, scheduled), consistent === true ? undefined : nodes);
 
-/** Adds the comparisons of hashes. A difference between the hashes of a compaction is a reason to compare all data. */
+/**
+ * Adds to an observation the comparisons of the voters' data hashes: those of the last compaction, and HashKV of all data if due. A difference in the
+ * former is a reason for the latter.
+ */
 async function withComparisons(
   etcd: Etcd,
   asked: readonly MemberTarget[],

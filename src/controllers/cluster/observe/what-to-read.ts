@@ -64,7 +64,10 @@ export function membersToQuery(cluster: ClusterName, reads: LabelledObjects, now
   });
 }
 
-/** The allowed host in the arguments of the Pod. Not from the spec: during a rollout, it has another list than some members. */
+/**
+ * The host name that a member's etcd allows in requests, from the arguments of its Pod. Not from the spec: during a rollout, it has another list than
+ * some members.
+ */
 function allowedHostOf({ spec }: Pod): Pick<MemberTarget, 'allowedHost'> {
   const { args = [] } = spec?.containers.find(({ name }) => name === etcdContainerName) ?? {};
   return withoutUndefined({ allowedHost: allowedHostFromArgs(args) });
@@ -116,7 +119,10 @@ const roleOf = ({ role }: PodFacts): Pick<MemberTarget, 'isLearner'> => (role ==
 const isShuttingDown = ({ metadata }: Pod, now: number): boolean =>
   metadata?.deletionTimestamp !== undefined && now < parseTimeMs(metadata.deletionTimestamp) + terminationSlackMs;
 
-/** Added to the deletion time of a Pod. The kubelet kills the process, and then removes its network. The time of the deletion is in whole seconds. */
+/**
+ * How long after its deletion time a terminating Pod is still not queried. The kubelet kills the process, and then removes its network. The deletion
+ * time is in whole seconds.
+ */
 const terminationSlackMs = 3_000;
 
 /**
@@ -187,8 +193,8 @@ export function podsToFind(cluster: ClusterName, reads: KubeReads, etcd: EtcdRea
 }
 
 /**
- * Services that are not in the list. They are deleted, have lost their labels, or belong to others. Without a creation slot, only a cluster of size 0 gets
- * any.
+ * The names of the cluster's Services to GET one by one, because the list by labels lacks them: they are deleted, have lost their labels, or belong to
+ * others. None while the cluster waits for a creation slot, unless its size is 0.
  */
 export function servicesToFind(
   cluster: ClusterName,

@@ -64,7 +64,7 @@ export function claimFacts(claim: Claim, volume: VolumeLookup | undefined): Clai
   };
 }
 
-/** The creation time, only for a PVC that is the target of a restore. */
+/** The creation time of a PVC that is the target of a restore. Empty for other PVCs. */
 const restoreFacts = (claim: Claim): Pick<ClaimFacts, 'createdAt'> =>
   latchOf(claim).restored === undefined ? {} : { createdAt: parseTimeMs(claim.metadata?.creationTimestamp ?? '') };
 

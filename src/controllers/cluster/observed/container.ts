@@ -131,8 +131,8 @@ const isTicketMissing = (pod: Pod, why: WaitingState | undefined): boolean =>
   why?.reason === 'CreateContainerConfigError' && why.message?.includes(ticketName(pod.metadata?.name ?? '')) === true;
 
 /**
- * The image of the container, if only the image and the ticket can still be missing: the kubelet has set up volume and network. It reports the
- * missing ticket about a second later. Kubelets start the first container first, and it can be one of others.
+ * The image of the etcd container, if the kubelet has set up volume and network, so that only the image and the ticket (startup ConfigMap) can still be
+ * missing. The kubelet reports a missing ticket about a second later. Undefined unless etcd is the first container: kubelets start that one first.
  */
 export function imageToStart(pod: Pod): string | undefined {
   const { name, image } = pod.spec?.containers[0] ?? {};

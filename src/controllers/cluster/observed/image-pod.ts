@@ -157,5 +157,5 @@ export interface ImageFacts {
 /** The logs of image Pods, by UID. */
 export type ImagePodLogs = Readonly<Record<string, LogsOfPod>>;
 
-/** By container: the log, or why the operator cannot read it. */
+/** The logs of one image check Pod, by container: the text, or why the operator cannot read it. */
 export type LogsOfPod = Readonly<Record<string, { readonly text: string } | { readonly why: string }>>;

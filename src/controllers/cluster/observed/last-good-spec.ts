@@ -13,5 +13,5 @@ export function parseLastGoodSpec({ cluster }: Observed): Partial<LastGoodSpec> 
   return isLastGoodSpec(last) ? last : {};
 }
 
-/** Only the operator writes the status, so the fields are those of `serializeLastGoodSpec`. */
+/** Whether the parsed `status.lastSettings` is an object. Its fields are not checked: only the operator writes the status, with `serializeLastGoodSpec`. */
 const isLastGoodSpec = (value: unknown): value is Partial<LastGoodSpec> => typeof value === 'object' && value !== null;

@@ -36,7 +36,7 @@ export function trimOwnPolicy(cluster: ClusterName, { metadata = {}, spec }: Net
   };
 }
 
-/** Names the owner of a policy that is not ours. */
+/** Names the owner, as `kind/name`, of a NetworkPolicy that does not belong to this cluster. Empty if it has no owner. */
 export function foreignPolicyFacts({ metadata }: NetworkPolicy): NonNullable<NetworkPolicyFacts['foreign']> {
   const owner = metadata?.ownerReferences?.[0];
   return owner === undefined ? {} : { owner: `${owner.kind}/${owner.name}` };

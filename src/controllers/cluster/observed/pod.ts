@@ -142,7 +142,10 @@ function operatorMetadataFacts(pod: Pod) {
   };
 }
 
-/** The tokens of a member's Pod, and whether it serves https without requiring client certificates, or requires them only to let the operator in. */
+/**
+ * Extracts from a member's Pod its `--auth-token` setting, and whether it serves https without requiring client certificates, or requires them only to
+ * let the operator in.
+ */
 function clientAuthFacts({ metadata, spec }: Pod) {
   const { args = [] } = spec?.containers.find(({ name }) => name === etcdContainerName) ?? {};
   const has = (flag: string) => args.some((arg) => arg.startsWith(`--${flag}=`));

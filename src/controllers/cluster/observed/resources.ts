@@ -78,7 +78,7 @@ function unfinishedResizeOf(pod: Pod): ResourceFacts['unfinished'] {
   return found && { reason: found.reason ?? '', message: found.message ?? '' };
 }
 
-/** Parses the operator's notes about resizes. People can edit annotations. A note in another form counts as none. */
+/** Parses the Pod annotations in which the operator records in-place resizes. People can edit them, so a malformed one counts as absent. */
 function parseResizeAnnotations({ metadata }: Pod) {
   const note = <T>(name: string, is: (value: unknown) => value is T): T | undefined => {
     const value = tryParseJSON(metadata?.annotations?.[name]);

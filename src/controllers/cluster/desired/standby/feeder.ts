@@ -137,7 +137,10 @@ export const feederVotesOf = (cluster: ClusterName, tls: MemberTLS, members: num
     .slice(0, members)
     .map(({ name, port }) => ({ name, peerURL: `${peerScheme(tls)}//${feederHost(cluster)}:${String(port)}` }));
 
-/** The Service of the feeder. Selects one number, so the members never talk to two feeders. The Pod of an agent is never ready. */
+/**
+ * Builds the Service of a standby's feeder (replication agent). It selects the Pod with one sequence number, so members never talk to two feeders. It
+ * publishes unready addresses, because an agent Pod is never ready.
+ */
 export const desiredFeederService = (cluster: ClusterName, number: number): Service => ({
   apiVersion: 'v1',
   kind: 'Service',

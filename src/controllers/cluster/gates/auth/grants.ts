@@ -91,7 +91,7 @@ function migratedUsersWarning(o: Observed): GrantWarning | undefined {
   };
 }
 
-/** Warns that a background step for EtcdUsers was refused. */
+/** Warns that Kubernetes or etcd has refused a background change for an EtcdUser's account. */
 function refusedStepWarning({ grants, earlier }: Observed): GrantWarning | undefined {
   const [first] = grants === undefined ? [] : (earlier?.refusedAside ?? []);
   return (

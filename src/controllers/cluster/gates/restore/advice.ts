@@ -6,7 +6,7 @@ import type { Observed } from '../../observed/observed.ts';
 import type { Bootstrap } from '../../steps/cluster.ts';
 import { isRestoringFromBackup } from './from-backup.ts';
 
-/** `correct`: how to name another snapshot. */
+/** Tells the user how to fix a failed restore, whether requested or of `fromBackup`. `correct`: the advice on how to name another snapshot. */
 export const restoreFailureAdvice = (
   o: Observed,
   reason: Reason | undefined,

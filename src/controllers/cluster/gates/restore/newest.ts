@@ -26,7 +26,7 @@ export function possiblyAcceptsWrites(o: Observed): boolean {
   );
 }
 
-/** When the store has the last writes of a cluster that accepts none any more. Undefined: it had them when the restore read it. */
+/** The time by which the last writes of an unavailable cluster are in its continuous backup. Undefined if the restore read the backup after that time. */
 export function lastWritesStoredAt({ cluster, now }: Observed, { readTime }: ReachedStatus): number | undefined {
   const { status, lastTransitionTime = '' } = availableConditionOf(cluster.status) ?? {};
   const endedAt = status === 'False' ? parseTimeMs(lastTransitionTime) : now;

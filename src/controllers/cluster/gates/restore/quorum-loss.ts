@@ -89,7 +89,7 @@ export function isSnapshotRecoveryDue(o: Observed): boolean {
   return lost.length > 0 && survivors.length + away.length === 0 && pvcNewerThanSnapshots(o) === undefined;
 }
 
-/** The old PVC, if no snapshot has newer data. Undefined also until the operator has read the snapshots. */
+/** The name of the PVC that an earlier quorum recovery has left, if no snapshot has newer data. Undefined also until the operator has read the snapshots. */
 export function pvcNewerThanSnapshots(o: Observed): string | undefined {
   const { lastResort, isLastResortOld = lastResort === 'None' } = o.restore ?? {};
   return isLastResortOld ? dataLeft(o).oldPVC : undefined;
@@ -99,7 +99,10 @@ export function pvcNewerThanSnapshots(o: Observed): string | undefined {
 export const lastResortSnapshot = ({ restore }: Observed): Restore | undefined =>
   restore?.lastResort === 'None' ? undefined : restore?.lastResort;
 
-/** That restore, as the status advises it. With encryption it names a Secret, which the user can also create afterwards: a failed restore is retried. */
+/**
+ * The restore of the last snapshot that the status advises when no member has data. With encryption it names a Secret for the key, which the user can
+ * also create afterwards: a failed restore is retried.
+ */
 export function advisedRestore(o: Observed): Restore | undefined {
   const restore = lastResortSnapshot(o);
   if (restore === undefined || !needsPrivateKey(o)) return restore;
@@ -107,6 +110,7 @@ export function advisedRestore(o: Observed): Restore | undefined {
   return { ...restore, decryptionSecret };
 }
 
+/** Whether restoring the cluster's last snapshot needs a decryption key: the snapshot is encrypted, or the spec encrypts backups. */
 const needsPrivateKey = ({ restore, cluster }: Observed): boolean =>
   restore?.isLastResortEncrypted === true || (cluster.spec.backup?.encryption?.recipients.length ?? 0) > 0;
 

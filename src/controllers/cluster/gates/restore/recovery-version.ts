@@ -14,7 +14,10 @@ import type { Bootstrap } from '../../steps/cluster.ts';
 import { restorePodInput } from './restore.ts';
 import { act, actIfAny, wait, type RuleVerdict } from '../rule.ts';
 
-/** The newest etcd version among the sources: during a version change, it reads the data of each member. */
+/**
+ * The newest etcd version among the members that a quorum recovery can take data from. During a version change, that version reads the data of each of
+ * them.
+ */
 export const versionOfData = (sources: readonly { readonly latch: Latch }[]): string | undefined =>
   sources
     .flatMap(({ latch }) => latch.version ?? [])

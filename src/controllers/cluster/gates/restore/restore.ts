@@ -34,7 +34,7 @@ import { restoreFailureAdvice } from './advice.ts';
 import { isRestoringFromBackup } from './from-backup.ts';
 import { withRestoreProgress } from './progress.ts';
 
-/** What a restore is for: its bootstrap record, and the texts and needs for its verdicts. */
+/** What differs between the kinds of restore: how the restored member bootstraps, the status texts, and what other rules must wait for. */
 export interface RestoreContext {
   /** How the restored member starts. */
   readonly record: Bootstrap;
@@ -84,8 +84,8 @@ export const restoreData = (o: Observed, context: RestoreContext, m: ObservedMem
   });
 
 /**
- * Whether the EtcdSnapshot was recreated after the PVC. The operator creates the PVC only when the EtcdSnapshot exists, so a younger one only shares the
- * name of the one whose data the PVC gets.
+ * Whether a member's PVC is restored from an EtcdSnapshot that was since deleted and recreated under the same name. The operator creates the PVC only
+ * when the EtcdSnapshot exists, so one that is younger than the PVC is another snapshot.
  */
 export const isOfDeletedSnapshot = ({ restore }: Observed, m: ObservedMember | undefined): boolean =>
   isCreatedAfter(restore?.snapshotCreatedAt ?? -Infinity, m?.claim?.createdAt ?? Infinity);
@@ -110,7 +110,7 @@ export function runRestorePodJob(
     : withLastError(m, wanted, createRestorePod(context, m, wanted, work));
 }
 
-/** Adds the last failure to the verdict while the same job is retried: its cause is probably still there. */
+/** Adds the error of the last failed restore Pod to the status texts while the same restore is retried: its cause is probably still there. */
 function withLastError(
   m: ObservedMember,
   wanted: Pod | undefined,
@@ -204,8 +204,8 @@ export function restorePodInput(o: Observed, record: Bootstrap, m: ObservedMembe
 }
 
 /**
- * The terms of `fromBackup`, or of a restore in place: when its EtcdOperation was created, or `orLess` without one. The spec asks for such a restore only where no member
- * has data.
+ * The replay options that depend on what triggered a restore: the backup interval for `fromBackup`, the creation time of its EtcdOperation, or `orLess`
+ * (less data is accepted) for an automatic restore, which happens only where no member has data.
  */
 function restoreTermsOf(o: Observed): RestoreTerms {
   const { cluster, restoreAsked } = o;
@@ -354,7 +354,7 @@ const reportRestoreFailure = (o: Observed, context: RestoreContext, m: ObservedM
     action: `${restoreFailureAdvice(o, pod.reason, context)} For details run ${kubectl(o, `describe pod ${m.name}-restore`)}.`,
   });
 
-/** The Pod's message, without the last full stop. */
+/** The failure message of a restore Pod, without its final full stop. */
 const restoreFailureMessage = ({ message }: RestorePodFacts): string => message.replace(/[\s.]+$/, '');
 
 /** The wait for an unfinished restore Pod, with the reason if it does not start or its node is down. */

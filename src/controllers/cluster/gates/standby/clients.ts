@@ -16,8 +16,8 @@ import type { MoveService } from '../../steps/standby/switch.ts';
 import { unmovableServiceObstacle } from './source-objects.ts';
 
 /**
- * Labels the running members as voters and opens their readiness gates. The rule `roles` would first ask each member for its connections, but the feeder
- * has just compared all of them.
+ * The steps that open a standby's running members to clients at a cutover: they get the voter label, and their readiness gates open. The rule `roles`
+ * would first ask each member for its connections, but the feeder (replication agent) has just compared all of them.
  */
 export const admitClients = (o: Observed): readonly Step[] =>
   standbyMembers(o).flatMap(({ name: member, pod }): Step[] => {
@@ -39,7 +39,7 @@ export function movedSelector(cluster: ClusterName): Readonly<Record<string, str
   return { ...lasting, [labels.role]: 'voter' };
 }
 
-/** The steps that point the eligible Services of the source at the members. */
+/** The steps of a cutover that point the movable Services of the source etcd at the standby's members, and remove their owner reference to an EtcdCluster. */
 export function moveServices(o: Observed, how: MoveService['how'] = 'Usual'): readonly Step[] {
   const wanted = movedSelector(clusterName(o));
   const fit = (o.old?.services ?? []).filter((service) => unmovableServiceObstacle(o, service) === undefined);
@@ -52,7 +52,7 @@ export function moveServices(o: Observed, how: MoveService['how'] = 'Usual'): re
   });
 }
 
-/** The Pods that answered as the source when the switch began, and still exist. */
+/** The Pods of the source etcd that `status.switch` recorded when the cutover began, and that still exist. */
 export const recordedSourcePods = ({ old }: Observed, { pods = [] }: SwitchStatus): readonly SourcePod[] =>
   (old?.pods ?? []).filter(({ uid }) => pods.some((noted) => noted.uid === uid));
 
@@ -62,7 +62,7 @@ export const stopSource = (o: Observed, note: SwitchStatus): readonly Step[] => 
   ...deleteSourcePods(o, recordedSourcePods(o, note)),
 ];
 
-/** Dry runs of what a takeover does to the objects of the source. */
+/** The steps that test a cutover by dry runs: moving the Services of the source etcd, and deleting its Pods. */
 export const dryRunTakeover = (o: Observed): readonly Step[] => [
   ...moveServices(o, 'Try'),
   ...deleteSourcePods(o, answeringSourcePods(o), { dryRun: true }),

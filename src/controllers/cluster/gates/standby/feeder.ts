@@ -37,7 +37,7 @@ export function reconcileFeeder(o: Observed): RuleVerdict | undefined {
   );
 }
 
-/** Whether a feeder must run. After the takeover, the feeder watches the source until the switch is complete. */
+/** Whether a standby's feeder (replication agent) must run. After the takeover, it watches the source until the cutover is complete. */
 export function needsFeeder(o: Observed): boolean {
   const { spec, status } = o.cluster;
   if (spec.standby === undefined) return (o.standby?.pods ?? []).length > 0 && isSwitchUnfinished(status?.switch);
@@ -70,14 +70,14 @@ export function deleteFeederObjects(o: Observed, { pods, secret }: StandbyFacts)
   ];
 }
 
-/** The low-priority act that deletes Pods, Service and Secret of a feeder that is no longer needed. */
+/** Deletes, with low priority, the Pods, Service and Secret of a feeder (replication agent) that is no longer needed. */
 function removeFeeder(o: Observed, standby: StandbyFacts): RuleVerdict | undefined {
   const message = 'The operator deletes the feeder, with its Service and its Secret.';
   const doing = actIfAny('DeletingFeeder', message, deleteFeederObjects(o, standby));
   return doing && { ...doing, yields: true };
 }
 
-/** How status messages begin while no feeder works. */
+/** The start of the status messages of a standby while its feeder (replication agent) does not work. */
 const noDataImpact = 'The standby gets no data';
 
 /** Creates the Secret with the feeder's key, or replaces an unusable one. Stalls if a foreign Secret has its name. */
@@ -144,10 +144,16 @@ function reconcileFeederPod(o: Observed, standby: StandbyFacts): RuleVerdict | u
   );
 }
 
-/** A feeder that has run for this long has had enough memory for the first copy, and for the usual writes. */
+/**
+ * The age from which a feeder (replication agent) that runs out of memory is replaced without a back-off: its limit was enough for the initial snapshot,
+ * and for the usual writes.
+ */
 const provenFeederAgeMs = 3 * 3_600_000;
 
-/** Holds back the successor of a young feeder that ran out of memory. Never during a switch: only a feeder lifts the fence of the source. */
+/**
+ * Stalls for a back-off before it replaces a feeder (replication agent) that ran out of memory within its first hours. Never during a cutover: only a
+ * feeder lifts the write fence of the source.
+ */
 function stallOnOutOfMemory(o: Observed, pod: FeederPod | undefined, wanted: PodVariants): RuleVerdict | undefined {
   if (pod?.outOfMemory === undefined || pod.deleting || hasOpenSwitch(o)) return undefined;
   const { reason, message, at } = pod.outOfMemory;
@@ -220,7 +226,10 @@ function hasUnreplicatedData({ base, trouble }: FeederState, delayMs = Infinity)
  */
 const maxCaughtUpLagMs = 10_000;
 
-/** Whether the source has a version that panics on AuthStatus. A feeder of an earlier release crashes it as soon as its owner upgrades one member to 3.5. */
+/**
+ * Whether a standby's source runs an etcd version that panics on the AuthStatus RPC. A feeder (replication agent) of an earlier release crashes such a
+ * source as soon as one of its members is upgraded to 3.5.
+ */
 const endangersSource = ({ source }: FeederState): boolean =>
   source !== undefined && panicsOnAuthStatus(source.version);
 
@@ -243,7 +252,7 @@ const feederAnswerTimeoutMs = 60_000;
 /** How long a feeder that accepts connections can fail to answer before it counts as hung. */
 const busyFeederTimeoutMs = 600_000;
 
-/** Whether the feeder answers too late, and probably still works. A switch cannot wait for that. */
+/** Whether a feeder (replication agent) that does not answer in time counts as busy, not hung. Never during a cutover, which cannot wait for it. */
 const isFeederOnlyBusy = (o: Observed): boolean =>
   o.standby?.isBusy === true && !isSwitching(o) && o.now - feederSilentSince(o) < busyFeederTimeoutMs;
 

@@ -77,7 +77,7 @@ export const switchInterruptions = (o: Observed): readonly ReadyToSwitchObstacle
   ...obstacleIf(specProblems(o).length > 0, 'InvalidSpec', 'The spec is invalid.', 'The condition Stalled says why.'),
 ];
 
-/** The halt and the error that the feeder reports, as obstacles to a switch. */
+/** Converts what a feeder (replication agent) reports, why it has halted and its current error, to obstacles to a cutover. */
 const feederErrorObstacles = (state: FeederState | undefined): readonly ReadyToSwitchObstacle[] =>
   [state?.halt, state?.trouble]
     .filter((each) => each !== undefined)
@@ -114,7 +114,7 @@ const sourceFindingObstacles = ({ findings: all = [] }: SourceState): readonly R
     action: cause === 'CheckFailed' ? 'The feeder retries.' : '',
   }));
 
-/** Checks that the source has no alarm, and no fence of another cluster. */
+/** The obstacles to a cutover if the source etcd has an alarm, or a write fence that another cluster has set. */
 function sourceAlarmObstacles(
   o: Observed,
   { alarms: raised, fencedFor }: SourceState,
@@ -142,7 +142,7 @@ function sourceAlarmObstacles(
   ];
 }
 
-/** Checks that the backend quota is at least that of the source. */
+/** An obstacle to a cutover if the standby's backend quota is below that of its source. */
 function quotaObstacles(
   { cluster: { spec } }: Observed,
   { quota: needed = 0 }: SourceState,
@@ -211,7 +211,7 @@ function unverifiedPasswordNotes(o: Observed): readonly string[] {
  */
 const maxSwitchLagMs = 3_000;
 
-/** Checks that the members follow the source closely, are compared with it, are ready, and have the current spec. */
+/** The obstacles to a cutover in the standby's members: they lag behind the source, their data was not compared with it, or they are unready or outdated. */
 function replicationObstacles(o: Observed, state: FeederState | undefined): readonly ReadyToSwitchObstacle[] {
   const wait = 'Wait: status.plan says what the operator does.';
   const { compared, hasUsers } = replicationStateOf(o) ?? {};
@@ -247,8 +247,8 @@ const isSourceChecked = (state: FeederState | undefined): boolean =>
   state?.source?.findings !== undefined && (state.answering ?? []).length > 0;
 
 /**
- * Whether all members are latched, checked and on the current spec. Otherwise the operator would restart members right after the takeover, or keep
- * clients away from them.
+ * Whether all members of a standby have started, cannot start on an empty disk any more, have the corruption check at boot that the spec asks for, and
+ * run the current spec. Otherwise the operator would restart members right after the takeover, or keep clients away from them.
  */
 function areMembersUpToDate(o: Observed): boolean {
   const { size, version } = o.cluster.spec;

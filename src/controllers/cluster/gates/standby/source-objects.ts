@@ -113,7 +113,10 @@ export function preStopHookNotes(o: Observed): readonly string[] {
 
 export const formatPodNames = (pods: readonly SourcePod[]): string => formatShortList(pods.map(({ name }) => name));
 
-/** Checks that a source EtcdCluster is paused. Earlier operators take the fence for a false alarm, and end it. Each operator creates deleted Pods again. */
+/**
+ * An obstacle to a cutover if the source is an EtcdCluster that is not paused. Earlier operators take the write fence for a false alarm, and end it.
+ * Each operator creates deleted Pods again.
+ */
 export function unpausedSourceObstacles({ old }: Observed): readonly ReadyToSwitchObstacle[] {
   if (old?.cluster === undefined || old.cluster.isPaused) return [];
   const { namespace, name } = old.cluster;

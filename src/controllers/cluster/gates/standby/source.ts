@@ -69,7 +69,7 @@ const transientErrorTimeoutMs = (o: Observed): number => 300_000 + sourceReadAll
 export const sourceReadAllowanceMs = ({ standby }: Observed): number =>
   databaseReadAllowanceMs(standby?.state?.source?.size ?? 0);
 
-/** Announces, as what happens next, that the hash of a large source pauses its writes. Empty for a small source. */
+/** The status text that warns that writes at a standby's large source pause while its leader computes a data hash. Empty for a small source. */
 export const hashPauseNotice = ({ standby }: Observed): Pick<Held, 'next'> =>
   standby?.state?.source?.hashPausesWrites === true
     ? {
@@ -138,11 +138,17 @@ const manualHaltCauses: readonly string[] = [
   'OtherHistory',
 ] satisfies ManualHaltCause[];
 
-/** Whether the feeder has halted for one of `manualHaltCauses`. */
+/**
+ * Whether a standby's feeder (replication agent) has halted for a cause that only a person can resolve: the source is another cluster, or went back in
+ * time.
+ */
 export const isHaltedForPerson = ({ standby }: Observed): boolean =>
   manualHaltCauses.includes(standby?.state?.halt?.cause ?? '');
 
-/** Stalls with the feeder's message if it has halted because the source changed. Without data on a PVC, nothing is at stake. */
+/**
+ * Stalls a standby whose feeder (replication agent) has halted because the source is another cluster, or went back in time. Not without data on a PVC:
+ * nothing can be lost then.
+ */
 export const stallIfSourceChanged = (o: Observed): Held | undefined =>
   isHaltedForPerson(o) && highestKeptPosition(o) !== undefined
     ? stallOnChangedSource(o, o.standby?.state?.halt?.message ?? '')

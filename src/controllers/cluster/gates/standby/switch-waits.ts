@@ -40,7 +40,7 @@ export const waitForFence = wait(
   },
 );
 
-/** Why the switch has not advanced, as the feeder reports it. */
+/** The status text on why a cutover has not advanced, as the feeder (replication agent) reports it. */
 function feederProgressMessage({ standby }: Observed): string {
   const state = standby?.state;
   if (state === undefined) return 'The operator waits for an answer of the feeder.';
@@ -66,7 +66,7 @@ export function waitForSwitchRollback(o: Observed, { startTime }: SwitchStatus):
 export const endFenceCommands = (o: Observed): string =>
   `\`etcdctl alarm disarm\` and \`etcdctl role delete ${shellQuote(`${fenceRolePrefix}${latchedClusterID(o) ?? ''}`)}\``;
 
-/** Waits for the members to take over. Stalls if members are still unavailable after `switchStallAfterMs`. */
+/** Waits during a cutover until the standby's members have taken over from the source. Stalls if members are still unavailable after `switchStallAfterMs`. */
 export function waitForTakeover(o: Observed, { startTime }: SwitchStatus): Held {
   const message = 'No cluster accepts writes until the members have taken over.';
   const away = o.now - parseTimeMs(startTime) < switchStallAfterMs ? [] : unavailableStandbyMembers(o);

@@ -16,7 +16,10 @@ import { deleteFeeder } from './feeder.ts';
 import { act, actIfAny, stalled, type RuleVerdict } from '../rule.ts';
 import { endFenceCommands } from './switch-waits.ts';
 
-/** Deals with members that lose their data during the takeover. Undefined where the order TakeOver can go on. */
+/**
+ * Handles standby members that lose their data during a cutover: replaces the feeder (replication agent) that waits for them. Without a majority,
+ * records the takeover as done if clients can have connected, or else stalls. Undefined if the takeover can go on.
+ */
 export function handleTakeoverLosses(o: Observed, note: SwitchStatus): RuleVerdict | undefined {
   const lost = lostStandbyMemberNames(o);
   if (lost.length === 0) return undefined;

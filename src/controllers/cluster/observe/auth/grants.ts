@@ -34,7 +34,10 @@ import {
 } from '../../observed/auth/grants.ts';
 import type { ObservationContext, Sources } from '../sources.ts';
 
-/** Reads the EtcdUsers, their accounts in etcd, and the notes about them. Undefined for a cluster that has nothing to do with EtcdUsers. */
+/**
+ * Reads the EtcdUsers of a cluster, their accounts in etcd, and the ConfigMap that records their grants. Undefined for a cluster that has nothing to do
+ * with EtcdUsers.
+ */
 export async function observeGrants(
   sources: Sources,
   asked: readonly MemberTarget[],
@@ -87,7 +90,7 @@ function cachedUserList(sources: Sources, { reads, last }: ObservationContext): 
 const knownTerminatingUsers = ({ users }: ListedUsers, last: AccountInputs | undefined): readonly string[] =>
   (last?.grants?.ending ?? []).filter((uid) => users.some((user) => user.uid === uid));
 
-/** Whether EtcdUsers have to be read for this cluster: one names it, or etcd or the notes have traces of accounts. */
+/** Whether EtcdUsers have to be read for this cluster: one names it, or etcd or the grants ConfigMap has traces of their accounts. */
 const involvesEtcdUsers = (
   o: AccountInputs,
   notes: GrantFacts['notes'],
@@ -200,7 +203,10 @@ async function readAccounts({ etcd, now }: Sources, via: Endpoint, o: AccountInp
 const isEntryOf = (account: KnownAccount) => (entry: AuthEntry) =>
   'user' in entry ? usernamesOf(account).includes(entry.user) : 'role' in entry && entry.role === account.role;
 
-/** Adds which EtcdUsers are in a terminating namespace. Only for accounts that are about to get something. Without an answer, these accounts are unknown. */
+/**
+ * Reads the namespaces of EtcdUsers that are about to gain access, and adds which of these users are in a terminating one. If a read fails, drops the
+ * etcd accounts of those users from the facts, so that they count as unknown.
+ */
 async function withTerminatingUsers(kube: Kube, o: AccountInputs, grants: GrantFacts): Promise<GrantFacts> {
   const getting = planAccountWork({ ...o, grants })
     .filter(({ account, changes }) => !grants.ending.includes(account.uid) && !changes.every(isRemovalChange))

@@ -14,7 +14,7 @@ import type { SnapshotLocation } from '../../desired/restore-pod.ts';
 import type { RestoreSource, SnapshotSource } from '../../observed/restore/restore.ts';
 import { allowedSnapshotLocations, storedSnapshotLocations } from '../../observed/restore/snapshot-locations.ts';
 
-/** Sets the location to the first allowed access path whose Secrets exist. */
+/** Chooses where a restore reads its snapshot: the first allowed location whose Secrets exist, else the first allowed one. Says why if none is allowed. */
 export async function withUsableLocation(
   kube: Kube,
   cluster: EtcdCluster,
@@ -40,7 +40,10 @@ function formatRestriction(
   return `EtcdSnapshot ${metadata?.name ?? ''} is of another cluster, and ${cause}`;
 }
 
-/** The destination that a person has set in the EtcdSnapshot since then. Its cluster can restrict that, and so can the restored one. */
+/**
+ * The location of a snapshot by the `destination` that a person has edited in its EtcdSnapshot, or why that is not allowed. `restrictDestination` of
+ * both the snapshot's cluster and the restored cluster applies.
+ */
 async function editedLocationOf(
   kube: Kube,
   cluster: EtcdCluster,

@@ -65,7 +65,10 @@ const secretFacts = (cluster: ClusterName, secret: Secret): StandbyFacts['secret
   isUsable: isOwned(cluster, secret) && feederKeyOf(secret) !== '',
 });
 
-/** How long a feeder can take to answer while it transfers the snapshot. Later, the default keeps the deadlines of a switch. */
+/**
+ * How long a feeder (replication agent) can take to answer while it transfers the initial snapshot. Later the default applies, to keep the deadlines of
+ * a cutover.
+ */
 const copyingTimeoutMs = 6_000;
 
 /** Asks the feeder (replication agent) for its state. Returns the reason instead if it does not answer. */

@@ -41,7 +41,7 @@ export interface AuthNotes {
   readonly operator?: string;
 }
 
-/** The notes, with the identity of the ConfigMap that stores them. */
+/** The operator's record of the etcd users, roles and passwords that it has set, with the UID and owners of the ConfigMap that stores it. */
 export interface StoredAuthNotes extends AuthNotes {
   /** Of the ConfigMap. */
   readonly uid: string;
@@ -91,7 +91,7 @@ export const passwordVersion = (secret: Secret, key: string): string =>
 /** The ConfigMap key of the operator's record of the etcd users, roles and passwords that it has set. */
 export const authNotesKey = 'notes';
 
-/** Reads the notes from their ConfigMap. Damaged notes count as empty. */
+/** Reads from its ConfigMap the operator's record of the etcd users, roles and passwords that it has set. A damaged record counts as empty. */
 export function findAuthNotes({ name }: ClusterName, configMaps: readonly ConfigMap[]): StoredAuthNotes | undefined {
   const found = configMaps.find(({ metadata }) => metadata?.name === authNotesName(name));
   if (found === undefined) return undefined;

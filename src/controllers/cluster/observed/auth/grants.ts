@@ -58,7 +58,7 @@ export interface OwnedObject {
   readonly owners: readonly string[];
 }
 
-/** The notes about grants, with the identity of their ConfigMap. */
+/** The operator's record of the access that it has granted to EtcdUsers, with the UID and owners of the ConfigMap that stores it. */
 export interface StoredGrants extends Grants, OwnedObject {}
 
 /** The Secret with the seed from which the passwords of EtcdUsers are derived. */

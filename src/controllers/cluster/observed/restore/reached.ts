@@ -6,7 +6,7 @@ import type { ReachedStatus, Restore } from '../../../../crd/schema/restore.ts';
 import { tryParseJSON } from '../../../../values/json.ts';
 import type { Latch } from '../latch.ts';
 
-/** Parses and validates the note `reached` of a latch: people can write anything into an annotation. */
+/** Parses the PVC annotation with the revision that a point-in-time restore has reached. Undefined if it is malformed: people can edit annotations. */
 export function parseReachedNote({ reached }: Latch): ReachedStatus | undefined {
   const found = Object(tryParseJSON(reached));
   const { revision, readTime } = found;

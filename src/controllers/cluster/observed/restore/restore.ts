@@ -370,7 +370,10 @@ function podProblem(pod: Pod): string {
   return containerProblem(pod);
 }
 
-/** The problem of the first container that has one. The etcd on the cloned data comes first: if it does not run, that is why the next container fails. */
+/**
+ * Why a container of a restore Pod has failed or cannot start; empty if none has a problem. The etcd sidecar comes first: if it does not run, that is
+ * why the next container fails.
+ */
 function containerProblem(pod: Pod): string {
   const [own] = [sidecarEtcdName, ...sequentialContainerNames(pod)].flatMap(
     (name) => oneShotContainerProblem(pod, name, name) ?? [],
