@@ -187,7 +187,7 @@ test/unit/controllers/cluster/loop/quorum-lost.test.ts:
   - a recovery that has lost its last volume returns to the old cluster ID, so that a backup can be restored
   - a recovered member that lost its volume after its start is replaced under another name
   - a copy that runs is not ended for the loss of its source, and its PVC is never deleted
-  - the Pod that keeps the last PVCs of a recovery from their deletion is not deleted
+  - the Pod that keeps the last PVCs of a recovery from their deletion is not deleted, also if it has failed
   - the log of a member is read again after the next loss of quorum
 test/unit/controllers/cluster/loop/recovery-waits.test.ts:
   - an operation that waits stops no member while a volume can come back

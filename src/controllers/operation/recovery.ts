@@ -31,6 +31,7 @@ export function recoverQuorumProgress(o: ObservedOperation, cluster: EtcdCluster
 function beforeRecovery(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
   const { spec, status } = cluster;
   if (spec.storage.medium === 'Memory') return refuseRecovery('the data is in memory, and ends with the Pods');
+  if (spec.size === 0 && status?.members?.length === 0) return refuseWithoutMembers('the size is 0');
   if (isLaterOutage(status, acceptedAt(o)))
     return refuseRecovery(
       'the outage that this operation was created for is over. For another outage, create another one',
@@ -76,11 +77,7 @@ function progressAfterLoss(o: ObservedOperation, { status }: EtcdCluster, loss: 
   const { spec } = o.operation;
   const left = { ...loss, survivors: loss.survivors.map(({ name }) => name) };
   const hopeless = permanentRecoveryObstacle(left, spec);
-  // Without members, this very operation can have stopped them, so its message must not say that nothing has changed.
-  if (hopeless !== undefined)
-    return status?.size === 0
-      ? { kind: 'refused', reason: 'NotRecovered', message: `No member is left, and ${hopeless}.` }
-      : refuseRecovery(hopeless);
+  if (hopeless !== undefined) return (status?.size === 0 ? refuseWithoutMembers : refuseRecovery)(hopeless);
   const others = overlookedSurvivors(left, spec, parseTimeMs(loss.sinceTime), acceptedAt(o));
   if (others.length > 0)
     return refuseRecovery(
@@ -107,3 +104,10 @@ const waitToRecover = (why: string): OperationProgress =>
     'WaitingToRecover',
     `The operator has changed nothing yet: ${why}. This operation waits while this outage lasts, and does not hold up another one.`,
   );
+
+/** Refuses a RecoverQuorum of a cluster without members. This very operation can have stopped them, so the message does not say that nothing has changed. */
+const refuseWithoutMembers = (why: string): OperationProgress => ({
+  kind: 'refused',
+  reason: 'NotRecovered',
+  message: `No member is left, and ${why}.`,
+});

@@ -59,10 +59,17 @@ export function claimOfAbandonedRecovery(o: Observed): string | undefined {
   const id = o.cluster.status?.clusterID;
   const own = usableOldClaims(o).filter(
     ({ latch }) =>
-      id !== undefined && latch.clusterID === id && latch.removed === 'Superseded' && !hasSuspectData(latch),
+      id !== undefined &&
+      latch.clusterID === id &&
+      latch.removed === 'Superseded' &&
+      latch.lastEntry !== noLogEntry &&
+      !hasSuspectData(latch),
   );
   return survivorOf(o, { survivors: own.map(({ name }) => name) });
 }
+
+/** The last raft entry that is recorded on a PVC whose data is damaged or lost: any other data is better. */
+export const noLogEntry = '0/0';
 
 /** The PVCs of former members that a new Pod can mount. */
 const usableOldClaims = ({ retained }: Observed): Observed['retained'] =>
@@ -123,7 +130,7 @@ export function survivorOf(
 ): string | undefined {
   const noted = [...members, ...retained.filter(({ kind }) => kind === 'Claim')];
   const lengthOf = (name: string): readonly number[] =>
-    (noted.find((each) => each.name === name)?.latch.lastEntry ?? '0/0').split('/').map(Number);
+    (noted.find((each) => each.name === name)?.latch.lastEntry ?? noLogEntry).split('/').map(Number);
   return survivors.toSorted((a, b) => compareLogPositions(lengthOf(b), lengthOf(a)))[0];
 }
 
@@ -132,3 +139,7 @@ const compareLogPositions = (
   [term = 0, index = 0]: readonly number[],
   [otherTerm = 0, otherIndex = 0]: readonly number[],
 ) => term - otherTerm || index - otherIndex;
+
+/** Whether a restore or recovery can be repeated without a loss: no survivor's PVC is gone, or has lost its volume. */
+export const areAllSurvivorsUsable = (o: Observed, record: BootstrapStatus): boolean =>
+  usableSurvivors(o, record).length === (record.survivors ?? []).length;

@@ -1,8 +1,9 @@
 // A volume is lost after the old members were stopped, and before the new etcd cluster has an ID. No client Service has reached that cluster, so the
 // operator repeats the work, or abandons it if its source is lost too. It deletes no PVC for that. Pure.
 // Danger avoided: the cluster stays without an ID for ever, and an EtcdOperation needs one to restore a backup.
+import { formatShortList } from '../../../../values/sentence.ts';
 import { dataLossReason } from '../../assess/data.ts';
-import { survivorOf, usableSurvivors } from '../../assess/survivor.ts';
+import { areAllSurvivorsUsable, noLogEntry, survivorOf, usableSurvivors } from '../../assess/survivor.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import type { Bootstrap } from '../../steps/cluster.ts';
@@ -15,26 +16,37 @@ import { explainStuckPods } from '../terminating.ts';
 /** Handles a lost volume of the first new member, or of the survivor that it is copied from. Undefined if the data is still there. */
 export function handleLostVolumes(o: Observed, record: Bootstrap): RuleVerdict | undefined {
   const first = o.members.find(({ name }) => name === record.members[0]);
-  if (first === undefined || !hasLostVolume(o, first)) return handleLostSource(o, record, first);
+  if (first === undefined) return handleLostSource(o, record, first);
+  const isLost = hasLostVolume(o, record, first);
+  const stall = stallOnLastCopy(o, record, first, isLost);
+  if (!isLost) return stall ?? handleLostSource(o, record, first);
   return (
-    stallOnLastCopy(o, record, first) ??
+    stall ??
     stallOnRepeatedLoss(o, first) ??
     discardFirstMember(o, record, first, `The new cluster does not start yet: ${first.name} has lost its volume.`)
   );
 }
 
-/** Whether the member has no volume that it can start on. Once it has a ticket, it can run on a PVC that is being deleted. */
-const hasLostVolume = (o: Observed, m: ObservedMember): boolean =>
-  dataLossReason(o, m) !== undefined || (m.ticket === undefined && m.claim?.deleting !== false);
+/**
+ * Whether the first member has lost a volume that had its data, or was getting it. With a ticket, it can still run on a PVC that is being deleted. Without
+ * one, the rule `restore` replaces a pending PVC, and in a quorum recovery also a missing one.
+ */
+function hasLostVolume(o: Observed, { survivors }: Bootstrap, m: ObservedMember): boolean {
+  const isLost = dataLossReason(o, m) !== undefined;
+  if (m.ticket !== undefined) return isLost;
+  if (m.claim === undefined) return isLost && survivors === undefined;
+  return isLost || (m.claim.deleting && m.claim.phase !== 'Pending');
+}
 
 /** Goes on with the other survivors, or abandons the recovery. A restore has no source here: its first member exists from the start. */
 function handleLostSource(o: Observed, record: Bootstrap, first: ObservedMember | undefined): RuleVerdict | undefined {
-  const source = survivorOf(o, record);
-  const survivors = [...usableSurvivors(o, record)];
-  if (source === undefined)
+  if (record.survivors === undefined)
     return first === undefined ? abandon('The restored data is lost with its volume.') : undefined;
-  if (survivors.includes(source) || !needsSource(first)) return undefined;
-  const cause = `The PVC ${source} with the data that was left is gone, or has lost its volume.`;
+  const survivors = [...usableSurvivors(o, record)];
+  // Not only the chosen one counts: the length of a log is noted on its PVC, so a PVC that is gone has possibly had the longest.
+  const lost = record.survivors.filter((name) => !survivors.includes(name));
+  if (lost.length === 0 || !needsSource(first)) return undefined;
+  const cause = `The operator can no longer read the data that was left on ${formatShortList(lost)}.`;
   if (first !== undefined) return discardFirstMember(o, record, first, cause);
   return survivors.length === 0
     ? abandon(cause)
@@ -54,20 +66,28 @@ function needsSource(first: ObservedMember | undefined): boolean {
   return restorePod.state === 'working' && restorePod.wait?.hasBegun === false;
 }
 
-/** Stalls if the new PVC is being deleted, and that of the survivor too, or is gone. Only a Pod of the new member keeps the data then. */
-function stallOnLastCopy(o: Observed, record: Bootstrap, m: ObservedMember): Held | undefined {
-  const source = survivorOf(o, record);
-  if (source === undefined || m.claim?.deleting !== true || (m.pod ?? m.restorePod) === undefined) return undefined;
-  if (o.retained.some((r) => r.name === source && !r.deleting && r.volumeLost !== true)) return undefined;
+/** Stalls before the operator deletes a Pod that alone keeps a deleted PVC with what is possibly the last copy. `isLost`: the member's own volume. */
+function stallOnLastCopy(o: Observed, record: Bootstrap, m: ObservedMember, isLost: boolean): Held | undefined {
+  const endsPod = isLost ? (m.pod ?? m.restorePod) !== undefined : m.restorePod?.state === 'failed';
+  const pvcs = endsPod ? deletedLastCopies(o, record, m) : [];
+  if (pvcs.length === 0) return undefined;
   const pod = m.pod === undefined ? `${m.name}-restore` : m.name;
   return stalled(
     'RestoreFailed',
-    `The new cluster does not start: the PVCs ${source} and ${m.name} are deleted. Their data is lost when Pod ${pod} ends.`,
+    `The new cluster does not start: somebody has deleted the PVC ${formatShortList(pvcs)}. That data is lost when Pod ${pod} ends.`,
     {
-      action: `To keep the data, set persistentVolumeReclaimPolicy of their volumes to Retain. To go on without it, run ${kubectl(o, `delete pod ${pod}`)}.`,
+      action: `To keep the data, set persistentVolumeReclaimPolicy of the volume to Retain. To go on without it, run ${kubectl(o, `delete pod ${pod}`)}.`,
       lacks: 'everything',
     },
   );
+}
+
+/** The PVCs of the source and of the new member that are being deleted. None while all survivors keep their PVCs, because the copy can be repeated. */
+function deletedLastCopies(o: Observed, record: Bootstrap, m: ObservedMember): readonly string[] {
+  const source = o.retained.find(({ kind, name }) => kind === 'Claim' && name === survivorOf(o, record));
+  const own = m.claim?.deleting === true ? [m.name] : [];
+  if (source?.deleting === true) return [source.name, ...own];
+  return areAllSurvivorsUsable(o, record) ? [] : own;
 }
 
 /** After so many discarded first members, the storage is at fault, and each further attempt would only leave one more PVC. */
@@ -76,7 +96,7 @@ const maxDiscardedMembers = 3;
 /** Stalls if first members lose their volumes again and again. */
 function stallOnRepeatedLoss(o: Observed, m: ObservedMember): Held | undefined {
   const discarded = o.retained.filter(
-    ({ latch, deleting }) => !deleting && latch.removed === 'Superseded' && latch.clusterID === undefined,
+    ({ latch, deleting }) => !deleting && latch.lastEntry === noLogEntry && latch.clusterID === undefined,
   );
   if (discarded.length < maxDiscardedMembers) return undefined;
   const pvcs = discarded.map(({ name }) => name).join(' ');

@@ -10,10 +10,10 @@ import { compareVersionStrings } from '../../../../etcd/upgrade-path.ts';
 import type { Pod } from '../../../../kube/objects.ts';
 import { deepEqual } from '../../../../values/same.ts';
 import { rfc3339 } from '../../../../values/time.ts';
-import { diskLossReason } from '../../assess/data.ts';
+import { dataLossReason, diskLossReason } from '../../assess/data.ts';
 import { clusterName, isRecovering, wasKnown } from '../../assess/identity.ts';
 import { formatMemberNames, presumedVoters } from '../../assess/members.ts';
-import { possiblyRuns } from '../../assess/survivor.ts';
+import { noLogEntry, possiblyRuns } from '../../assess/survivor.ts';
 import { isHibernated, specProblems } from '../../assess/wanted.ts';
 import { memberLabels } from '../../desired/names.ts';
 import { desiredLogReaderPod } from '../../desired/restore-pod.ts';
@@ -266,7 +266,7 @@ function stopOldMembers(o: Observed): RuleVerdict | undefined {
     return doing && { ...doing, lacks: 'everything' };
   };
   return (
-    end(old.flatMap(stopMemberSteps)) ??
+    end(old.flatMap((m) => stopMemberSteps(o, m))) ??
     (ending.length > 0
       ? wait(reason, message, { next, ...explainStuckPods(o, ending), lacks: 'everything' })
       : undefined) ??
@@ -297,10 +297,12 @@ const shutdownMessagesFor = (record: Bootstrap | undefined, old: readonly Observ
       };
 
 /** The steps that mark an old member's PVC as superseded, and delete its other objects. Without the note, the PVC could become part of a cluster again. */
-function stopMemberSteps(m: ObservedMember): Step[] {
+function stopMemberSteps(o: Observed, m: ObservedMember): Step[] {
   if (isUnusedReplacement(m)) return deleteMemberSteps(m);
   const isNoted = m.claim === undefined || isQuarantined(m.latch);
-  const noted = isNoted ? [] : latchStep(m, { removed: 'Superseded' });
+  // Only the Pod shows that a disk is empty, so this is the last chance to note it.
+  const empty = dataLossReason(o, m) === undefined ? {} : { lastEntry: noLogEntry };
+  const noted = isNoted ? [] : latchStep(m, { removed: 'Superseded', ...empty });
   return [...noted, ...deletePod(m), ...deleteTicket(m), ...deleteService(m)];
 }
 
@@ -346,9 +348,6 @@ function readLastLogEntry(o: Observed, record: Bootstrap, m: ObservedMember): Ru
     notes: ({ lastEntry = noLogEntry }) => ({ lastEntry }),
   });
 }
-
-/** The last entry that is recorded for damaged data: any other data is better. */
-const noLogEntry = '0/0';
 
 /** The bootstrap record and status texts for the Pods that read the last raft log entry of each survivor. */
 const logReadingContext = (record: Bootstrap): RestoreContext => ({

@@ -90,6 +90,9 @@ const reportHibernated = (o: Observed): RuleVerdict =>
 /** The status message at size 0: how many PVCs keep the data, and how to start the members. */
 function describeHibernation(o: Observed): string {
   const claims = o.members.filter((m) => keepsData(o, m)).length;
+  const stopped = claimOfAbandonedRecovery(o);
+  if (stopped !== undefined)
+    return `The size is 0, and no member is left. To recover from the PVC ${stopped} or from a backup, set spec.size first.`;
   if (claims === 0) return 'The cluster is hibernated: no member exists. To create members, set spec.size.';
   if (!areFirstMembersFinal(o))
     return 'The size is 0, and no member has ever run. To create the cluster, set spec.size.';

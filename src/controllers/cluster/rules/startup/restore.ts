@@ -1,11 +1,11 @@
 // A new cluster that starts with a snapshot has one first member. Its volume gets the data before its Pod exists. The other members join later,
 // as learners.
-import { annotations } from '../../../../crd/labels.ts';
+import { annotations, labels } from '../../../../crd/labels.ts';
 import { rfc3339 } from '../../../../values/time.ts';
-import { latchedClusterID } from '../../assess/identity.ts';
+import { isRecovering, latchedClusterID } from '../../assess/identity.ts';
 import { isReadyToStart } from '../../assess/members.ts';
-import { hasOtherClaim } from '../../assess/new-members.ts';
-import { survivorOf, usableSurvivors } from '../../assess/survivor.ts';
+import { hasOtherClaim, isNewMemberOverdue } from '../../assess/new-members.ts';
+import { areAllSurvivorsUsable, survivorOf, usableSurvivors } from '../../assess/survivor.ts';
 import { memberProblem } from '../../assess/member-problems.ts';
 import { canGrow } from '../../assess/volumes.ts';
 import { isHibernated } from '../../assess/wanted.ts';
@@ -102,7 +102,7 @@ function otherSourceAdvice(o: Observed, record: Bootstrap): string {
   const other =
     usableSurvivors(o, record).length > 1
       ? `use the data of another member, which can lack writes: run ${kubectl(o, note)}`
-      : `go back to a snapshot, which loses all later writes: run ${kubectl(o, `delete pvc/${chosen} pod/${record.members[0] ?? ''}-restore`)}, and then the restore that the status names`;
+      : `go back to a snapshot, which loses all later writes: abandon the recovery with ${kubectl(o, `label pvc ${chosen} ${labels.cluster}-`)}, which keeps the PVC, and run the restore that the status then names`;
   return `Correct a wrong setting of the Pod in the spec, for example in \`backup.agent\` or \`pod\`. Only if nothing helps, ${other}.`;
 }
 
@@ -156,6 +156,8 @@ const stallOnLostVolume = (o: Observed, name: string): Held =>
 
 /** Starts the member with a ticket that is voided from the start, because it has its data. Without the data, etcd would refuse to start. */
 function startRestoredMember(o: Observed, record: Bootstrap, first: ObservedMember): RuleVerdict | undefined {
+  const stuck = stallOnStrandedVolume(o, record, first);
+  if (stuck !== undefined) return stuck;
   if (first.ticket !== undefined) {
     return wait('WaitingForStart', `The first member is starting: ${first.name} (${memberProblem(first)}).`, {
       lacks: ['started members'],
@@ -178,4 +180,15 @@ function startRestoredMember(o: Observed, record: Bootstrap, first: ObservedMemb
     ...touchPod(o, first),
   ];
   return actIfAny('StartingMembers', `The operator starts ${first.name} with ${describeRestoredData(record)}.`, steps);
+}
+
+/** Stalls a restore in place or a recovery whose first member finds no node for long. Its volume is possibly on a node that is gone. */
+function stallOnStrandedVolume(o: Observed, record: Bootstrap, first: ObservedMember): Held | undefined {
+  const isRepeatable = areAllSurvivorsUsable(o, record);
+  if (!isRecovering(o) || !isRepeatable || first.pod?.unschedulableSince === undefined || !isNewMemberOverdue(o, first))
+    return undefined;
+  return stalled('NewMemberStuck', `The first member finds no node: ${first.name} (${memberProblem(first)}).`, {
+    action: `Make room for its Pod. If its volume is on a node that never returns, begin again: ${kubectl(o, `delete pvc/${first.name} pod/${first.name}`)}.`,
+    lacks: ['running members'],
+  });
 }

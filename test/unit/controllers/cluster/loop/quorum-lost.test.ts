@@ -353,6 +353,38 @@ test('the Pod stays that keeps the last two PVCs from their deletion', async () 
   expect((await env.cluster()).status?.plan?.action).toContain(`delete pod ${name}-restore`);
 });
 
+test('a failed copy is not retried while only its Pod keeps the deleted PVC of the survivor', async () => {
+  const lost = await lose(3, 2);
+  const { env } = lost;
+  const [, , survivor = ''] = lost.names;
+  await recover(lost);
+  const operator = new TestOperator(env);
+  await failing(lost, operator, 'copy', 'VolumeTooSmall');
+  const pods = await namesOf(env, podKind);
+  await env.others.delete(claimKind, { ...at, name: survivor }, '');
+  env.now += 120_000;
+  await reconcileTenTimes(env, operator);
+  expect([await namesOf(env, podKind), await namesOf(env, claimKind)]).toEqual([
+    pods,
+    expect.arrayContaining([survivor]),
+  ]);
+  expect((await env.cluster()).status?.plan?.action).toContain('Retain');
+});
+
+test('the advised command abandons a recovery that always fails, and keeps the PVC of the survivor', async () => {
+  const lost = await lose(3, 2);
+  const { env, clusterID } = lost;
+  const [, , survivor = ''] = lost.names;
+  await recover(lost);
+  const operator = new TestOperator(env);
+  await failing(lost, operator, 'copy', 'VolumeTooSmall');
+  expect((await env.cluster()).status?.plan?.action).toContain(`label pvc ${survivor} ${labels.cluster}-`);
+  await env.others.patch(claimKind, { ...at, name: survivor }, { metadata: { labels: { [labels.cluster]: null } } });
+  await finish(env, operator);
+  expect((await env.cluster()).status).toMatchObject({ clusterID, plan: { reason: 'QuorumLost' } });
+  await expectKept(env, survivor, 'after the command');
+});
+
 test('the chosen survivor is lost during the recovery: the status offers the PVC of the other one', async () => {
   const lost = await lose(5, 3);
   const { env, clusterID } = lost;

@@ -23,6 +23,7 @@ import {
   latch,
   member,
   nameOf,
+  pod,
   noPod,
   now,
   observed,
@@ -149,6 +150,14 @@ test.each([[['shop-x']], [['shop-x', 'shop-y']]])(
     expect(Object(verdict).action).toMatchSnapshot();
   },
 );
+
+test('a recovered member that finds no node for long gets a command that begins again', () => {
+  const stranded = member('a', restored, pod({ unschedulableSince: now - 3_600_000, createdAt: now - 3_600_000 }));
+  const bootstrap = { ...bootstrapStatus, size: 1, members: [nameOf('a')], survivors: ['shop-x'] };
+  const o = withStatus({ bootstrap, recoveries: [{ clusterID: 'c1', time: '2026-01-01T00:00:00Z' }] })(born(stranded));
+  const verdict = rule.decide({ ...o, retained: [retainedObject('Claim', 'x', { name: 'shop-x' })] });
+  expect(verdict).toMatchObject({ kind: 'stalled', action: expect.stringContaining('delete pvc/shop-aaaaa pod/') });
+});
 
 test('the restored member uses TLS from its first start: with users in its data, the operator has no other access', () => {
   const verdict = rule.decide(withSpec({ tls: tlsSpec('Require', 'Require') })(born()));
