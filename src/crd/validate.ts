@@ -4,7 +4,7 @@ import { minorOf, unsupportedVersionMessage } from '../etcd/versions.ts';
 import { isQuantityBelow, parseQuantity } from '../values/quantity.ts';
 import { hasValidAddress } from '../values/server-name.ts';
 import type { EtcdClusterSpec } from './schema/etcdcluster.ts';
-import { limitBelowRequest, messages, noQuantity, noResource, tooOld } from './schema/messages.ts';
+import { limitBelowRequest, messages, noQuantity, noResource, patchTooOldMessage } from './schema/messages.ts';
 import { requiredCipherSuite, patterns, allowedClusterSizes } from './schema/patterns.ts';
 import { isValidSchedule, isKnownTimeZone } from './helpers/windows.ts';
 
@@ -37,7 +37,9 @@ export function validateSpec(spec: EtcdClusterSpec, latched: LatchedMemberFacts 
 function storedProblems({ size, version, storage, tls }: EtcdClusterSpec): string[] {
   return [
     ...problemIf(!allowedClusterSizes.some((allowed) => allowed === size), messages.size),
-    ...(version === undefined ? [] : problemIf(unsupportedVersionMessage(version) !== undefined, tooOld(version))),
+    ...(version === undefined
+      ? []
+      : problemIf(unsupportedVersionMessage(version) !== undefined, patchTooOldMessage(version))),
     ...problemIf(isInvalidQuantity(storage.size) || isBelowOneMi(storage.size), messages.storageSize),
     ...problemIf(tls?.cipherSuites?.includes(requiredCipherSuite) === false, messages.neededCipher),
   ];

@@ -15,7 +15,11 @@ export function historyScreen(cluster: EtcdCluster, clock: LocalClock): string {
   const backup = cluster.status?.backup ?? {};
   const parts = [
     [`${clusterDisplayKey(cluster)}  ${headlineOf(backup)}`],
-    formatTable([...recoveryWindowRows(cluster, clock), ...trialRows(backup, clock), ...backupProblemRows(cluster)]),
+    formatTable([
+      ...recoveryWindowRows(cluster, clock),
+      ...restoreTestRows(backup, clock),
+      ...backupProblemRows(cluster),
+    ]),
     gapTable(backup, clock),
     newerVersionTable(backup, clock),
     backup.from === undefined ? [] : [exampleRestoreCommand(cluster, parseTimeMs(backup.from), clock)],
@@ -50,7 +54,7 @@ function recoveryWindowRows(cluster: EtcdCluster, clock: LocalClock): string[][]
 }
 
 /** The table rows of `kubectl etcdc history` about the last restore test of the continuous backup. */
-function trialRows({ from, trial }: BackupStatus, clock: LocalClock): string[][] {
+function restoreTestRows({ from, trial }: BackupStatus, clock: LocalClock): string[][] {
   if (trial === undefined)
     return from === undefined
       ? []

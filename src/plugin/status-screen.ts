@@ -211,7 +211,7 @@ function nextStepLines({ plan }: EtcdClusterStatus, now: number): readonly strin
 function userActionsOf(cluster: EtcdCluster): readonly string[] {
   const { plan } = cluster.status ?? {};
   const all = [plan, ...(plan?.also ?? [])].flatMap(
-    (each) => pluginActionFor(cluster, each?.reason) ?? each?.action ?? [],
+    (each) => resumeAdviceFor(cluster, each?.reason) ?? each?.action ?? [],
   );
   const distinct = all.filter((text, index) => !all.slice(0, index).some((earlier) => earlier.startsWith(text)));
   const isSilent = distinct.length === 0 && plan?.kind === 'Stalled';
@@ -224,7 +224,7 @@ function userActionsOf(cluster: EtcdCluster): readonly string[] {
 /**
  * The advice to run `kubectl etcdc resume` for a cluster that is paused by annotation, in place of the status's longer kubectl command. Otherwise undefined.
  */
-const pluginActionFor = (cluster: EtcdCluster, reason = ''): string | undefined =>
+const resumeAdviceFor = (cluster: EtcdCluster, reason = ''): string | undefined =>
   reason === 'Paused' && isPausedByAnnotation(cluster)
     ? `To continue, run \`${pluginCommandFor(cluster, 'resume')}\`.`
     : undefined;

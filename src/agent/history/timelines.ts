@@ -52,13 +52,13 @@ const beginsTimeline = (branch: HistoryBranch, previous: HistoryBranch, all: rea
   branch.part.cause === 'Diverged' &&
   // Only the member before had other data, and its writes do not count.
   !(branch.cause === 'MemberDiverged' && branch.after >= previous.last) &&
-  !all.some((other) => isDuplicate(branch, other));
+  !all.some((other) => isDuplicateBranch(branch, other));
 
 /**
  * Whether a branch of the continuous backup only repeats the writes of `other`. That happens when a replaced recorder still runs, and detects diverged data
  * after its successor did.
  */
-const isDuplicate = (branch: HistoryBranch, other: HistoryBranch): boolean =>
+const isDuplicateBranch = (branch: HistoryBranch, other: HistoryBranch): boolean =>
   other.part.cause === 'Diverged' &&
   other.part.begin < branch.part.begin &&
   other.last >= branch.last &&

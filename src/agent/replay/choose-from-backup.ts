@@ -37,7 +37,7 @@ export function chooseFromBackup(
   const end = restoreEndPointOf(choice);
   const cutOff = clusters
     .slice(clusters.indexOf(chosen))
-    .filter((each) => (each === chosen ? hasWritesAfter(each, end.revision) : hasWrites(each)));
+    .filter((each) => (each === chosen ? hasWritesAfter(each, end.revision) : possiblyHadWrites(each)));
   const later = unusable.find(({ name }) => startTimeInName(name) > `${end.time.replace(/[-:]/g, '')}.json`);
   const complete = `complete only up to ${end.time} (revision ${end.revision})`;
   const isIncomplete = lacksIndex || later !== undefined || !cutOff.every(isBeforeFirstBase);
@@ -109,7 +109,7 @@ function hasWritesAfter({ ranges, snapshots }: ClusterBackups, revision: bigint)
 }
 
 /** Whether a backed-up cluster without a snapshot possibly had writes. They can precede the first segment, so only revision 1 rules them out. */
-const hasWrites = ({ revision }: ClusterBackups): boolean => revision > 1n;
+const possiblyHadWrites = ({ revision }: ClusterBackups): boolean => revision > 1n;
 
 /** How long a new cluster can need for its first base snapshot. Later, a missing base is a missing object. */
 const firstBaseMs = 900_000;

@@ -55,7 +55,7 @@ export class HashComparer {
   /** An earlier comparison counts while the same process answers. Where that is unknown, it counts while the watch lasts. */
   async #compareWithLargeLeader(connection: SourceConnection): Promise<void> {
     const { leaderHashes, comparedBefore } = this.#inputs;
-    const run = await runOfOnlyMember(connection).catch(throwAsSourceError);
+    const run = await processStartOfOnlyMember(connection).catch(throwAsSourceError);
     let earlier = this.compared;
     if (run !== undefined) earlier = leaderHashes.hasPassed(run) ? (earlier ?? comparedBefore) : undefined;
     if (earlier !== undefined && !this.#source.isInDoubt) {
@@ -125,7 +125,7 @@ const hashOfSource = (connection: SourceConnection, revision: bigint): ReturnTyp
  * Identifies the process of a source's only member by its start time. A restore needs a new process, but can keep IDs and term. Undefined without metrics, and
  * with several members, where the metrics can be those of another one.
  */
-async function runOfOnlyMember(connection: SourceConnection): Promise<string | undefined> {
+async function processStartOfOnlyMember(connection: SourceConnection): Promise<string | undefined> {
   const { members } = await connection.call().sendUnary(Cluster.method.memberList, {});
   return members.length === 1 ? (await connection.metrics())('process_start_time_seconds')?.toString() : undefined;
 }

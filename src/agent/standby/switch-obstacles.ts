@@ -50,7 +50,10 @@ async function checkCertificates({
   const old = urls.filter(isSecure);
   const ours = members.filter(isSecure);
   if (identity === undefined || [old, ours, clientNames].some(({ length }) => length === 0)) return [];
-  const [before, after] = await Promise.all([probeAll(old, identity, 'Handshake'), probeAll(ours, identity, 'Answer')]);
+  const [before, after] = await Promise.all([
+    probeTLSAtAll(old, identity, 'Handshake'),
+    probeTLSAtAll(ours, identity, 'Answer'),
+  ]);
   const has = (name: string) => (each: TLSProbeResult) =>
     each.certificate?.checkHost(name, { subject: 'never' }) !== undefined;
   // A client that works today uses a name that the source has.
@@ -79,7 +82,7 @@ export async function findMissingNames({
   if (identity === undefined) return [];
   const certificatesAt = async (all: readonly string[]) => {
     // Where Services move, `checkCertificates` reports this error. Elsewhere it must not block a switch.
-    const probes = await probeAll(all.filter(isSecure), identity, 'Handshake').catch(() => []);
+    const probes = await probeTLSAtAll(all.filter(isSecure), identity, 'Handshake').catch(() => []);
     return probes.flatMap(({ certificate }) => certificate ?? []);
   };
   const [before, after] = await Promise.all([certificatesAt(urls), certificatesAt(members)]);
@@ -132,7 +135,7 @@ type ProbeDepth = 'Handshake' | 'Answer';
  * Probes TLS at all these etcd client URLs, and returns the results of those that answer: one member that is down must not block a cutover. Throws if none
  * answers.
  */
-async function probeAll(
+async function probeTLSAtAll(
   urls: readonly string[],
   identity: ClientIdentity,
   needed: ProbeDepth,

@@ -47,7 +47,7 @@ export interface AuthoritiesInUse {
 /** Reads the state of a CA from its Secret. If that is lost, damaged or changed, members still need the CAs that are in use. */
 export function observeAuthority(secret: Secret | undefined, inUse: AuthoritiesInUse): ObservedAuthority {
   const { metadata, data } = secret ?? {};
-  const [issuer, next] = [keyPairOf(data, 'tls'), keyPairOf(data, 'next')].map(factsOf);
+  const [issuer, next] = [keyPairOf(data, 'tls'), keyPairOf(data, 'next')].map(certificateOfPair);
   const owners = (metadata?.ownerReferences ?? []).map(({ uid }) => uid);
   const isLost = issuer === undefined && next === undefined;
   if (isLost || !isTrusted(issuer, inUse) || !hasIssuer(data, inUse))
@@ -85,7 +85,7 @@ function formerUntilOf(metadata: ObjectMeta | undefined): Pick<ObservedAuthority
 }
 
 /** The parsed certificate of a key pair, if there is one. */
-const factsOf = (pair: KeyPair | undefined) => pair && certificateFacts(pair.certificate);
+const certificateOfPair = (pair: KeyPair | undefined) => pair && certificateFacts(pair.certificate);
 
 /** The fields with which an ownerReference names this object. */
 export const ownerIdentityOf = (
@@ -112,7 +112,7 @@ export function observeOwnedLeaf(cluster: EtcdCluster, secret: Secret): Observed
 export function observeLeaf({ metadata, data }: Secret): ObservedLeaf {
   const writtenAt = parseTimeMs(metadata?.annotations?.[annotations.writtenAt] ?? '') || 0;
   return withoutUndefined<ObservedLeaf>({
-    certificate: factsOf(keyPairOf(data, 'tls')),
+    certificate: certificateOfPair(keyPairOf(data, 'tls')),
     files: hash([secretFieldText(data, 'tls.crt'), secretFieldText(data, 'tls.key')]),
     bundle: secretFieldText(data, 'ca.crt'),
     writtenAt,

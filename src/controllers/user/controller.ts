@@ -89,7 +89,7 @@ const watchesOf = (namespaces: readonly string[]): readonly WatchTarget[] =>
  * The keys of the EtcdUsers to reconcile after a watch event of an EtcdCluster or its grants ConfigMap.
  * Also evicts that object's cache entry, and updates the index.
  */
-function affectedUsers(
+function usersToReconcileAfterEvent(
   object: KubeObject,
   change: WatchChangeType,
   index: UserIndex,
@@ -126,7 +126,7 @@ export function startUserController(options: ControllerOptions): Controller {
     return keys;
   };
   const keysAfter = (object: KubeObject, change: WatchChangeType): readonly string[] => {
-    if (!isObjectOfKind(etcdUsers, object)) return affectedUsers(object, change, concerned, sources);
+    if (!isObjectOfKind(etcdUsers, object)) return usersToReconcileAfterEvent(object, change, concerned, sources);
     if (change !== 'DELETED') return byUser(objectKeyOf(object), object);
     onGone(objectKeyOf(object));
     return [];

@@ -8,7 +8,7 @@ import { durationSchema } from './duration.ts';
 import { etcdSettingsSchema } from './etcd.ts';
 import { imageSchema } from './image.ts';
 import { maintenanceSchema } from './maintenance.ts';
-import { messages, tooOld } from './messages.ts';
+import { messages, patchTooOldMessage } from './messages.ts';
 import { annotationsSchema, labelsSchema } from './metadata.ts';
 import { networkPolicySchema } from './network-policy.ts';
 import { maxClusterNameLength, patterns, allowedClusterSizes, versionPattern } from './patterns.ts';
@@ -38,7 +38,10 @@ const versionRules: readonly CELRule[] = [
   ...Object.values(minors).map(({ oldest, newest }) => {
     const [major, minor, patch] = oldest.split('.');
     const older = `self.matches('^v?${major}[.]${minor}[.]') && int(self.split('.')[2]) < ${patch}`;
-    return unlessStored({ rule: `!self.matches('${versionPattern}') || !(${older})`, message: tooOld(newest) });
+    return unlessStored({
+      rule: `!self.matches('${versionPattern}') || !(${older})`,
+      message: patchTooOldMessage(newest),
+    });
   }),
 ];
 

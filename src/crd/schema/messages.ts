@@ -272,7 +272,7 @@ export const limitBelowRequest =
   'resources.limits must not be below resources.requests. Requests that you did not set are 100m CPU and 256Mi memory. Raise the limit, or set a lower request';
 
 /** The validation message for an early etcd patch that the operator does not run, of a minor version that it runs. */
-export function tooOld(version: string): string {
+export function patchTooOldMessage(version: string): string {
   const minor = minorOf(version);
   if (minor === undefined) return messages.version;
   const { oldest, newest, olderAre } = minors[minor];

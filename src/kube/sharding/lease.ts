@@ -15,7 +15,7 @@ import { handoverBatchClusters, replicaGoneAfterMs, planShards, type Replica, ty
 import {
   allShards,
   notesForShards,
-  parseHandoverNotes,
+  parseJSONObject,
   heartbeatRemovals,
   shardsOwnedBy,
   parseHeartbeats,
@@ -153,7 +153,7 @@ class ShardCoordinator {
     const table = {
       leader: identity,
       owners: allShards.map(() => identity),
-      notes: parseHandoverNotes(this.#lease.note),
+      notes: parseJSONObject(this.#lease.note),
     };
     const earlier = parseHeartbeats(lease).map((sign) => sign.identity);
     this.#answeredAt = clock.now();
@@ -209,7 +209,7 @@ class ShardCoordinator {
     const moves = (shard: number): boolean => owners[shard] !== table.owners[shard];
     const isGiven = (shard: number): boolean => isMine(shard) && moves(shard);
     const unread = notesForShards(table.notes, (shard) => !isMine(shard) && !moves(shard));
-    const own: HandoverNotes = allShards.some(isGiven) ? notesForShards(parseHandoverNotes(note()), isGiven) : {};
+    const own: HandoverNotes = allShards.some(isGiven) ? notesForShards(parseJSONObject(note()), isGiven) : {};
     return { leader, owners, notes: { ...unread, ...own } };
   }
 

@@ -53,7 +53,7 @@ const maxTableLength = 200_000;
 const isRecord = (value: unknown): value is HandoverNotes => typeof value === 'object' && value !== null;
 
 /** Parses a JSON object, such as the notes that a replica leaves for the next owner of its shards. Empty if the text is none. */
-export function parseHandoverNotes(text: string | undefined): HandoverNotes {
+export function parseJSONObject(text: string | undefined): HandoverNotes {
   const notes = tryParseJSON(text);
   return isRecord(notes) ? notes : {};
 }
@@ -64,7 +64,7 @@ export const notesForShards = (notes: HandoverNotes, has: (shard: number) => boo
 
 /** The table in the Lease. Undefined if the Lease has no holder, or one that does not shard. */
 export function parseShardTable({ metadata, spec }: Lease): ShardTable | undefined {
-  const { leader, shares: shards, notes } = parseHandoverNotes(metadata?.annotations?.[tableAnnotation]);
+  const { leader, shares: shards, notes } = parseJSONObject(metadata?.annotations?.[tableAnnotation]);
   if (typeof leader !== 'string' || leader !== spec?.holderIdentity || !isRecord(shards)) return undefined;
   const listed = Object.entries(shards).flatMap(([identity, its]) =>
     Array.isArray(its) ? its.map((shard): [unknown, string] => [shard, identity]) : [],
@@ -110,7 +110,7 @@ export const heartbeatRemovals = (identities: readonly string[]): Readonly<Recor
 /** Parses the heartbeats of all replicas from the annotations of their Lease. */
 export function parseHeartbeats({ metadata }: Lease): readonly ReplicaHeartbeat[] {
   return Object.entries(metadata?.annotations ?? {}).flatMap(([name, text]): ReplicaHeartbeat[] => {
-    const { identity, count, state } = name.startsWith(heartbeatAnnotationPrefix) ? parseHandoverNotes(text) : {};
+    const { identity, count, state } = name.startsWith(heartbeatAnnotationPrefix) ? parseJSONObject(text) : {};
     if (typeof identity !== 'string' || typeof count !== 'number' || name !== heartbeatAnnotationName(identity))
       return [];
     return [{ identity, count, state: state === 'Working' || state === 'Ending' ? state : 'Unable' }];

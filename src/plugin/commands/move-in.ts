@@ -50,7 +50,7 @@ export const moveInCommand: Command = {
       throw new CliError(`No container of the StatefulSet ${metadataNameOf(set)} looks like etcd.`);
     const name = typeof options['name'] === 'string' ? options['name'] : defaultClusterName(set);
     const objects = await readInstallation(kubectl, set, container);
-    checkName(name, objects);
+    checkNewClusterName(name, objects);
     const settings = sourceSettingsOf(objects, container);
     const found = { ...objects, metrics: await fetchSourceMetrics(kubectl, set, settings) };
     const manifest = buildMigrationManifest(found, settings, name);
@@ -86,7 +86,7 @@ const defaultClusterName = (set: StatefulSet): string =>
  * Throws a CliError if the name for a migration's new cluster is invalid, or collides with the source's StatefulSet or Services.
  * The operator adopts no foreign object, and Helm charts name their objects as it does.
  */
-function checkName(name: string, { set, services }: SourceInstallation): void {
+function checkNewClusterName(name: string, { set, services }: SourceInstallation): void {
   if (!/^[a-z]([-a-z0-9]{0,48}[a-z0-9])?$/.test(name))
     throw new CliError('--name must have at most 50 lower case letters, digits and dashes, and start with a letter.');
   const foreign = services.filter(({ metadata }) => metadata?.labels?.[labels.cluster] !== name).map(metadataNameOf);

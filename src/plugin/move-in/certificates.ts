@@ -108,7 +108,7 @@ type SecretFileSources = Readonly<Record<string, DataKeyRef | undefined>>;
  * Whether a reference to a key of a Secret or ConfigMap has a valid name and key: a StatefulSet can mount ones that no object can have.
  * Valid ones need no escaping for a shell, kubectl or a Go template.
  */
-const canExist = (ref: DataKeyRef | undefined): ref is DataKeyRef =>
+const isValidKeyRef = (ref: DataKeyRef | undefined): ref is DataKeyRef =>
   ref !== undefined && isObjectName(ref.name) && isSecretKey(ref.key);
 
 /** Finds a Secret of the migration source that has the wanted files under the wanted keys, or else returns a new name and the command that creates it. */
@@ -129,7 +129,7 @@ function findOrProposeSecret(
   const kubectl = `kubectl -n ${namespaceOf(installation.set)}`;
   const read = ({ kind, name, key }: DataKeyRef) =>
     `<(${kubectl} get ${kind.toLowerCase()} ${name} -o go-template='{{index .data "${key}"${kind === 'Secret' ? ' | base64decode' : ''}}}')`;
-  const options = wanted.map(([key, place]) => `--from-file=${key}=${canExist(place) ? read(place) : 'FILE'}`);
+  const options = wanted.map(([key, place]) => `--from-file=${key}=${isValidKeyRef(place) ? read(place) : 'FILE'}`);
   const text = `Create the Secret ${name}, in bash or zsh: \`${kubectl} create secret generic ${name} ${options.join(' ')}\``;
   return { spec: name, notes: [{ kind: 'Do', text }] };
 }

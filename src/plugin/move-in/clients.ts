@@ -27,7 +27,10 @@ function stringsBelow(value: unknown, fields: readonly string[], isBelow = false
 }
 
 /** Whether the search for clients of the migration source can skip this workload: it has finished, or its owner is searched instead. */
-function isRedundant({ kind, metadata, status }: PossibleClient, { unlisted }: SourceInstallation): boolean {
+function isSkippedInClientSearch(
+  { kind, metadata, status }: PossibleClient,
+  { unlisted }: SourceInstallation,
+): boolean {
   const owners = kind === 'ConfigMap' ? [] : (metadata.ownerReferences ?? []);
   return (
     status?.completionTime !== undefined ||
@@ -44,7 +47,10 @@ function applicationObjects(installation: SourceInstallation): readonly Possible
   const isSource = ({ kind, name }: { kind: string; name: string }) =>
     kind === 'StatefulSet' && name === metadataNameOf(installation.set);
   const others = installation.possibleClients
-    .filter((object) => !isRedundant(object, installation) && object.metadata.labels?.[labels.cluster] === undefined)
+    .filter(
+      (object) =>
+        !isSkippedInClientSearch(object, installation) && object.metadata.labels?.[labels.cluster] === undefined,
+    )
     .filter(
       ({ kind, metadata: { name, ownerReferences = [] } }) => ![{ kind, name }, ...ownerReferences].some(isSource),
     );

@@ -5,7 +5,7 @@
  * @builds kubernetes, etcd-3.6
  */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
-import { messages, tooOld } from '../../../src/crd/schema/messages.ts';
+import { messages, patchTooOldMessage } from '../../../src/crd/schema/messages.ts';
 import { etcdClusterCrd } from '../../../tools/generate/crds.ts';
 import type { RawSpec } from '../../support/builders/spec-types.ts';
 import {
@@ -290,7 +290,7 @@ describe('an object that an older CRD let through', () => {
   /** The stored value, another wrong value, a right one, and the refusal. */
   const cases: readonly (readonly [string, RawSpec, RawSpec, RawSpec, string])[] = [
     ['an even size', { size: 2 }, { size: 4 }, { size: 5 }, messages.size],
-    ['an early patch', version('3.4.3'), version('3.4.4'), version('3.4.31'), tooOld('3.4.4')],
+    ['an early patch', version('3.4.3'), version('3.4.4'), version('3.4.31'), patchTooOldMessage('3.4.4')],
     ['a tiny volume', volume('8'), volume('9'), volume('8Gi'), messages.storageSize],
     ['half a byte of memory', memory('512m'), memory('256m'), memory('512Mi'), messages.memoryUnit],
     ['a reserved label', label('a'), label('b'), label(null), messages.claimLabels],

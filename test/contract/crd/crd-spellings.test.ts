@@ -6,7 +6,7 @@
  */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
-import { amountForm, messages, tooOld } from '../../../src/crd/schema/messages.ts';
+import { amountForm, messages, patchTooOldMessage } from '../../../src/crd/schema/messages.ts';
 import { validateSpec } from '../../../src/crd/validate.ts';
 import { isValidSchedule } from '../../../src/crd/helpers/windows.ts';
 import { durationMs } from '../../../src/values/duration.ts';
@@ -131,7 +131,7 @@ spellings(
 );
 
 spellings([[messages.version, (version) => cluster({ version })]], ['v3.6.16'], ['3.6', 'v3.6', 'latest', '3.6.x']);
-spellings([[tooOld('3.6.4'), (version) => cluster({ version })]], ['v3.6.5'], ['v3.6.4']);
+spellings([[patchTooOldMessage('3.6.4'), (version) => cluster({ version })]], ['v3.6.5'], ['v3.6.4']);
 spellings(
   [[messages.electionTimeout, (electionTimeout) => cluster({ etcd: { electionTimeout } })]],
   ['1.5s', '1500ms'],

@@ -1,7 +1,7 @@
 // EtcdCluster specs that validation accepts or refuses, with the expected messages.
 import { withDefaults } from '../../../src/crd/defaults.ts';
 import type { EtcdClusterSpec } from '../../../src/crd/schema/etcdcluster.ts';
-import { messages, tooOld } from '../../../src/crd/schema/messages.ts';
+import { messages, patchTooOldMessage } from '../../../src/crd/schema/messages.ts';
 import { minors } from '../../../src/etcd/versions.ts';
 import { refusedTuning } from './refused-tuning.ts';
 import { acceptedTLS, refusedTLS } from './refused-tls.ts';
@@ -135,7 +135,7 @@ const refusedVersions: readonly RefusedSpec[] = [
   ...['3.99', '3.99.0', 'latest', 'v3.6', '3.6', '3.3.1', '3.8.0', '4.0.0', '3.6.16-rc.0', '3.06.1', ''].map((text) =>
     refusedVersion(text),
   ),
-  ...['3.5.22', '3.6.4', '3.7.2'].map((text) => refusedVersion(text, tooOld(text))),
+  ...['3.5.22', '3.6.4', '3.7.2'].map((text) => refusedVersion(text, patchTooOldMessage(text))),
 ];
 
 /** Each place in an EtcdCluster spec that takes labels and annotations, as spec builders with the expected validation messages. */

@@ -1,6 +1,12 @@
 // What the operator finds in a spec that the API server has accepted.
 import { describe, expect, test } from '@jest/globals';
-import { limitBelowRequest, messages, noQuantity, noResource, tooOld } from '../../../src/crd/schema/messages.ts';
+import {
+  limitBelowRequest,
+  messages,
+  noQuantity,
+  noResource,
+  patchTooOldMessage,
+} from '../../../src/crd/schema/messages.ts';
 import { validateSpec, type LatchedMemberFacts } from '../../../src/crd/validate.ts';
 import { minors } from '../../../src/etcd/versions.ts';
 import {
@@ -37,7 +43,7 @@ describe('values', () => {
 
   test.each<[RawSpec, string]>([
     [{ size: 4 }, messages.size],
-    [{ version: '3.5.22' }, tooOld('3.5.22')],
+    [{ version: '3.5.22' }, patchTooOldMessage('3.5.22')],
     [{ storage: { size: 8 } }, messages.storageSize],
     [{ tls: { cipherSuites: ['TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256'] } }, messages.neededCipher],
     [{ tls: { client: { extraNames: ['10.0.0.256'] } } }, messages.serverName],

@@ -270,7 +270,7 @@ function compareRanks(a: readonly (number | string)[], b: readonly (number | str
 }
 
 /** The removal reason to record on the PVC of a leaving voter: Scaled, Corrupt or Replaced. It decides later whether the PVC is deleted. */
-export const removalNoteOf = ({ kind }: Departure): RemovalReason =>
+export const removalReasonFor = ({ kind }: Departure): RemovalReason =>
   kind === 'Surplus' ? 'Scaled' : kind === 'Corrupt' ? 'Corrupt' : 'Replaced';
 
 /** `, because …`: why a member must leave. Empty for a member that stays. */

@@ -24,7 +24,7 @@ export async function observeNetworkPolicy(
 ): Promise<Pick<Observed, 'networkPolicy'>> {
   if (!wantsNetworkPolicy(o) && o.cluster.status?.networkPolicy === undefined) return {};
   const known = last?.networkPolicy;
-  if (reads !== undefined && known !== undefined && isCacheFresh(known, o.now)) return { networkPolicy: known };
+  if (reads !== undefined && known !== undefined && isPolicyCacheFresh(known, o.now)) return { networkPolicy: known };
   const refusedAt = isPolicyRefused(o) ? o.now : known?.refusedAt;
   const found = await readPolicy(sources, o, known).catch((error: unknown) => handleReadError(o, error));
   return { networkPolicy: withoutUndefined<NetworkPolicyFacts>({ ...found, at: o.now, refusedAt }) };
@@ -34,7 +34,7 @@ export async function observeNetworkPolicy(
  * Whether the last read of the NetworkPolicy can be reused: 5 minutes for our own, whose changes a watch reports if it is allowed. Else 30 s: nothing
  * reports a new permission, or a foreign policy.
  */
-const isCacheFresh = ({ at, live }: NetworkPolicyFacts, now: number): boolean =>
+const isPolicyCacheFresh = ({ at, live }: NetworkPolicyFacts, now: number): boolean =>
   Math.abs(now - at) < (live === undefined ? 30_000 : 300_000);
 
 /** The result of reading the NetworkPolicy of a cluster: our own, a foreign one, or the error. */

@@ -54,7 +54,7 @@ export function claimFacts(claim: Claim, volume: VolumeLookup | undefined): Clai
   const volumeName = claim.spec?.volumeName;
   return {
     uid: claim.metadata?.uid ?? '',
-    ...restoreFacts(claim),
+    ...restoreClaimFacts(claim),
     phase: claim.status?.phase ?? 'Pending',
     deleting: claim.metadata?.deletionTimestamp !== undefined,
     ...(volumeName === undefined ? {} : { volumeName }),
@@ -65,7 +65,7 @@ export function claimFacts(claim: Claim, volume: VolumeLookup | undefined): Clai
 }
 
 /** The creation time of a PVC that is the target of a restore. Empty for other PVCs. */
-const restoreFacts = (claim: Claim): Pick<ClaimFacts, 'createdAt'> =>
+const restoreClaimFacts = (claim: Claim): Pick<ClaimFacts, 'createdAt'> =>
   latchOf(claim).restored === undefined ? {} : { createdAt: parseTimeMs(claim.metadata?.creationTimestamp ?? '') };
 
 /** The StorageClass of a PVC, its requested and actual size, and the state of its expansion. */

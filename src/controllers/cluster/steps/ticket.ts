@@ -87,7 +87,7 @@ export const voidTicket = (o: Observed, m: ObservedMember): TicketStep =>
   writeTicket(m, voidedTicketOf(o, m, optionsAtStart(o, m)));
 
 /** The step that enables etcd's corruption check at boot again in a member's startup ConfigMap, after its data was compared. Its container keeps running. */
-export const restoreBootCheck = (o: Observed, m: ObservedMember): TicketStep[] =>
+export const reenableBootCheck = (o: Observed, m: ObservedMember): TicketStep[] =>
   lacksBootCheck(o, m) ? [writeTicket(m, voidedTicketOf(o, m, ticketOptions(o, m)))] : [];
 
 /** The step that updates the ticket to the settings of the spec, before a container starts. None if the ticket is already right. */

@@ -30,7 +30,7 @@ const storeFailureReasons: ReadonlySet<string> = new Set(['StoreRefused', 'Store
  * If the backup store has failed, appends to an EtcdSnapshot's message the advice to update its `destination`.
  * The failure names a Secret or an address that possibly no spec has any more.
  */
-export function withEditAdvice(plan: SnapshotPlan, more = ''): SnapshotPlan {
+export function withDestinationEditAdvice(plan: SnapshotPlan, more = ''): SnapshotPlan {
   const { progress } = plan;
   if (progress === undefined || !storeFailureReasons.has(progress.reason)) return plan;
   return { ...plan, progress: { ...progress, message: `${progress.message} ${editDestinationAdvice} ${more}`.trim() } };

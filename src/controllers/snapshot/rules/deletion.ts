@@ -8,7 +8,7 @@ import { isStoredFor, type Violation } from '../../../crd/helpers/destination-po
 import { restrictionViolationOf } from '../assess/destinations.ts';
 import { planAttempt, planStoreAgent, deleteAgentSteps, waitingPlan, type AgentJob } from './attempt.ts';
 import type { KeepDataReason, ObservedSnapshot } from '../observed.ts';
-import { chooseAccessPath, withEditAdvice } from './access-paths.ts';
+import { chooseAccessPath, withDestinationEditAdvice } from './access-paths.ts';
 import type { SnapshotPlan, StoredSnapshot } from '../progress.ts';
 import { deletedAt, hasDeletionBegun, findOrDeleteTimeoutMinutes, possibleDataLocationOf } from '../assess/state.ts';
 
@@ -49,7 +49,7 @@ function deleteData(o: ObservedSnapshot, location: StoredSnapshot['location']): 
     );
   const refused = editedDestination(destination, snapshot) && violationOfEdit(o);
   const ignored = refused === undefined ? '' : `The operator ignores spec.destination: ${refused.cause}. `;
-  return withEditAdvice(decided, `${ignored}To delete only the object, set \`deletionPolicy\` to Retain.`);
+  return withDestinationEditAdvice(decided, `${ignored}To delete only the object, set \`deletionPolicy\` to Retain.`);
 }
 
 /** How the EtcdSnapshot's current `spec.destination` violates the destination restrictions, if it does. */

@@ -15,7 +15,7 @@ import type { ObservedSnapshot } from '../observed.ts';
 import type { SnapshotPlan, StoredSnapshot } from '../progress.ts';
 import { planAttempt, planStoreAgent, deleteAgentSteps, waitingPlan, type AgentJob } from './attempt.ts';
 import { planWithoutCluster } from './taking.ts';
-import { chooseAccessPath, withEditAdvice } from './access-paths.ts';
+import { chooseAccessPath, withDestinationEditAdvice } from './access-paths.ts';
 
 /**
  * Plans the search in the backup store for the data of an EtcdSnapshot that was restored without its status.
@@ -53,7 +53,7 @@ function planSearch(o: ObservedSnapshot, first: FindTask, others: readonly FindT
   const decided = planAttempt(o, { ...findJobOf(o, task), hasOtherStore });
   const { progress } = decided;
   const advice = progress && finalFailureAdvice[progress.reason];
-  if (progress?.failure === undefined || advice === undefined) return withEditAdvice(decided);
+  if (progress?.failure === undefined || advice === undefined) return withDestinationEditAdvice(decided);
   const message = `${cameBackMessage} ${progress.failure.message} The operator takes no new snapshot under this name. ${advice}`;
   return { progress: { ...progress, kind: 'failed', message }, steps: deleteAgentSteps(o.agents) };
 }

@@ -106,7 +106,7 @@ export function highestKeptPosition(o: Observed): ReplicatedPosition | undefined
 }
 
 /** Converts a position of the source to the form of the feeder's protocol. */
-export const toOrigin = ({ clusterID, revision, term }: ReplicatedPosition): SourcePosition => ({
+export const toSourcePosition = ({ clusterID, revision, term }: ReplicatedPosition): SourcePosition => ({
   clusterID,
   revision: String(revision),
   term: String(term),
@@ -137,7 +137,7 @@ export function describeStandbyForFeeder(o: Observed): StandbyTarget {
   const scheme = tls.client === 'Off' ? 'http:' : 'https:';
   return {
     base: extent.base,
-    origin: toOrigin(extent),
+    origin: toSourcePosition(extent),
     members: names.map((name) => ({
       name,
       peerURL: peerURL(cluster, name, peerScheme(tls)),

@@ -210,7 +210,7 @@ function isFeederIrreplaceable(o: Observed): boolean {
   if (state === undefined) return isFeederOnlyBusy(o);
   if (state.halt !== undefined) return false;
   if (isSwitchUnfinished(o.cluster.status?.switch)) return state.switch?.failure === undefined;
-  return !endangersSource(state) && hasUnreplicatedData(state, replicationLagMs(o));
+  return !sourcePanicsOnAuthStatus(state) && hasUnreplicatedData(state, replicationLagMs(o));
 }
 
 /** Whether the feeder holds a snapshot or writes that the members do not have yet. */
@@ -230,7 +230,7 @@ const maxCaughtUpLagMs = 10_000;
  * Whether a standby's source runs an etcd version that panics on the AuthStatus RPC. A feeder (replication agent) of an earlier release crashes such a
  * source as soon as one of its members is upgraded to 3.5.
  */
-const endangersSource = ({ source }: FeederState): boolean =>
+const sourcePanicsOnAuthStatus = ({ source }: FeederState): boolean =>
   source !== undefined && panicsOnAuthStatus(source.version);
 
 /** Creates or updates the Service that selects the newest feeder Pod. */

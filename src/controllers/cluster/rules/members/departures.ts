@@ -38,7 +38,7 @@ import {
   leavingMembers,
   departureOf,
   isPermanentlyLost,
-  removalNoteOf,
+  removalReasonFor,
   stayingVoters,
 } from '../../gates/leaving.ts';
 import { act, actIfAny, wait, type Rule, type RuleVerdict } from '../../gates/rule.ts';
@@ -235,7 +235,7 @@ function removeVoter(o: Observed, m: ObservedMember): RuleVerdict {
   const leaving = departureOf(o, m);
   if (via === undefined || m.listed === undefined || leaving === undefined)
     return wait('WaitingForLeader', `The operator cannot remove ${m.name} yet, because ${noLeaderMessage(o)}.`);
-  const removed = removalNoteOf(leaving);
+  const removed = removalReasonFor(leaving);
   const note = [...(m.latch.removed === removed ? [] : latchStep(m, { removed })), ...relabelAsLearner(m)];
   const left = voterCount(o) - 1;
   const remain = left === 1 ? '1 voter remains' : `${String(left)} voters remain`;

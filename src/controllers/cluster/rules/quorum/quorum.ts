@@ -121,12 +121,12 @@ function describeSurvivingData(o: Observed, { survivors }: SurvivingData): strin
     ];
     return notes.length === 0 ? name : `${name} (${notes.join(', ')})`;
   });
-  if (all.length === 0) return describeOldPVC(o);
+  if (all.length === 0) return describeRemainingData(o);
   return `Data is left on ${formatShortList(all, 2)}. Later writes are lost if only other members had them.`;
 }
 
 /** The status text if no running member has data. It names a PVC that still has some: of a stopped member, or from before the last recovery. */
-function describeOldPVC(o: Observed): string {
+function describeRemainingData(o: Observed): string {
   const stopped = claimOfAbandonedRecovery(o);
   if (stopped !== undefined)
     return `The PVC ${stopped} has the data of a stopped member, possibly without the last writes.`;

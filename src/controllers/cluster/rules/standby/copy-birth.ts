@@ -10,7 +10,7 @@ import { isNewMemberOverdue } from '../../assess/new-members.ts';
 import {
   acceptsSourceAuth,
   toReplicatedPosition,
-  toOrigin,
+  toSourcePosition,
   standbyBaseOf,
   baseOfFeeder,
   standbyMembers,
@@ -83,7 +83,10 @@ function waitForBase(o: Observed, { base, halt, source }: FeederState): RuleVerd
 /** Orders the feeder to take a base snapshot of the source. */
 function requestBase(o: Observed, { copy }: FeederState): RuleVerdict | undefined {
   const kept = highestKeptPosition(o);
-  const terms = withoutUndefined({ instead: copy?.base ?? baseOfFeeder(o)?.id, origin: kept && toOrigin(kept) });
+  const terms = withoutUndefined({
+    instead: copy?.base ?? baseOfFeeder(o)?.id,
+    origin: kept && toSourcePosition(kept),
+  });
   const message = 'The operator asks the feeder for a snapshot of the source.';
   return actIfAny('Copying', message, orderFeeder(o, { kind: 'Begin', ...terms }));
 }

@@ -18,7 +18,7 @@ import { actIfAny, stalled, wait, type Held, type Rule, type RuleVerdict } from 
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { latchStep } from '../../steps/claim.ts';
-import { restoreBootCheck } from '../../steps/ticket.ts';
+import { reenableBootCheck } from '../../steps/ticket.ts';
 
 /** The rule that compares the members' data, and marks those that differ from the majority, so that clients stay away. */
 export const integrityRule: Rule = {
@@ -51,7 +51,7 @@ function acceptMatchingMembers(o: Observed): RuleVerdict | undefined {
   const equal = votersWithRightData(o).filter((m) => awaitsComparison(o, m));
   const steps = equal.flatMap((m) => [
     ...(m.latch.data === 'Differs' ? latchStep(m, { data: 'Same' }) : []),
-    ...restoreBootCheck(o, m),
+    ...reenableBootCheck(o, m),
   ]);
   return actIfAny(
     'ComparingData',

@@ -96,7 +96,7 @@ function growVolume(o: Observed, record: Bootstrap, m: ObservedMember): RuleVerd
  * The status advice if a quorum recovery from one survivor's data keeps failing: fix the Pod's settings, or else use the survivor with the
  * next longest log, or a snapshot if there is none.
  */
-function otherSourceAdvice(o: Observed, record: Bootstrap): string {
+function failedRecoveryAdvice(o: Observed, record: Bootstrap): string {
   const chosen = survivorOf(o, record) ?? '';
   const note = `annotate pvc ${chosen} --overwrite ${annotations.lastEntry}=0/0`;
   const other =
@@ -114,7 +114,7 @@ const bootstrapRestoreContext = (o: Observed, record: Bootstrap): RestoreContext
   correct:
     record.survivors === undefined
       ? 'To change the restore, edit `spec.bootstrap.restore`.'
-      : otherSourceAdvice(o, record),
+      : failedRecoveryAdvice(o, record),
   lacks: ['running members'],
 });
 
