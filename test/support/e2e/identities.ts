@@ -1,6 +1,7 @@
 // Watches, for as long as a scenario runs, that no identity is used twice: a member name stands for one claim and for one member ID, and a
 // member ID for one name, for ever.
 import { setTimeout as sleep } from 'node:timers/promises';
+import { annotations } from '../../../src/crd/labels.ts';
 import type { Kind, KubeObject } from '../../../src/kube/objects.ts';
 import type { Stored } from './api.ts';
 import { InvariantViolation } from './failures.ts';
@@ -17,7 +18,7 @@ export function watchIdentities(run: ScenarioRun): void {
   run.atEnd(async () => {
     ended.abort();
     await watching;
-    if (identities.reused.length > 0) throw new InvariantViolation(identities.reused.join('; '));
+    if (identities.reused.length > 0) throw new InvariantViolation([...new Set(identities.reused)].join('; '));
   });
 }
 
@@ -37,9 +38,11 @@ export class IdentityTracker {
 /** Feeds the PVCs and the members in each EtcdCluster's status to an `IdentityTracker`, until the signal aborts. */
 async function watch(run: ScenarioRun, identities: IdentityTracker, signal: AbortSignal): Promise<void> {
   await Promise.all([
-    watchEachObject(run, claimKind, signal, ({ metadata }) =>
-      identities.record(`claim ${metadata.name}`, `UID ${metadata.uid}`),
-    ),
+    watchEachObject(run, claimKind, signal, ({ metadata }) => {
+      // Only a PVC that a member may start on counts. A restore that begins again creates its PVC again, under the same name.
+      if (metadata.annotations?.[annotations.claimUID] !== undefined)
+        identities.record(`claim ${metadata.name}`, `UID ${metadata.uid}`);
+    }),
     watchEachObject(run, etcdClusters, signal, ({ metadata, status }) => {
       for (const { name, id } of status?.members ?? []) {
         if (id === undefined) continue;
