@@ -93,6 +93,7 @@ function parseRelativeTime(text: string, { now }: LocalClock): number | undefine
 
 /** Regular expression for the day in `--at`: today, yesterday or a date. */
 const dayPattern = String.raw`today|yesterday|\d{4}[-/]\d\d?[-/]\d\d?`;
+/** Regular expression for the time of day in `--at`, such as `9`, `2:30 pm` or `14:30:05.123`. */
 const timeOfDayPattern = String.raw`(?<hour>\d\d?)(?::(?<minute>\d\d)(?::(?<second>\d\d)(?:[.,](?<fraction>\d+))?)?)?(?: ?(?<half>[ap])m)?`;
 /** Regular expression for the time zone in `--at`: an offset or a name. Go prints the name of the zone behind its offset. */
 const zonePattern = String.raw`(?<offset>[+-]\d\d(?::?\d\d)?)(?<label> [a-z]{3,4})?|(?<name>z|utc|gmt|[a-z]+(?:/[\w+-]+)+)`;

@@ -15,7 +15,7 @@ export interface Timeline extends TimeSpan {
   readonly last: bigint;
 }
 
-/** An unbroken chain of segments, with the timeline that it belongs to and its clock periods. */
+/** An unbroken chain of continuous backup segments in one timeline. `periods` splits it wherever the recorder's clock went back. */
 export interface TimelineBranch extends HistoryBranch {
   /** The same object for all of its branches. */
   readonly timeline: Timeline;

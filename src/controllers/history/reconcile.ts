@@ -22,7 +22,7 @@ import { trialSteps, type RestoreTestStep } from './trials.ts';
 import type { StepRefusals } from './verdict.ts';
 import type { WatchedReadCache } from './watched-reads.ts';
 
-/** The I/O that a reconcile of a history uses, with its read cache and its metrics callback. */
+/** The I/O dependencies for reconciling a cluster's continuous backup, with a read cache and a metrics callback. */
 export interface HistoryPorts extends ReconcilePorts<HistorySources> {
   /** Absent: each reconcile reads everything. */
   readonly reads?: WatchedReadCache;

@@ -190,6 +190,7 @@ function waitForConnection(o: Observed, m: ObservedMember): RuleVerdict | undefi
   );
 }
 
+/** Plans the promotion of a learner through the leader, or waits if there is none. */
 function promoteLearner(o: Observed, m: ObservedMember): RuleVerdict | undefined {
   const via = leaderOf(o)?.name;
   if (via === undefined || m.listed === undefined)
