@@ -34,6 +34,7 @@ This replica does not work on the cluster, and has observed it just now. So the 
 \`kubectl etcdc explain\` asks the replica that works on it.
 `;
 
+/** The 404 response of the operator's debug pages when the request names no cluster, or one that this replica has not observed. */
 function clusterNotFoundPage(key: string, lease: string): HTTPPage {
   const what =
     key === '' ? 'Name a cluster: ?cluster=NAMESPACE/NAME.' : `This replica has not observed a cluster ${key}.`;

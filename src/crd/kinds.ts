@@ -8,6 +8,7 @@ import type { EtcdUser } from './schema/etcduser.ts';
 
 /** The API group of this operator's CRDs. */
 export const group = 'etcdoperator.dev';
+/** The API group and version of the operator's custom resources. */
 export const apiVersion = `${group}/v1alpha1`;
 
 /** Describes the kind EtcdCluster for the Kubernetes client. */

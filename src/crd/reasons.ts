@@ -80,4 +80,5 @@ const reasonsByName: Readonly<Partial<Record<string, ReasonFacts>>> = reasonTabl
 /** The category of a reason, such as work or waiting. Undefined for a reason of another version of the operator, as a status can have it. */
 export const natureOf = (reason: string): Nature | undefined => reasonsByName[reason]?.nature;
 
+/** Whether the word is one of the reasons that the operator defines for its status and Events. */
 export const isReason = (word: string): word is Reason => natureOf(word) !== undefined;

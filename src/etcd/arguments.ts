@@ -272,6 +272,7 @@ type Variables = EtcdArguments['variables'];
 /** The environment variable with all of etcd's feature gates: ours, and those for extraArgs. */
 const featureGatesVariable = 'ETCD_FEATURE_GATES';
 
+/** Splits the feature gates in etcd's environment variables into a list. */
 const parseFeatureGates = (variables: Variables): readonly string[] =>
   variables[featureGatesVariable]?.split(',') ?? [];
 
@@ -288,10 +289,12 @@ export const extraFeatureGatesOf = (variables: Variables): readonly string[] =>
 /** The environment variables that turn on the initial corruption check before 3.6. */
 const bootCheckVariables = Object.keys(toEtcdVariables(experimentalCheckFlags.atBoot));
 
+/** Whether etcd's environment variables set its corruption check at startup, as a feature gate or in a variable of its own. */
 export const hasInitialCorruptCheck = (variables: Variables): boolean =>
   parseFeatureGates(variables).includes(initialCorruptCheckGate) ||
   bootCheckVariables.some((name) => variables[name] !== undefined);
 
+/** Returns etcd's environment variables without the settings for its corruption check at startup. */
 export function withoutInitialCorruptCheck(variables: Variables): Variables {
   const others = Object.entries(variables).filter(([name]) => !bootCheckVariables.includes(name));
   return withFeatureGates(Object.fromEntries(others), extraFeatureGatesOf(variables));

@@ -42,6 +42,7 @@ export async function readAuthStatus(call: MemberCall): Promise<AuthStatusRespon
   }
 }
 
+/** Asks a member whether etcd's authentication is on: by AuthStatus or, where that gives no answer, by a login attempt. */
 const isAuthEnabled = async (call: MemberCall): Promise<boolean> =>
   (await readAuthStatus(call))?.enabled ?? (await probeAuthByLogin(call));
 
@@ -74,6 +75,7 @@ async function readUser(call: MemberCall, user: string): Promise<readonly AuthEn
   return [{ kind: 'User', user }, ...roles.map((role) => ({ kind: 'UserRole', user, role }) as const)];
 }
 
+/** Converts a role's permission from etcd's gRPC form to the operator's, with the keys as Latin-1 strings. */
 export const toPermissionEntry = (role: string, { permType, key, rangeEnd }: Permission): AuthEntry => ({
   kind: 'Permission',
   role,

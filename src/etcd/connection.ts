@@ -226,6 +226,7 @@ export class ConnectionPool {
   }
 }
 
+/** The address of an etcd endpoint as a gRPC target, with the scheme `dns:`, `ipv4:` or `ipv6:`. */
 function grpcTarget({ host, port = clientPort }: Endpoint): string {
   const family = isIP(host);
   if (family === 0) return `dns:${host}:${port}`;
@@ -235,6 +236,7 @@ function grpcTarget({ host, port = clientPort }: Endpoint): string {
 /** Limits the response size, for calls that carry no data. The author of an EtcdCluster chooses its image, and so what its members answer. */
 const responseLimitOptions: ClientOptions = { 'grpc.max_receive_message_length': maxMemberResponseBytes };
 
+/** The gRPC channel options for a connection to a member, such as the TLS server name, keepalive and reconnect back-off. */
 function channelOptions(serverName: string): ClientOptions {
   return {
     // The client connects to an address, and expects the server name in the certificate and as the authority.

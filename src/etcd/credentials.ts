@@ -14,6 +14,7 @@ export interface ClientIdentity {
   readonly logins?: () => Promise<readonly EtcdCredentials[]>;
 }
 
+/** The user name and password for a login to etcd. */
 export interface EtcdCredentials {
   readonly user: string;
   readonly password: string;
@@ -38,6 +39,7 @@ export const secureContextOf = memoizeByObject(
     createSecureContext({ ca, cert, key, allowPartialTrustChain: true }),
 );
 
+/** The gRPC channel credentials for a client's TLS identity. Without an identity: plaintext. */
 export const channelCredentialsOf = (identity: ClientIdentity | undefined): ChannelCredentials =>
   identity === undefined
     ? credentials.createInsecure()

@@ -14,6 +14,7 @@ export interface ExtraArguments {
   readonly unsupported: readonly string[];
 }
 
+/** Translates the user's extra etcd flags to the flag names and feature gates of one etcd version, and lists the unsupported ones. */
 export function translateExtraArguments(version: string, extra: Readonly<Record<string, string>>): ExtraArguments {
   const args: Record<string, string> = {};
   const renamed: Record<string, string> = {};

@@ -65,6 +65,7 @@ export const fetchJoinProgress = async (at: Endpoint, milliseconds: number): Pro
 const hasPositiveSample = (metrics: string, name: string): boolean =>
   metricSamples(metrics, name).some(({ value }) => value > 0);
 
+/** Reads from a new member's Prometheus metrics how far it has caught up: the applied entries, and whether it is receiving a snapshot. */
 export function parseJoinProgress(metrics: string): JoinProgress {
   const isCopying =
     hasPositiveSample(metrics, 'etcd_network_snapshot_receive_inflights_total') ||
@@ -184,5 +185,6 @@ function httpGet(options: RequestOptions, servername: string, identity?: ClientI
 /** The TLS options of an HTTPS request to a member with this client identity. */
 const tlsOptions = (identity: ClientIdentity) => ({ secureContext: secureContextOf(identity) });
 
+/** Whether the text is lowercase hexadecimal, as etcd prints member and cluster IDs. */
 const isHexID = (text = ''): boolean => /^[0-9a-f]+$/.test(text);
 const parseHexID = (hex = '0') => BigInt(`0x${hex}`);

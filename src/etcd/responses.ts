@@ -2,6 +2,7 @@
 import type { Alarm, EtcdResponseHeader, MemberListEntry, EtcdStatus } from './etcd.ts';
 import type { Member as MemberMessage, ResponseHeader, StatusResponse } from './gen/rpc_pb.ts';
 
+/** Converts etcd's gRPC Status response to the operator's own type, with the alarms parsed from its error texts. */
 export function toEtcdStatus(answer: StatusResponse): EtcdStatus {
   const { version, leader, isLearner, raftIndex, raftAppliedIndex, dbSize, dbSizeInUse } = answer;
   return {

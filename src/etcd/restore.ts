@@ -31,6 +31,7 @@ export interface RestoreCommand {
   readonly variables: Readonly<Record<string, string>>;
 }
 
+/** Builds the command line of `etcdutl snapshot restore` for one member. etcd 3.4 uses `etcdctl`. */
 export function snapshotRestoreCommand(member: RestoredMember): RestoreCommand {
   const { version, name, peerURL, token, folder, revisionJump, voters = [member] } = member;
   const { snapshot, data } = restorePaths(folder);

@@ -33,6 +33,7 @@ export const snapshotOpener =
   async (at, behindMs = 0) =>
     openSnapshotStream(at, new EtcdConnection(at, await identityFor(findIdentity, at), flowControlOptions), behindMs);
 
+/** Starts streaming a snapshot from a member, after a linearizable read has ensured that the member has all acknowledged writes. */
 async function openSnapshotStream(at: Endpoint, connection: EtcdConnection, behindMs: number): Promise<SnapshotStream> {
   try {
     // A follower can lack writes that were acknowledged. So it has to catch up first.

@@ -35,6 +35,7 @@ export interface TLSOptions extends MemberTLS {
 export const identityPaths = (folder: string) =>
   ({ authorities: `${folder}/ca.crt`, certificate: `${folder}/tls.crt`, key: `${folder}/tls.key` }) as const;
 
+/** The URL scheme of a member's peer URL: `https:` with peer TLS, otherwise `http:`. */
 export const peerScheme = ({ peer }: Pick<MemberTLS, 'peer'>): 'http:' | 'https:' =>
   peer === 'On' ? 'https:' : 'http:';
 
@@ -59,6 +60,7 @@ const protocolArguments = (version: string, { minVersion, cipherSuites }: TLSOpt
 const cipherNameFor = (version: string) => (cipher: string) =>
   isVersionAtLeast(version, '3.4.22') ? cipher : cipher.replace(/(_CHACHA20_POLY1305)_SHA256$/, '$1');
 
+/** Whether this etcd version has the flag `--tls-min-version`. */
 const supportsTLSMinVersion = (version: string): boolean => isVersionAtLeast(version, '3.4.25');
 
 /** A warning for each TLS setting that this etcd version does not have. */

@@ -13,6 +13,7 @@ export interface Tracing {
   readonly instance: string;
 }
 
+/** Whether this etcd version has OpenTelemetry tracing: from 3.5 on. */
 export const supportsTracing = (version: string): boolean => isVersionAtLeast(version, '3.5.0');
 
 /** The environment variables that turn on OpenTelemetry tracing, under the names that this etcd version has. None for 3.4. */

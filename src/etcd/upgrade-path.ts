@@ -68,6 +68,7 @@ export function minorNumber(version: string): number | undefined {
 export const isMinorAbove = (version: string, other: string): boolean =>
   (minorNumber(version) ?? 0) > (minorNumber(other) ?? 0);
 
+/** Compares two etcd versions for sorting. Returns 0 if either cannot be parsed. */
 export function compareVersionStrings(a: string, b: string): number {
   const left = parseVersion(a);
   const right = parseVersion(b);

@@ -107,6 +107,7 @@ function formatForecast(found: Forecast): readonly string[] {
 /** The sentence as one line of output if the condition holds, otherwise no line. */
 const lineIf = (isSo: boolean, sentence: string): readonly string[] => (isSo ? [sentence] : []);
 
+/** Formats a count with the singular or plural of its noun, such as "3 members". */
 const pluralize = (number: number, one: string, several: string): string =>
   `${String(number)} ${number === 1 ? one : several}`;
 

@@ -32,6 +32,7 @@ export async function loadAccess(
   return kubeConfigAccess(kubeConfig);
 }
 
+/** Where Kubernetes mounts the ServiceAccount's token and CA in a Pod. */
 const serviceAccountFolder = '/var/run/secrets/kubernetes.io/serviceaccount';
 
 /** How often the ServiceAccount token is read again. The kubelet renews it in time, and writes it to the same file. */

@@ -30,6 +30,7 @@ export function objectPath(
   return `${collectionPath(kind, at)}/${encodeURIComponent(at.name)}${rest}${queryString(query)}`;
 }
 
+/** The `labelSelector` query value for the labels of a list or watch, such as `a=b,c=d`. Undefined without labels. */
 export function labelSelectorOf({ labels = {} }: Scope): string | undefined {
   const terms = Object.entries(labels).map(([name, value]) => `${name}=${value}`);
   return terms.length === 0 ? undefined : terms.join(',');

@@ -21,6 +21,7 @@ export interface RequestCounts {
 /** The request counts of the reconcile that the caller runs in. */
 const currentCounts = new AsyncLocalStorage<RequestCounts>();
 
+/** Creates the counters for the Kubernetes requests and etcd calls of one reconcile, at zero. */
 export const newRequestCounts = (): RequestCounts => ({
   kubeRequests: 0,
   openRequests: 0,

@@ -78,6 +78,7 @@ const codeOverrides: Readonly<Record<number, (status: Status) => KubeCode | unde
   500: ({ message }) => (permanentErrorMessages.some((text) => message?.includes(text)) ? 'Invalid' : undefined),
 };
 
+/** Whether a cause in a Kubernetes API error says that the requested resourceVersion is ahead of the API server's. */
 const isResourceVersionTooLarge = ({ reason }: Cause): boolean => reason === 'ResourceVersionTooLarge';
 
 /** The texts by which lasting API server errors with HTTP 500 are recognized: an unknown field or wrong type in an apply, or an eviction with two budgets. */

@@ -37,6 +37,7 @@ const yearMs = 365 * 24 * 3_600_000;
 
 /** The lifetime of a CA. The certificates that it issues have a much shorter one. */
 export const caLifetimeMs = 10 * yearMs;
+/** How long before its expiry the operator renews a CA. */
 const caRenewBeforeMs = 2 * yearMs;
 
 /** The next step of the CA rotation. Undefined: the CAs stay. */

@@ -31,9 +31,11 @@ export function chainsFrom(leaf: X509Certificate, others: readonly X509Certifica
 export const isAmong = (certificate: X509Certificate | undefined, others: readonly X509Certificate[]): boolean =>
   others.some(({ fingerprint256 }) => fingerprint256 === certificate?.fingerprint256);
 
+/** Whether a certificate names this issuer and has a valid signature by its key. */
 export const isIssuedBy = (certificate: X509Certificate, issuer: X509Certificate): boolean =>
   certificate.issuer === issuer.subject && certificate.verify(issuer.publicKey);
 
+/** Whether the time is within the certificate's validity period. */
 export const isValidAt = ({ validFrom, validTo }: X509Certificate, now: number): boolean =>
   Date.parse(validFrom) <= now && now < Date.parse(validTo);
 
@@ -81,6 +83,7 @@ function signatureProblem(certificate: X509Certificate): string | undefined {
     : undefined;
 }
 
+/** The ASN.1 object identifier of the signature algorithm RSASSA-PSS. */
 const rsaPSSOID = '1.2.840.113549.1.1.10';
 /** The OIDs of SHA-256, SHA-384 and SHA-512 by RSA-PSS salt length, which is the length of their digest in bytes, as hexadecimal. */
 const hashOIDBySaltLength: Readonly<Record<string, string>> = {
@@ -140,6 +143,7 @@ function hasUsage(certificate: X509Certificate, bits: number): boolean {
   return usage === undefined || ((usage.content[1] ?? 0) & bits) !== 0;
 }
 
+/** The error text if a leaf certificate's key usage allows neither signatures nor a key exchange. Otherwise undefined. */
 const leafKeyUsageProblem = (leaf: X509Certificate): string | undefined =>
   hasUsage(leaf, signsOrExchangesKeys) ? undefined : 'lacks the key usage "digital signature"';
 

@@ -34,6 +34,7 @@ export const extensionIDs = {
   nameConstraints: '2.5.29.30',
 } as const;
 
+/** Parses from a certificate's DER the raw fields that Node.js does not show, and that Go checks. */
 export function parseCertificateFields({ raw }: X509Certificate): CertificateFields {
   const all = derChildrenOf(derChildrenOf(parseDER(raw)[0])[0]);
   const hasVersion = all[0]?.tag === 0xa0;
@@ -52,6 +53,7 @@ export function parseCertificateFields({ raw }: X509Certificate): CertificateFie
   };
 }
 
+/** Parses an X.509 extension from DER: its OID, its critical flag and its value. */
 function parseExtension(element: DERElement): Extension {
   const parts = derChildrenOf(element);
   const isCritical = parts.some(({ tag, content }) => tag === 0x01 && content[0] !== 0);

@@ -40,6 +40,7 @@ export function unsupportedFormatProblem(file: Buffer): string | undefined {
   return other && `has a block ${other.label}, which etcd skips. \`openssl x509\` converts it`;
 }
 
+/** Parses a private key from the bytes of a PEM or DER file, or says why etcd cannot use it, such as a passphrase. */
 export function readPrivateKey(file: Buffer): ParseResult<KeyObject> {
   const text = decodePEMText(file);
   if (/-----BEGIN ENCRYPTED PRIVATE KEY-----|Proc-Type: *4,ENCRYPTED/.test(text))

@@ -42,6 +42,7 @@ export async function issueAuthority(commonName: string, { startsAt, endsAt }: L
   return toKeyPair(certificate.toString('pem'), keys.privateKey);
 }
 
+/** Generates a key pair, and a leaf certificate for it that the given CA signs. */
 export async function issueLeaf(authority: KeyPair, request: LeafRequest): Promise<KeyPair> {
   const x509 = await import('./x509.ts');
   const issuer = new x509.X509Certificate(authority.certificate);

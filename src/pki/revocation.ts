@@ -31,7 +31,9 @@ const isEntries = ({ tag }: DERElement, index: number): boolean => index > 2 && 
 /** Whether this field of a CRL has its extensions. */
 const isExtensions = ({ tag }: DERElement): boolean => tag === 0xa0;
 
+/** The DER elements of the signed part (TBSCertList) of a certificate revocation list. */
 const crlFieldsOf = (list: Buffer): readonly DERElement[] => derChildrenOf(derChildrenOf(parseDER(list)[0])[0]);
+/** The DER entries of the revoked certificates in a certificate revocation list. */
 const revokedEntriesOf = (list: Buffer): readonly DERElement[] => derChildrenOf(crlFieldsOf(list).find(isEntries));
 /** Wraps DER elements in a SEQUENCE. */
 const sequenceOf = (parts: readonly DERElement[]): DERElement => ({

@@ -4,8 +4,10 @@ import { keyMatchesCertificate, splitPEMCertificates, type KeyPair } from './cer
 /** The `data` of a Kubernetes Secret: base64 values by key. */
 export type SecretData = Readonly<Record<string, string>> | undefined;
 
+/** The base64-decoded value of one key in a Secret's data. Empty if the key is missing. */
 export const secretFieldBytes = (data: SecretData, field: string): Buffer => Buffer.from(data?.[field] ?? '', 'base64');
 
+/** The value of one key in a Secret's data, decoded to text. Empty if the key is missing. */
 export const secretFieldText = (data: SecretData, field: string): string => secretFieldBytes(data, field).toString();
 
 export const encodeSecretData = (values: Readonly<Record<string, string>>): Record<string, string> =>

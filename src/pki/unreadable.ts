@@ -59,6 +59,7 @@ function hasUnprintable({ subject, issuer }: CertificateFields): boolean {
   );
 }
 
+/** Whether a subject alternative name is an IP address of the wrong length, or an email address, DNS name or URI that is not ASCII. */
 function isMalformedAltName({ tag, content }: { readonly tag: number; readonly content: Buffer }): boolean {
   if (tag === ipAddress) return content.length !== 4 && content.length !== 16;
   return [0x81, dnsName, 0x86].includes(tag) && content.some((byte) => byte >= 0x80);

@@ -33,14 +33,14 @@ function exampleRestoreCommand(cluster: EtcdCluster, from: number, clock: LocalC
   return `To restore into a new cluster: ${pluginCommandFor(cluster, 'restore')} NEW --at '${at}'`;
 }
 
-/** The first sentence of the history screen: whether a point-in-time restore is possible. */
+/** The first sentence of `kubectl etcdc history`: whether a point-in-time restore is possible. */
 function headlineOf({ from, interruptions = [], lateSpans = [] }: BackupStatus): string {
   if (from === undefined) return 'Nothing can be restored yet.';
   const gaps = interruptions.length + lateSpans.length;
   return `A restore is possible to any time between FROM and UNTIL${gaps === 0 ? '' : ', except in the gaps below'}.`;
 }
 
-/** The table rows of the history screen about the recovery window, such as its start and its end. */
+/** The table rows of `kubectl etcdc history` about the recovery window, such as its start and its end. */
 function recoveryWindowRows(cluster: EtcdCluster, clock: LocalClock): string[][] {
   const { from, until, size = '0' } = cluster.status?.backup ?? {};
   if (from === undefined || until === undefined) return [];
@@ -73,7 +73,7 @@ function restoreTestRows({ from, trial }: BackupStatus, clock: LocalClock): stri
 
 const formatAgo = (time: string, { now }: LocalClock): string => `${formatAge(now - parseTimeMs(time))} ago`;
 
-/** The table row of the history screen that says why the condition BackedUp is not True, if so. */
+/** The table row of `kubectl etcdc history` that says why the condition BackedUp is not True, if so. */
 function backupProblemRows({ status }: EtcdCluster): string[][] {
   const backedUp = status?.conditions?.find(({ type }) => type === 'BackedUp');
   return backedUp === undefined || backedUp.status === 'True'

@@ -56,14 +56,14 @@ function groupLines(heading: string, { count, names }: KeyRestoreOutcome['missin
   return [`${heading}: ${String(count)} ${count === 1 ? 'key' : 'keys'}`, ...indented([...names, ...more])];
 }
 
-/** The inputs for the output of `history --key`: the key, and how to format suggested commands. */
+/** The inputs for the output of `kubectl etcdc history --key`: the key, and how to format suggested commands. */
 export interface ChangesScreenOptions {
   readonly key: string;
   /** A command of the plugin for this cluster, with the options that each command needs. */
   readonly command: (name: string) => string;
 }
 
-/** The output of `history --key`: the writes and deletions of one key. */
+/** Renders the output of `kubectl etcdc history --key`: the writes and deletions of one key. */
 export function changesScreen(
   changes: KeyChangesStatus,
   { key, command }: ChangesScreenOptions,

@@ -64,6 +64,7 @@ function parseRevision(digits: string): ParsedRecoveryTarget {
 const parseUnixTime = (text: string): number | undefined =>
   /^@\d{1,11}$/.test(text) ? Number(text.slice(1)) * 1000 : undefined;
 
+/** The lowercase three-letter English month names, January first. */
 const months = ['jan', 'feb', 'mar', 'apr', 'may', 'jun', 'jul', 'aug', 'sep', 'oct', 'nov', 'dec'];
 
 /** Rewrites two time formats to year-month-day form for `--at`: a snapshot name's `20260131T101459Z`, and `Sat Jan 31 10:14:59 UTC 2026` from `date`. */
@@ -97,6 +98,7 @@ const dayPattern = String.raw`today|yesterday|\d{4}[-/]\d\d?[-/]\d\d?`;
 const timeOfDayPattern = String.raw`(?<hour>\d\d?)(?::(?<minute>\d\d)(?::(?<second>\d\d)(?:[.,](?<fraction>\d+))?)?)?(?: ?(?<half>[ap])m)?`;
 /** Regular expression for the time zone in `--at`: an offset or a name. Go prints the name of the zone behind its offset. */
 const zonePattern = String.raw`(?<offset>[+-]\d\d(?::?\d\d)?)(?<label> [a-z]{3,4})?|(?<name>z|utc|gmt|[a-z]+(?:/[\w+-]+)+)`;
+/** Matches a time of day in `--at`, with an optional day and time zone, such as `yesterday 2:30 pm` or `2025-03-01T14:30:05Z`. */
 const dateTimeRegex = new RegExp(
   `^(?:(?<before>${dayPattern})(?:t|,? (?:at )?))?${timeOfDayPattern}(?: ?(?:${zonePattern}))??(?: (?<after>today|yesterday))?$`,
   'i',
@@ -151,6 +153,7 @@ function msSinceMidnight({ hour = '', minute = '0', second = '0', fraction = '',
   return h < 24 && m < 60 && s < 60 ? ((h * 60 + m) * 60 + s) * 1000 + ms : Number.NaN;
 }
 
+/** Converts an hour with am or pm to the 24-hour clock: NaN unless it is 1 to 12. An hour without either stays as it is. */
 function to24Hour(hour: number, half: string | undefined): number {
   if (half === undefined) return hour;
   return hour >= 1 && hour <= 12 ? (hour % 12) + (/p/i.test(half) ? 12 : 0) : Number.NaN;

@@ -11,6 +11,7 @@ const esc = '\u{1b}';
 /** Stands for ESC in the plugin's own escape sequences until they are written. It is random, so that no object can contain it. */
 const escPlaceholder = randomUUID();
 
+/** Makes a text safe to print: neutralizes its control characters, but keeps the plugin's own escape sequences, such as colours. */
 const escapeForTerminal = (text: string): string => printableText(text).replaceAll(escPlaceholder, esc);
 
 /** Writes to standard output, with control characters escaped. */

@@ -32,6 +32,7 @@ export function yamlDocument(object: object): string {
 const withoutMergeTag = (tags: Tags): Tags =>
   tags.filter((tag) => typeof tag === 'string' || !tag.tag.endsWith(':merge'));
 
+/** Matches Unicode control, format and other non-printing characters, and the line and paragraph separators. */
 const unprintableRegex = /[\p{C}\p{Zl}\p{Zp}]/gu;
 
 /** Whether a string must be quoted. kubectl reads more forms as numbers than either version of YAML, such as `0X1F` and `0o1_7`. */

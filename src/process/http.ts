@@ -43,6 +43,7 @@ function explainListenError(error: Error, port: number): Error {
   );
 }
 
+/** Renders a page of the operator's HTTP server, and sends it with its status and content type. */
 async function sendResponse(
   response: ServerResponse,
   page: HTTPRoutes[string] | undefined,

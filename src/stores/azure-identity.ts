@@ -25,6 +25,7 @@ export function azureCloudIdentity(connecting: TokenCredentialOptions, policy: R
   return { getToken };
 }
 
+/** Creates the Azure token credential for Microsoft Entra Workload ID. */
 function workloadIdentityCredential(options: TokenCredentialOptions): TokenCredential {
   const authority = process.env['AZURE_AUTHORITY_HOST'] ?? 'https://login.microsoftonline.com';
   return new WorkloadIdentityCredential({
@@ -35,6 +36,7 @@ function workloadIdentityCredential(options: TokenCredentialOptions): TokenCrede
   });
 }
 
+/** Creates the Azure token credential for a managed identity, that of AZURE_CLIENT_ID if set. It uses no proxy. */
 function managedIdentityCredential(options: TokenCredentialOptions): TokenCredential {
   const clientId = process.env['AZURE_CLIENT_ID']?.trim();
   // With an agent, the library uses no proxy.

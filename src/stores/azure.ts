@@ -180,6 +180,7 @@ function credentialsFromSecret(found: AzureSecret, secret: string, serviceURL: s
   };
 }
 
+/** The Azure Blob Storage credentials for a shared access signature (SAS) token, with advice for its authorization errors. */
 function credentialsFromSasToken(token: URLSearchParams, secret: string): AzureCredentials {
   const signature = token.get('sig') ?? '';
   const advise = adviceByErrorCode({

@@ -40,6 +40,7 @@ const metadataServiceHosts = ['169.254.0.0/16', 'fd00:ec2::/32', 'metadata.googl
 const readVariable = (variable: string, environment: Environment): string =>
   environment[variable]?.trim() || environment[variable.toLowerCase()]?.trim() || '';
 
+/** Parses the URL of an HTTP or HTTPS proxy, with `http://` as the default scheme. Undefined if it is invalid. */
 function parseProxyURL(value: string): URL | undefined {
   const proxy = URL.parse(value.includes('://') ? value : `http://${value}`);
   if (proxy === null || !/^https?:$/.test(proxy.protocol)) return undefined;

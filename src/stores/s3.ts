@@ -69,6 +69,7 @@ async function listObjectsV2(
   }
 }
 
+/** Lists all S3 objects under a prefix with the older ListObjects API, page by page. Throws instead of returning a partial list. */
 async function listObjectsV1(bucket: S3Bucket, Prefix: string, ask: RetryRequest): Promise<readonly _Object[]> {
   const objects: _Object[] = [];
   for (let Marker: string | undefined; ;) {

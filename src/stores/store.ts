@@ -1,7 +1,7 @@
 // The interface to the place where snapshots are kept: an object store, or a volume. Each kind of store has a file, and tests hold all of them
 // to one contract (test/contract/stores). A name is the whole name in the store, with the prefix of the destination.
 
-/** Object storage for snapshots and histories. Each call has a timeout, retries during a short outage, and throws a StoreError. */
+/** Object storage for snapshots and continuous backups. Each call has a timeout, retries during a short outage, and throws a StoreError. */
 export interface Store {
   /**
    * Writes a new object from a stream of unknown length, with constant memory. Resolves when the object is durable. No object appears if `body`

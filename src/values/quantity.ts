@@ -56,6 +56,7 @@ const exponentOf = (suffix: string): number => (/^[eE][+-]?\d/.test(suffix) ? Nu
 
 /** Divides two bigints, rounding up. */
 const divideUp = (a: bigint, b: bigint): bigint => (a + b - 1n) / b;
+/** The binary suffixes of a Kubernetes quantity, ascending by powers of 1024. */
 const byteUnits = ['', 'Ki', 'Mi', 'Gi', 'Ti'] as const;
 
 /** Formats a byte count as an exact Kubernetes quantity, in the largest unit without a fraction: 1.5 GiB are `1536Mi`. */

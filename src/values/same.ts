@@ -1,5 +1,6 @@
 // Whether the API server stores two values as the same. The order of fields does not matter, and undefined fields are absent. Pure.
 
+/** Whether two JSON-like values are deeply equal. A property that is undefined counts as absent. */
 export function deepEqual(a: unknown, b: unknown): boolean {
   if (a === b) return true;
   if (Array.isArray(a)) return Array.isArray(b) && a.length === b.length && a.every((x, i) => deepEqual(x, b[i]));

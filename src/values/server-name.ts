@@ -10,6 +10,7 @@ export const hasValidAddress = (name: string): boolean => !name.includes(':') ||
 export const canonicalServerName = (name: string): string =>
   name.includes(':') ? new URL(ipv6URL(name)).hostname.slice(1, -1) : name;
 
+/** Whether a host name looks like an IP address: it has a colon, or is four numbers with dots. Does not validate it. */
 export const isIPAddress = (name: string): boolean => name.includes(':') || /^\d+(\.\d+){3}$/.test(name);
 
 /** The host of a URL as a certificate names it: an IPv6 address has no brackets. */

@@ -57,5 +57,6 @@ export function p99Between(before: string, after: string, histogram: string): nu
   return all <= 0 || bucket === undefined ? undefined : roundToTenths(Number(bucket.end) * 1000);
 }
 
+/** Parses the buckets of one histogram from a Prometheus metrics page, as pairs of upper bound (`le`) and cumulative count. */
 const parseHistogramBuckets = (page: string, histogram: string): readonly (readonly [string, number])[] =>
   metricSamples(page, `${histogram}_bucket`).map(({ labels, value }) => [labels['le'] ?? '', value]);

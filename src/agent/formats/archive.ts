@@ -18,6 +18,7 @@ export interface ArchiveSpace {
   readonly quota: number;
 }
 
+/** A file in an archive: its name, unpacked size and content stream. */
 interface ArchiveEntry {
   readonly name: string;
   /** Unpacked. Both libraries hold an entry to its size. */

@@ -18,6 +18,7 @@ export async function decrypt(source: AsyncIterable<Uint8Array>, folder: string)
   }
 }
 
+/** Reads the age private keys (identities) from the files of a mounted Secret. Throws DecryptionFailed if there are none. */
 async function readAgeIdentities(folder: string): Promise<readonly string[]> {
   const names = await listFolder(folder);
   // Kubernetes mounts a Secret with hidden entries beside its keys.
@@ -32,6 +33,7 @@ async function readAgeIdentities(folder: string): Promise<readonly string[]> {
   );
 }
 
+/** Adds an age private key (identity) to a decrypter. Throws DecryptionFailed, without quoting the key, if it is invalid. */
 function addAgeIdentity(decrypter: Decrypter, identity: string): void {
   try {
     decrypter.addIdentity(identity);

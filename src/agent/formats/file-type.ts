@@ -33,5 +33,6 @@ const otherFileTypes: readonly (readonly [RegExp, string])[] = [
   [/^SQLite format/, 'a database of SQLite, as kine makes it. Etcd cannot read that'],
 ];
 
+/** Says what a file that is no etcd database seems to be, by its first bytes, for an error message. */
 export const describeFileType = (head: string): string =>
   otherFileTypes.find(([form]) => form.test(head))?.[1] ?? 'no database of etcd';

@@ -104,6 +104,7 @@ function encodeFrame(type: number, checksum: number, data: Uint8Array): Buffer {
   return Buffer.concat([length, record, Buffer.alloc(padding)]);
 }
 
+/** Adds the records of one etcd WAL file to the summary of the log. Throws on a wrong checksum, except for a torn write in the newest file. */
 async function readWalFile(path: string, before: WalSummary, isNewest: boolean): Promise<WalSummary> {
   let log: WalSummary = { ...before, end: { ...before.end, path, at: 0 } };
   for await (const { bytes, size } of readFrames(path)) {
@@ -148,6 +149,7 @@ const damagedLogError = (why: string): AgentError =>
 
 /** The bytes of the length prefix of a WAL record. */
 const lengthSize = 8;
+/** The buffer size for reading an etcd WAL file. */
 const readChunkBytes = 1024 * 1024;
 
 /** The records of a file, and the size of each with its length and padding. */
@@ -168,6 +170,7 @@ async function* readFrames(path: string): AsyncGenerator<{ readonly bytes: Buffe
   }
 }
 
+/** The size of a disk sector. A sector of zeros in a WAL record indicates a torn write. */
 const sectorBytes = 512;
 
 /** Whether a record has a sector of only zeros. A disk writes whole sectors, so the machine stopped during the write, and no client has got an answer. */
@@ -204,6 +207,7 @@ const emptyBytes = new Uint8Array();
 /** The fields of a protobuf message by number. No message of the WAL has repeated fields that matter here. */
 type ProtoFields = Readonly<Partial<Record<number, bigint | Uint8Array>>>;
 
+/** Decodes a protobuf message without a schema, by field number. Keeps only varint and length-delimited fields, and the last of repeated ones. */
 export function decodeProtoFields(bytes: Uint8Array): ProtoFields {
   const reader = new BinaryReader(bytes);
   const fields: Record<number, bigint | Uint8Array> = {};
@@ -216,6 +220,7 @@ export function decodeProtoFields(bytes: Uint8Array): ProtoFields {
   return fields;
 }
 
+/** Encodes a protobuf message without a schema, from varint and length-delimited values by field number. */
 export function encodeProtoFields(fields: ProtoFields): Uint8Array {
   const writer = new BinaryWriter();
   for (const [number, value] of Object.entries(fields)) {

@@ -65,7 +65,7 @@ function predecessorsIn(all: readonly SegmentRun[]): ReadonlyMap<SegmentRun, Seg
   );
 }
 
-/** Why the history has a gap before this run of segments. */
+/** Why the continuous backup has a gap before this run of consecutive segments, such as a diverged member or a missing segment. */
 function interruptionCauseOf(
   { part, before }: SegmentRun,
   previous: SegmentRun | undefined,

@@ -93,7 +93,7 @@ const timeSpanOfRuns = (runs: readonly SegmentRun[]): TimeSpan => ({
   until: runs.reduce((time, { end }) => Math.max(time, end.time), 0),
 });
 
-/** A continuous range of the history, before its base snapshots are assigned. */
+/** A range of revisions that the continuous backup has without a gap, before its base snapshots are assigned. */
 type RangeWithoutBases = Omit<ContinuousRange, 'bases'>;
 
 /** Whether the snapshot began at or after this time, in whole seconds as a manifest has them. */

@@ -126,7 +126,7 @@ export interface Invalidation extends DivergentMember {
   readonly time: number;
 }
 
-/** The subfolder of a history with its marker objects: hours, invalidations and key changes. */
+/** The subfolder of a continuous backup with its marker objects: recorded hours, invalidated writes and changes of encryption keys. */
 export const indexFolder = 'index/';
 
 /** The name of the index object that marks an hour with backup segments. It is written before the first segment of the hour, and deleted after the last one. */
@@ -141,7 +141,7 @@ export const invalidationMarker = ({ clusterID, time, id, equalRevision, name }:
 export const keysMarker = ({ clusterID, time, keys }: KeyChange): string =>
   `${indexFolder}${[historyFormat, clusterID, 'keys', time, keys.join('-')].join('_')}`;
 
-/** What the marker objects of a history say: its hours, invalidations and changes of encryption keys. */
+/** What the marker objects of a continuous backup say: its recorded hours, invalidated writes and changes of encryption keys. */
 export interface HistoryIndex {
   /** The oldest first. */
   readonly hours: readonly HourPartition[];

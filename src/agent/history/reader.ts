@@ -11,7 +11,7 @@ import { spanContains } from './spans.ts';
 import type { ContinuousRange } from './continuous-ranges.ts';
 import type { RecoveryTarget } from './restore-plan.ts';
 
-/** Which part of a history to read: from a revision up to a recovery target. */
+/** Which part of a continuous backup to read: from a revision up to a recovery target. */
 export interface HistoryRead {
   readonly range: ContinuousRange;
   /** The revision that the receiver has already, such as that of the base. */
@@ -42,7 +42,7 @@ export async function* readHistoryEntries(
   }
 }
 
-/** The index of the clock period (segments without a backward clock step) in which reading the history up to its recovery target ends. */
+/** The index of the clock period (a run of continuous backup segments without a backward clock step) that contains the recovery target. */
 function lastPeriodIndex(range: ContinuousRange, target: RecoveryTarget): number {
   if (target.target !== 'Time') return range.periods.length - 1;
   const window = recoveryWindows([range]).findLast((each) => spanContains(each, target.time));

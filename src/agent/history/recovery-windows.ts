@@ -15,7 +15,10 @@ export interface RecoveryWindow extends TimeSpan {
   readonly period: number;
 }
 
-/** All recovery windows of a history. Where they overlap, they are of one timeline, and the last one counts. `all`: as `continuousRangesOf` orders them. */
+/**
+ * The time spans to which a continuous backup can restore. Overlapping ones are of one timeline, and the last one counts.
+ * `all`: as `continuousRangesOf` orders them.
+ */
 export function recoveryWindows(all: readonly ContinuousRange[]): readonly RecoveryWindow[] {
   const observedByAny = unionOfSpans(all.flatMap(({ periods }) => observedSpansOf(periods)));
   const timelines = [...new Set(all.map(({ timeline }) => timeline))];

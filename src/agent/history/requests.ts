@@ -19,7 +19,7 @@ export interface LeasesAndAuth {
   readonly auth: readonly AuthEntry[];
 }
 
-/** Converts history entries to etcd's internal raft requests for a replay, and tracks the leases, users and roles that result. */
+/** Converts continuous backup entries to etcd's internal raft requests for a replay, and tracks the leases, users and roles that result. */
 export class RaftRequestBuilder {
   readonly #leases: Set<bigint>;
   #auth: readonly AuthEntry[];

@@ -51,7 +51,7 @@ const timelinesOf = (ranges: readonly ContinuousRange[]): readonly Timeline[] =>
   ...new Set(ranges.map(({ timeline }) => timeline)),
 ];
 
-/** Plans a restore to the latest point of the history. */
+/** Chooses the base snapshot and range for a restore to the latest point of the continuous backup, or says why that is impossible or ambiguous. */
 function planToNewest(all: readonly ContinuousRange[]): RestorePlan | Unrestorable {
   const range = all.findLast(({ bases }) => bases.length > 0);
   const base = range?.bases.at(-1);
@@ -141,7 +141,7 @@ export function restorableBounds(
 /** Orders restorable points, the oldest first. */
 const byTime = (a: RestorablePoint, b: RestorablePoint): number => a.time - b.time;
 
-/** The refusal for a recovery target that the history does not cover, with the nearest restorable points. */
+/** The refusal for a recovery target that the continuous backup does not cover, with the nearest restorable points. */
 const outsideHistory = (before: RestorablePoint | undefined, after: RestorablePoint | undefined): Unrestorable => ({
   kind: 'Outside',
   ...(before === undefined ? {} : { before }),

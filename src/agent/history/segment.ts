@@ -15,7 +15,7 @@ export interface PackedSegment {
   readonly bytes: Uint8Array;
 }
 
-/** Encodes, compresses, optionally encrypts and hashes history entries into one segment. */
+/** Encodes, compresses, optionally encrypts and hashes recorded etcd changes into one segment file of the continuous backup. */
 export async function packSegment(
   about: Omit<Segment, 'hash' | 'isEncrypted'>,
   entries: readonly HistoryEntry[],

@@ -22,7 +22,7 @@ export function unionOfSpans(spans: readonly TimeSpan[], maxDistanceMs = 1): rea
   return merged;
 }
 
-/** The time spans in `sorted` that overlap the span. `sorted`: as `unionOfSpans` returns it. A history can have 10,000 spans, so this is a binary search. */
+/** The time spans in `sorted` that overlap the span. `sorted`: as `unionOfSpans` returns it. A backup can have 10,000 spans, so this is a binary search. */
 export function overlappingSpans(sorted: readonly TimeSpan[], span: TimeSpan): readonly TimeSpan[] {
   const firstWhere = (isSo: (each: TimeSpan) => boolean): number => {
     let low = 0;

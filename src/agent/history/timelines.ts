@@ -7,7 +7,10 @@ import type { TimeSpan } from './names.ts';
 import { maxSegmentDistanceMs, splitWhere } from './runs.ts';
 import { spanContains, widenSpan } from './spans.ts';
 
-/** A line of history in which a revision always has the same data. Its times are those at which a recorder saw its first and its last revision. */
+/**
+ * A lineage of a cluster's data in the continuous backup, as in PostgreSQL: within it, a revision always has the same data.
+ * Its times are those at which the recording agent saw its first and its last revision.
+ */
 export interface Timeline extends TimeSpan {
   readonly clusterID: string;
   /** The `begin` of its first generation. A recorder chooses it later than all times that it knows of the timeline before, whatever its clock says. */
@@ -46,7 +49,7 @@ export function groupIntoTimelines(branches: readonly HistoryBranch[], now: numb
   return clusters.sort((a, b) => endOf(a) - endOf(b)).flat();
 }
 
-/** Whether a branch of the history begins a new timeline, because the cluster's data has diverged from what was recorded. */
+/** Whether a branch of the continuous backup begins a new timeline, because the cluster's data has diverged from what was recorded. */
 const beginsTimeline = (branch: HistoryBranch, previous: HistoryBranch, all: readonly HistoryBranch[]): boolean =>
   branch.part.begin !== previous.part.begin &&
   branch.part.cause === 'Diverged' &&

@@ -20,7 +20,7 @@ type ListedChange = KeyChangesStatus['items'][number];
 /** The most changes of one etcd key that the task ListChanges reports. The answer of an agent has 4,096 bytes. */
 const maxListedKeyChanges = 25;
 
-/** Runs the task ListChanges: finds the newest puts and deletes of one key in the history. */
+/** Runs the task ListChanges: finds the newest puts and deletes of one key in the continuous backup. */
 export async function listKeyChanges(task: ListChangesTask, tools: KeysTools): Promise<AgentAnswer> {
   const catalog = historyCatalogOf(task, tools);
   const ranges = continuousRangesOf(await listOnceCaughtUp(catalog, task, { target: 'Newest' }, tools));
@@ -70,7 +70,7 @@ function splitIntoHours(range: ContinuousRange, later: readonly ContinuousRange[
   });
 }
 
-/** Reads the last puts and deletes of one key from a range of the history, the oldest first, and one more than the answer takes. */
+/** Reads the last puts and deletes of one key from a range of the continuous backup, the oldest first. Keeps one more than the result can list. */
 async function readChanges(
   catalog: HistoryCatalog,
   continuousRange: ContinuousRange,
@@ -97,7 +97,7 @@ async function readChanges(
   return found;
 }
 
-/** Converts a put or delete in the history to an item for the status, without the value. */
+/** Converts a put or delete in the continuous backup to an item for the status of a ListChanges operation, without the value. */
 function toListedChange(entry: HistoryEntry, { put }: KeyMutation): ListedChange {
   const when = { time: rfc3339(entry.time), revision: Number(entry.revision) };
   if (put === undefined) return { ...when, type: 'Delete' };

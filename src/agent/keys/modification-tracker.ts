@@ -24,7 +24,7 @@ export interface KeyRestoreContext {
 /** How long the watch for keys that were modified since a key restore's preview can send nothing. */
 const watchIdleTimeoutMs = 60_000;
 
-/** Marks the keys that were written or deleted since the preview of a key restore, from a watch or from the history. */
+/** Marks the keys that were written or deleted since the preview of a key restore, from a watch or from the continuous backup. */
 export class ModificationTracker {
   readonly #context: KeyRestoreContext;
   /** `old` knows all modifications up to this revision. */

@@ -18,7 +18,7 @@ import type { KeySelection } from './key-range.ts';
 import type { HistoryTaskFields, RestoreKeysTask } from '../protocol/keys-task.ts';
 import type { HistoricalKeyStore } from './historical-keys.ts';
 
-/** The dependencies of the tasks that read keys from a history. */
+/** The dependencies of the agent tasks RestoreKeys and ListChanges, which read keys from a continuous backup: those for a download, and a clock. */
 export interface KeysTools extends FetchTools {
   readonly now: () => number;
 }

@@ -3,7 +3,10 @@ import type { Destination } from '../../crd/schema/destination.ts';
 import type { RecordTask } from './record-task.ts';
 import type { ReplayTarget } from './replay-task.ts';
 
-/** The fields of all tasks that read a history. Only the histories of these cluster IDs count: another EtcdCluster can have had the same name. */
+/**
+ * The fields that tell a RestoreKeys or ListChanges agent which continuous backup to read.
+ * Only the backups of these cluster IDs count: another EtcdCluster can have had the same name.
+ */
 export interface HistoryTaskFields extends Pick<RecordTask, 'cluster' | 'earlierIDs'> {
   readonly destination: Destination;
   /** When the operation was requested. */
@@ -37,5 +40,5 @@ export interface ListChangesTask extends HistoryTaskFields {
   readonly revision?: number;
 }
 
-/** An agent task about single keys in a history: restoring them, or listing their changes. */
+/** An agent task about single keys in a continuous backup: restoring them, or listing their changes. */
 export type KeysTask = RestoreKeysTask | ListChangesTask;

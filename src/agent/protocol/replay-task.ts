@@ -8,7 +8,10 @@ export type ReplayTarget =
   | { readonly target: 'Time'; readonly time: string }
   | { readonly target: 'Revision'; readonly revision: string };
 
-/** Makes a Fetch task a point-in-time recovery. Its `manifest` or `cluster` then names the history, and the agent chooses the base. */
+/**
+ * The options that turn an agent's snapshot download (Fetch task) into a point-in-time recovery.
+ * The task's `manifest` or `cluster` then names the continuous backup, and the agent chooses the base snapshot.
+ */
 export type ReplayOptions = ReplayTarget & {
   /** A folder for the etcd that replays, on the volume of the member. */
   readonly copy: string;

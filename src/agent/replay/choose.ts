@@ -70,7 +70,7 @@ function chooseForRestore(
   return chooseNewest(restorePlan, ranges, ranges.at(-1) === ofCluster.at(-1) ? trustedSnapshots(listing) : [], replay);
 }
 
-/** Narrows a listing of the history to the segments and snapshots of one etcd cluster ID. */
+/** Narrows a listing of the continuous backup to the segments and snapshots of one etcd cluster ID. */
 export const filterByClusterID = (listing: HistoryListing, id: string): HistoryListing => ({
   ...listing,
   runs: listing.runs.filter(({ part }) => part.clusterID === id),
@@ -122,7 +122,10 @@ function fallBackToSnapshot(
   return { snapshot: named, warning: `Only the snapshot was restored. ${why.message}` };
 }
 
-/** Chooses the snapshot and replay for a restore to the latest point. The history can end before a snapshot, and its newest writes can lack one. */
+/**
+ * Chooses the snapshot, and the writes to replay onto it, for a restore to the latest point.
+ * The continuous backup can end before the newest snapshot, and its newest writes can lack a base snapshot.
+ */
 function chooseNewest(
   restorePlan: RestorePlan,
   ranges: readonly ContinuousRange[],
@@ -171,7 +174,10 @@ function snapshotOnlyChoice(snapshot: ListedSnapshot, ranges: readonly Continuou
   return { snapshot, warning: `Only the snapshot was restored: ${why}.` };
 }
 
-/** Throws SnapshotUnclear if another etcd cluster's history has a higher revision: a lost cluster is often created again first, but empty. */
+/**
+ * Throws SnapshotUnclear if the continuous backup of another etcd cluster ID has a higher revision than the chosen, newest one.
+ * A lost cluster is often created again first, but empty.
+ */
 function assertNewestUnambiguous(
   chosen: { clusterID: string; revision: string },
   ranges: readonly ContinuousRange[],
@@ -232,10 +238,10 @@ function describeRestorableRange(ranges: readonly ContinuousRange[]): string {
   return `The history has no reliable times. Set \`target\` to Revision, from ${based.bases[0]?.revision} to ${based.last}`;
 }
 
-/** The error MomentNotCovered: the history does not have the recovery target. */
+/** Builds the error MomentNotCovered: the continuous backup does not contain the requested time or revision. */
 const notCoveredError = (text: string): AgentError => new AgentError('MomentNotCovered', `${text}.`);
 
-/** The last time and revision of a continuous range of the history. */
+/** The last time and revision of a gapless range of the continuous backup. */
 const endPointOf = ({ until, last }: ContinuousRange): RestorablePoint => ({ time: until, revision: last });
 
 /** Rounds the start of a range up to a whole second. People copy these times, so each must be one that a restore accepts. */

@@ -62,6 +62,7 @@ export function encodeRaftEntries(
   return [...chunks, writer.finish()];
 }
 
+/** Builds the raft configuration change entry that removes a member. */
 export function memberRemovalEntry(nodeId: bigint): RaftEntryContent {
   const change = create(ConfChangeSchema, { id: nodeId, type: ConfChangeType.CONF_CHANGE_REMOVE_NODE, nodeId });
   return { type: EntryType.ENTRY_CONF_CHANGE, data: toBinary(ConfChangeSchema, change) };

@@ -7,13 +7,13 @@ import type { RaftRequestBuilder } from '../history/requests.ts';
 import type { ReplayEtcd } from './replay-etcd.ts';
 import type { RestoredPoint } from '../protocol/replay-task.ts';
 
-/** The size limits of one batch of history entries in a replay. Each costs a write to the disk and a status call. Larger ones gain nothing. */
+/** The size limits of one batch of writes in a continuous backup replay. Each batch costs a disk write and a status call. Larger ones gain nothing. */
 const batchLimits = { requests: 2_000, bytes: 2 ** 20 };
 
 /** How far the database can exceed the quota during the replay, because a compaction can come soon. */
 const quotaOverrunFactor = 1.25;
 
-/** Applies history entries to the temporary etcd in batches, and verifies each recorded hash. */
+/** Applies continuous backup entries to the temporary etcd in batches, and verifies each recorded hash. */
 export class HistoryPlayer {
   /** The revision of the last entry that was added. */
   revision: bigint;

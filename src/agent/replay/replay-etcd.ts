@@ -22,7 +22,7 @@ import { failIfDiskFull } from '../formats/restored-volume.ts';
 import { withIdleTimeout } from '../idle-timeout.ts';
 import { RaftFeeder } from './feeder.ts';
 
-/** The client for the temporary etcd in this Pod into which a history is replayed. */
+/** The client for the temporary etcd in this Pod into which a continuous backup is replayed. */
 export class ReplayEtcd implements Disposable {
   readonly #tools: SaveCloneTools;
   readonly #at: Endpoint;

@@ -29,10 +29,10 @@ import { HistoryPlayer } from './player.ts';
 import type { RestoredPoint, ReplayTask } from '../protocol/replay-task.ts';
 import { assertBackupUnchanged } from './from-backup.ts';
 
-/** The dependencies for replaying a history: the store, decryption keys, and the address and timeouts of the temporary etcd. */
+/** The dependencies for replaying a continuous backup: the store, decryption keys, and the address and timeouts of the temporary etcd. */
 export type ReplayTools = FetchTools & SaveCloneTools;
 
-/** Runs the task Replay: applies the history to the downloaded snapshot, up to the recovery target. */
+/** Runs the task Replay: applies the writes in the continuous backup to the downloaded snapshot, up to the recovery target. */
 export async function replayHistory(task: ReplayTask, tools: ReplayTools): Promise<AgentAnswer> {
   const route = await readReplayPlan(task.copy);
   const { snapshot, restorePlan, warning, newest } = route;
@@ -72,7 +72,7 @@ async function skipReplay(task: ReplayTask, tools: ReplayTools): Promise<Partial
   return {};
 }
 
-/** A recovery plan that has history to replay, and not only a snapshot. */
+/** A recovery plan that has writes from the continuous backup to replay, and not only a snapshot. */
 type PlanWithReplay = ReplayPlan & { readonly restorePlan: RestorePlan };
 
 /** Replaces the downloaded snapshot by the replayed data. Returns how the result differs from the snapshot. */
@@ -111,7 +111,7 @@ async function hasRoomForRestore({ folder }: ReplayTask): Promise<boolean> {
 /** The room that etcd's tool needs for a WAL, beside that for the database. */
 const walReserveBytes = 256 * 2 ** 20;
 
-/** Applies history entries up to the recovery target. Returns the time reached, and a warning if it had to stop early. */
+/** Applies continuous backup entries to the temporary etcd, up to the recovery target. Returns the time reached, and a warning if it had to stop early. */
 async function playToTarget(
   player: HistoryPlayer,
   plan: PlanWithReplay,

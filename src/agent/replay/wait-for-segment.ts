@@ -14,7 +14,7 @@ interface PollClock {
 /** Longest wait for the next segment: an idle recorder writes every 60 s, plus slack for its interval and clock skew. */
 const maxSegmentWaitMs = 60_000 + 2 * clockSkewToleranceMs;
 
-/** Lists the history. For a very recent target time, first waits until the recorder has stored a segment that reaches it. */
+/** Lists the objects of the continuous backup. For a very recent target time, first waits a limited time for a segment that reaches it. */
 export async function listOnceTargetRecorded(
   catalog: HistoryCatalog,
   asked: ReplayTarget,

@@ -38,6 +38,7 @@ export const readLastLogEntry = async ({ from }: ReadLogTask): Promise<AgentAnsw
 
 /** The subfolder of etcd's data directory that has the WAL and the database. */
 const memberDir = 'member';
+/** The folder of etcd's write-ahead log, relative to the data directory. */
 const walDir = `${memberDir}/wal`;
 
 /** The address and timeouts for taking a snapshot of a temporary etcd in the same Pod. */

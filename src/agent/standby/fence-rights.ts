@@ -78,6 +78,7 @@ function describeUserChanges(have: AuthData, wanted: AuthData): readonly string[
 /** The kinds of auth entries, those that give the most rights first. */
 const kindsByPrivilege: readonly AuthEntry['kind'][] = ['UserRole', 'Permission', 'User', 'Role'];
 
+/** Names an etcd user, role, role assignment or permission for a message, such as "role reader of user app". */
 function describeAuthEntry(entry: AuthEntry): string {
   switch (entry.kind) {
     case 'UserRole':

@@ -308,7 +308,7 @@ export class Replicator {
   }
 }
 
-/** The history entry that grants one of the source's leases on the standby. None if the lease has ended meanwhile. */
+/** Reads the TTL of a lease from the source etcd, and returns the change entry that grants it on the standby. None if the lease has ended meanwhile. */
 async function grantOf(connection: SourceConnection, lease: bigint): Promise<readonly HistoryEntryContent[]> {
   const { grantedTTL: ttl } = await connection.call().sendUnary(Lease.method.leaseTimeToLive, { ID: lease });
   return ttl > 0n ? [{ kind: 'Grant', lease, ttl }] : [];

@@ -25,6 +25,7 @@ const etcdContainerNames: readonly string[] = ['etcd', 'prepare', 'restore'];
 
 export const agentOutOfMemoryMessage =
   'The agent ran out of memory. Raise the memory limit in spec.backup.agent.resources.';
+/** The status message for an agent Pod whose temporary etcd, or etcd tool, ran out of memory. */
 const etcdOutOfMemoryMessage =
   'The temporary etcd or its tool ran out of memory. Raise the memory request and limit in spec.resources.';
 

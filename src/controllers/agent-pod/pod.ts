@@ -33,6 +33,7 @@ export interface AgentPodInput {
  */
 export type AgentPlacement = 'Apart' | 'LikeMember' | 'ForMember';
 
+/** Builds the manifest of a Pod that runs the operator's agent for a cluster: the given containers, with the common security and scheduling settings. */
 export function buildAgentPod(input: AgentPodInput): Pod {
   const { spec, work, stands } = input;
   return {
@@ -204,6 +205,7 @@ function settingsHash({ spec, work, pullSecrets }: AgentPodInput): string {
   return hash([pickAgentSpec(spec), pullSecrets, { ...work, initContainers: undefined, containers }]);
 }
 
+/** The taints that Kubernetes puts on a node that is not ready or unreachable. */
 const deadNodeTaints = ['node.kubernetes.io/not-ready', 'node.kubernetes.io/unreachable'];
 
 /**

@@ -60,6 +60,7 @@ const stepExecutors: StepExecutors = {
   Request: requestFromCertManager,
 };
 
+/** Performs one planned write of the certificate controller in Kubernetes. */
 export const executeCertificateStep = <K extends CertificateStep['kind']>(
   kube: Kube,
   seen: ObservedWithKeys,
@@ -251,6 +252,7 @@ export async function recordCertificateRefusal(
   });
 }
 
+/** Deletes the Secret of a leaf certificate, if it was observed and still has the same UID. */
 async function deleteLeafSecret(
   kube: Kube,
   { stored }: ObservedWithKeys,

@@ -33,6 +33,7 @@ export function isNoBetter(
 /** The default lifetimes. After `tls` is removed from the spec, members need certificates until they have restarted. */
 const { duration, renewBefore } = specDefaults.properties.tls.properties;
 
+/** The lifetime of the certificates that are issued for a cluster: `spec.tls.duration`, or its default. */
 export const certificateDurationMs = ({ cluster: { spec } }: ObservedCertificates): number =>
   durationMs(spec.tls?.duration ?? duration.default);
 /** How long before its expiry a certificate is renewed: `spec.tls.renewBefore`, or its default. */

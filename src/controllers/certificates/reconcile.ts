@@ -108,6 +108,7 @@ async function reportRefusal(
 /** Matches the text before "exceeded quota" in a Kubernetes error. It is cut off, so that the name and numbers of the ResourceQuota fit into a message. */
 const textBeforeQuota = /^.*?(?=exceeded quota)/;
 
+/** The namespace and name of the ConfigMap that publishes a cluster's trusted CAs. */
 const trustConfigMapName = ({ namespace, name }: Required<Name>): Name => ({ namespace, name: tlsNames(name).trust });
 
 /** Plans and executes the next steps for a cluster's certificates. Resolves to false if there was nothing to do. */

@@ -91,7 +91,7 @@ function parseFailedTrial(note = ''): FailedCertificateTrial | undefined {
 const formatFailedTrial = ({ at: time, of, member, why }: FailedCertificateTrial): string =>
   [rfc3339(time), of, member, why].join(' ');
 
-/** Opens a new TLS connection to each member. During a trial, only to its member. */
+/** Tests a new TLS connection to each member. While one member tries a new certificate as a canary, tests only that member. */
 export function probeMembersTls(
   connect: OpenFreshConnection,
   { observed, stored }: CertificateState,

@@ -65,8 +65,8 @@ function needsNoTrial(o: ObservedCertificates, shown: CertificateFacts): boolean
 }
 
 /**
- * Whether most members fail with the certificate that they have, or there are none. Until its kubelet has renewed the files, a member can fail with that of a
- * trial instead.
+ * Whether most members crash or fail TLS with their current certificate, or the cluster has neither member Pods nor PVCs.
+ * A member whose certificate has just changed does not count: until its kubelet has renewed the files, it can fail with a canary certificate.
  */
 function isCurrentCertificateUseless({ members, owners, now }: ObservedCertificates): boolean {
   if (members.length === 0) return !owners.some(({ kind }) => kind === 'PersistentVolumeClaim');
@@ -109,7 +109,10 @@ const unansweredProbe = { kind: 'Silent' } as const;
 const isUrgent = (o: ObservedCertificates, shown: CertificateFacts | undefined): boolean =>
   shown === undefined || (isRenewalOverdue(shown, o.now) && failedTrialOf(o) === undefined);
 
-/** Identifies the next certificate. The operator issues another one for each trial, but from the same CA and with the same names. */
+/**
+ * A stable ID of the server certificate that is to be rolled out next.
+ * The operator issues another one for each canary attempt, but from the same CA and with the same names, so these form the ID.
+ */
 const nextCertificateId = ({ issued, authorities, cluster, domain }: ObservedCertificates): string =>
   issued?.files ?? hash([authorities.client.issuer?.digest, serverLeaf({ cluster, domain }).names]);
 

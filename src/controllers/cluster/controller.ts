@@ -257,8 +257,8 @@ const withCreationLimit = (ports: Ports, limiter: CreationLimiter, metrics: Oper
 });
 
 /**
- * Drops the Normal Events of a cluster that is being created while others wait for its slot. Each Event is a write to the etcd of Kubernetes.
- * `status.history` and the log still have each step of a creation.
+ * Wraps an Event recorder to drop the Normal Events of a cluster that is being created while other clusters wait for their turn.
+ * Each Event is a write to the etcd of Kubernetes. `status.history` and the log still have each step of a creation.
  */
 const withoutCreationEvents = (events: EventRecorder, limiter: CreationLimiter): EventRecorder => ({
   flush: () => events.flush(),

@@ -21,7 +21,7 @@ export interface HistoryOptions extends ControllerOptions {
   readonly agents: AgentImageSource;
 }
 
-/** An object that the history controller watches: an EtcdCluster, a recorder Pod, or the ConfigMap with the history's status. */
+/** An object that the continuous backup controller watches: an EtcdCluster, the Pod that records its writes, or the ConfigMap with the backup's status. */
 type WatchedObject = KubeObject & {
   readonly spec?: { readonly backup?: { readonly history?: object } };
   readonly status?: { readonly clusterID?: string };
@@ -71,7 +71,7 @@ export function startHistoryController(options: HistoryOptions): Controller {
 }
 
 /**
- * The watches of the history controller in one namespace, or in all.
+ * The watches of the continuous backup controller in one namespace, or in all.
  * Restore tests, schedules and snapshots start no reconcile: their watches only say that the next one must read them.
  */
 const watchesIn = (scope: Scope): readonly WatchTarget[] => [
@@ -83,8 +83,8 @@ const watchesIn = (scope: Scope): readonly WatchTarget[] => [
 ];
 
 /**
- * The fields of an EtcdCluster whose change starts a reconcile of its history at once, as one string.
- * Other changes wait at most 5 s. Undefined for a cluster without a history, which gets none.
+ * The fields of an EtcdCluster whose change starts a reconcile of its continuous backup at once, as one string. Other changes wait at most 5 s.
+ * Undefined for a cluster without a continuous backup, which gets no such reconcile.
  */
 const clusterFingerprint = ({ metadata, spec, status }: WatchedObject): string | undefined =>
   spec?.backup?.history && JSON.stringify([metadata?.uid, metadata?.generation, status?.clusterID]);

@@ -39,7 +39,7 @@ export interface HistorySources extends ReconcileSources {
   readonly last: Cache<HistoryMemory>;
 }
 
-/** What one reconcile of a history keeps in memory for the next. */
+/** What one reconcile of a cluster's continuous backup keeps in memory for the next. */
 export interface HistoryMemory {
   /** Of the EtcdCluster. */
   readonly uid: string;
@@ -52,7 +52,7 @@ export interface HistoryMemory {
   readonly checkedIDs: readonly string[] | undefined;
 }
 
-/** A cluster's EtcdSnapshots other than the history's own bases, and when they were listed. */
+/** A cluster's EtcdSnapshots other than the base snapshots that its continuous backup has created, and when they were listed. */
 interface ListedSnapshots {
   readonly at: number;
   readonly others: readonly EtcdSnapshot[];
@@ -81,7 +81,10 @@ export async function observeHistory(
 const isLiveCluster = (cluster: EtcdCluster | undefined): cluster is EtcdCluster =>
   cluster !== undefined && cluster.metadata?.deletionTimestamp === undefined;
 
-/** Adds the recorder's report to a history's observation, and other snapshots and a healthy member if needed. Updates the memory. */
+/**
+ * Completes the observed state of a continuous backup: the report in the recorder Pod's log and, if needed, other snapshots and a healthy member.
+ * Also updates what is kept in memory for the next reconcile.
+ */
 async function withRecorder(
   { kube, last }: HistorySources,
   key: string,
@@ -209,7 +212,7 @@ async function readRecorderLog(
   }
 }
 
-/** Whether the Pod is a running recorder of this very cluster. That of a deleted cluster with the same name reports another history. */
+/** Whether the Pod is a running continuous backup recorder of this very cluster. That of a deleted cluster with the same name reports another backup. */
 const runsFor = (cluster: EtcdCluster, pod: Pod): boolean =>
   isOwnedBy(cluster, pod) && currentContainer(pod, [agentContainer])?.state?.running !== undefined;
 
@@ -242,7 +245,7 @@ async function listBeforeBase(
   return listOtherSnapshots(kube, o);
 }
 
-/** Lists the cluster's EtcdSnapshots that the history has not created as its bases. */
+/** Lists the cluster's EtcdSnapshots, except the base snapshots that its continuous backup has created. */
 async function listOtherSnapshots(kube: Kube, o: ObservedHistory): Promise<ListedSnapshots> {
   const { namespace = '', name } = o.cluster.metadata ?? {};
   const isOther = ({ metadata, spec }: EtcdSnapshot): boolean =>

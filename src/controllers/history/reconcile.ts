@@ -33,7 +33,7 @@ export interface HistoryPorts extends ReconcilePorts<HistorySources> {
 /** Time between two reconciles of a history (continuous backup): as often as the recorder writes a log line. */
 const requeueMs = 5_000;
 
-/** Reconciles the history of the cluster `namespace/name`. A throw makes the queue back off. */
+/** Reconciles the continuous backup of the cluster `namespace/name`. A throw makes the queue back off. */
 export async function reconcileHistory(ports: HistoryPorts, key: string): Promise<void> {
   const { namespace, name } = splitKey(key);
   const o = await observeFreshIfActing(ports, { namespace, name });
@@ -48,7 +48,7 @@ export async function reconcileHistory(ports: HistoryPorts, key: string): Promis
 /** One write that the history controller plans: for the recorder, a base snapshot, a missing-data mark, or a restore test. */
 type Step = RecorderStep | BaseStep | MarkDataStep | RestoreTestStep;
 
-/** Plans all writes of one reconcile of a history. */
+/** Plans all Kubernetes writes of one reconcile of a continuous backup: for its recorder Pod, base snapshots, missing-data marks and restore tests. */
 const stepsOf = (o: ObservedHistory): readonly Step[] => [
   ...recorderSteps(o),
   ...baseSteps(o),
@@ -72,7 +72,7 @@ async function observeFreshIfActing(
 }
 
 /**
- * Executes the steps of a history's reconcile, and returns Kubernetes' refusals.
+ * Executes the planned writes of a continuous backup's reconcile, and returns the messages of those that Kubernetes refused.
  * A refused step holds up no other one, and the next reconcile tries it again.
  */
 async function act({ kube, mayWrite }: HistoryPorts, namespace: string, steps: readonly Step[]): Promise<StepRefusals> {
@@ -93,13 +93,14 @@ const isReportableRefusal = (error: unknown): error is KubeError =>
   (isKubeRejection(error) || ['AlreadyExists', 'NotFound'].includes(error.code)) &&
   !isTerminatingNamespaceError(error);
 
+/** The namespace and name of a Kubernetes object. */
 const nameOfObject = ({ metadata }: KubeObject): Name => ({
   namespace: metadata?.namespace ?? '',
   name: metadata?.name ?? '',
 });
 const uidOf = ({ metadata }: KubeObject): string => metadata?.uid ?? '';
 
-/** Executes one step of a history: creates, patches or deletes a Pod or an EtcdSnapshot. */
+/** Executes one planned step of a continuous backup's reconcile: creates, patches or deletes a Pod or an EtcdSnapshot. */
 function execute(kube: Kube, step: Step): Promise<unknown> {
   if (step.kind === 'CreateRecorder') return createFirstAcceptedPod(kube, step);
   if (step.kind === 'CreateTrial') return createFirstAcceptedPod(kube, step).catch(ignoreAlreadyExists);
@@ -129,7 +130,7 @@ function ignoreAlreadyExists(error: unknown): void {
   if (!(error instanceof KubeError && error.code === 'AlreadyExists')) throw error;
 }
 
-/** Writes the history's status into its ConfigMap (the note) if an update is due, and records the Events for it. */
+/** Writes the continuous backup's status into its ConfigMap (the note) if an update is due, and records the Events for it. */
 async function publishNote(ports: HistoryPorts, o: ObservedHistory, refused: StepRefusals): Promise<void> {
   const note = nextHistoryNote(o, refused);
   if (note === undefined) return;

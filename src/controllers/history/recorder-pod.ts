@@ -99,7 +99,10 @@ export const isRecorderOutdated = (live: Pod, wanted: Pod): boolean =>
     (name) => live.metadata?.annotations?.[name] !== wanted.metadata?.annotations?.[name],
   );
 
-/** Metadata of an object that belongs to a cluster's history. Without the cluster's label: no Service, PodDisruptionBudget or rule about members sees it. */
+/**
+ * The name, labels and owner of a Kubernetes object that belongs to a cluster's continuous backup.
+ * It lacks the cluster's label, so no Service, PodDisruptionBudget or rule about members sees it.
+ */
 export function historyObjectMetadata({ metadata }: EtcdCluster, name: string): ObjectMeta {
   const { namespace = '', name: owner = '', uid = '' } = metadata ?? {};
   return {

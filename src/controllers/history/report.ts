@@ -150,11 +150,11 @@ function lossEvents(o: ObservedHistory, backup: BackupStatus): readonly EventCon
   return [{ type: 'Warning', reason: 'HistoryShortened', message }];
 }
 
-/** The earliest time that the history can restore, including the times that need a newer etcd version. */
+/** The earliest time that the continuous backup can restore, including the times that need a newer etcd version. */
 const oldestRestorableTime = ({ from, newerVersions }: BackupStatus): string | undefined =>
   newerVersions?.[0]?.from ?? from;
 
-/** The Events for new gaps in the recovery window, and for a new reason of the history's condition. */
+/** The Events for new gaps in the recovery window, and for a new reason of the continuous backup's condition. */
 function recordingEvents(o: ObservedHistory, { backup, verdict }: HistoryNote): readonly EventContent[] {
   const before = parseHistoryNote(o.published)?.verdict;
   const named = new Set(lastReportedBackup(o).interruptions?.map(({ from }) => from));
@@ -171,7 +171,7 @@ function recordingEvents(o: ObservedHistory, { backup, verdict }: HistoryNote): 
   return [...interrupted, { type: isWarning ? 'Warning' : 'Normal', reason: verdict.reason, message: verdict.message }];
 }
 
-/** The condition reasons that are normal for a new history, so that their Events are no Warnings. */
+/** The condition reasons that are normal for a new continuous backup, so that their Events are no Warnings. */
 const startupReasons = ['NoHealthyMember', 'AgentNotStarted', 'NoBase', 'Hibernated', 'Standby'];
 
 /** The Kubernetes Event that continuous backup has stopped, because `backup.history` was removed. */

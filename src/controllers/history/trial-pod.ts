@@ -57,6 +57,7 @@ const replayDataDir = `${scratchDataMount.mountPath}/copy`;
 /** The etcd data directory that a restore test's tasks name as their target, on the temporary volume. */
 const dataDir = `${scratchDataMount.mountPath}/data`;
 
+/** The spec of the Pod that tests a continuous backup: it downloads a snapshot and replays recorded writes into a temporary etcd. */
 function restoreTestPodSpec(input: RestoreTestInput): Raw<V1PodSpec> {
   const { cluster, destination, program, member, decryptionSecret } = input;
   const { spec } = cluster;

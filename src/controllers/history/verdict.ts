@@ -58,7 +58,7 @@ export function historyVerdictOf(o: ObservedHistory, refused: StepRefusals): Con
     : (replacedVerdict(o) ?? recordingVerdict(o, refused));
 }
 
-/** The history's condition if the store says that another EtcdCluster has taken over. Otherwise undefined. */
+/** The continuous backup's status condition if the object store says that another EtcdCluster has taken over. Otherwise undefined. */
 function replacedVerdict(o: ObservedHistory): ConditionState | undefined {
   const by = parseSuccessor(storedReplacement(o), o.cluster.status?.clusterID);
   return (
@@ -70,7 +70,7 @@ function replacedVerdict(o: ObservedHistory): ConditionState | undefined {
   );
 }
 
-/** The history's condition by the recorder's progress: on time, late, without a base, hibernated, or with clock skew. */
+/** The continuous backup's status condition by its recorder Pod's progress: on time, late, without a base snapshot, hibernated, or with clock skew. */
 function recordingVerdict(o: ObservedHistory, refused: StepRefusals): ConditionState {
   if (isRecorderIdle(o)) return hibernatedVerdict(o);
   if (o.cluster.status?.clusterID === undefined)
@@ -84,7 +84,7 @@ function recordingVerdict(o: ObservedHistory, refused: StepRefusals): ConditionS
     : noBaseVerdict(o, refused);
 }
 
-/** The history's condition when the clocks of the recorder and the operator differ. */
+/** The continuous backup's status condition when the clocks of its recorder Pod and the operator differ. */
 function clockSkewVerdict(o: ObservedHistory, skewMs: number): ConditionState {
   const node = currentRecorderOf(o)?.spec?.nodeName;
   const cause = `The recorder is ${String(Math.round(Math.abs(skewMs) / 1000))} s ${skewMs > 0 ? 'ahead of' : 'behind'} the operator`;
@@ -128,7 +128,7 @@ function hibernatedVerdict(o: ObservedHistory): ConditionState {
       );
 }
 
-/** The condition of a history whose store lacks the newest writes, with the cause. */
+/** The status condition of a continuous backup whose store lacks the newest writes, with the cause. */
 function whyLate(o: ObservedHistory, refused: StepRefusals): ConditionState {
   const pod = currentRecorderOf(o);
   const { reason, message } =
@@ -138,7 +138,7 @@ function whyLate(o: ObservedHistory, refused: StepRefusals): ConditionState {
     : falseVerdict(reason, `The store lacks the newest writes. ${withFullStop(message)}`);
 }
 
-/** Why a history is late: the reason and message for its condition. */
+/** Why a continuous backup lacks the newest writes: the reason and message for its condition. */
 type Cause = Pick<ConditionState, 'reason' | 'message'>;
 
 /** The cause AgentNotStarted, for a recorder that does not run. */
@@ -211,7 +211,7 @@ const adviceByError: Readonly<Partial<Record<RecorderErrorReason, string>>> = {
   InvalidRecipient: 'Check backup.encryption. ',
 };
 
-/** Converts the recorder's error to the reason and message of the history's condition. */
+/** Converts an error that the recorder Pod reports to the reason and message of the continuous backup's status condition. */
 function causeFromError(o: ObservedHistory, { reason, message }: NonNullable<HistoryState['trouble']>): Cause {
   // After a restore, the old recorder rightly refuses the new cluster.
   if (reason.startsWith('Source') && stateForCurrentCluster(o) === undefined)
@@ -222,7 +222,7 @@ function causeFromError(o: ObservedHistory, { reason, message }: NonNullable<His
     : { reason, message: `${adviceByError[reason] ?? ''}${message}` };
 }
 
-/** The condition of a history that needs a base snapshot before its newest writes can be restored. */
+/** The status condition of a continuous backup that needs a base snapshot before its newest writes can be restored. */
 function noBaseVerdict(o: ObservedHistory, { CreateBase: refusal }: StepRefusals): ConditionState {
   const impact = 'The newest writes cannot be restored until a snapshot is complete.';
   if (refusal !== undefined) return falseVerdict('NoBase', `${impact} Kubernetes refuses the EtcdSnapshot: ${refusal}`);

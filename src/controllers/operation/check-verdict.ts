@@ -115,6 +115,7 @@ function formatLoss(lost: number | undefined): string {
   return lost > 1 ? `${String(lost)} acknowledged writes lost` : `${lost === 0 ? 'no' : '1'} acknowledged write lost`;
 }
 
+/** Formats a duration for people: in milliseconds below 500 ms, otherwise in seconds. */
 const formatMs = (ms: number): string =>
   ms < 500 ? `${String(Number(ms.toFixed(ms < 10 ? 1 : 0)))} ms` : `${String(Number((ms / 1000).toFixed(1)))} s`;
 

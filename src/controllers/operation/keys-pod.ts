@@ -26,7 +26,7 @@ import { operationPodMetadata } from './agent.ts';
 const previewRevisionOf = ({ spec: { restoreKeys }, status }: EtcdOperation): number | undefined =>
   restoreKeys?.dryRun === true ? undefined : (restoreKeys?.previewRevision ?? status?.preview?.comparedRevision);
 
-/** The agent's task for a RestoreKeys or ListChanges. Undefined without a history. */
+/** The agent's task for a RestoreKeys or ListChanges operation. Undefined if the cluster has no continuous backup. */
 export function keysTask(operation: EtcdOperation, cluster: EtcdCluster): KeysTask | undefined {
   const history = historySourceOf(operation, cluster);
   const { restoreKeys, listChanges = { key: '' } } = operation.spec;
@@ -44,7 +44,7 @@ export function keysTask(operation: EtcdOperation, cluster: EtcdCluster): KeysTa
   };
 }
 
-/** The task fields that tell a RestoreKeys or ListChanges agent which history to read. Undefined without a history. */
+/** The task fields that tell a RestoreKeys or ListChanges agent which continuous backup to read. Undefined if the cluster has none. */
 function historySourceOf({ metadata = {} }: EtcdOperation, cluster: EtcdCluster): HistoryTaskFields | undefined {
   const { history, destination } = cluster.spec.backup ?? {};
   if (history === undefined || destination === undefined) return undefined;
@@ -122,14 +122,14 @@ export function keysPods(input: KeysPodInput): PodVariants {
   return input.task.kind === 'RestoreKeys' ? withRoomForSnapshot(variants, spec, bytes) : variants;
 }
 
-/** Whether the agent Pod belongs to the operation's current phase: reading the history, or writing keys. */
+/** Whether the agent Pod belongs to the operation's current phase: reading the continuous backup, or writing keys. */
 export const isOfCurrentPhase = ({ metadata }: Pod, operation: EtcdOperation): boolean =>
   metadata?.annotations?.[annotations.podHash] === keysPhaseOf(operation);
 
 /** Whether the Pod is the agent of a RestoreKeys that writes keys, and not that of its preview. */
 export const isWritingAgent = ({ metadata }: Pod): boolean => metadata?.annotations?.[annotations.podHash] === 'write';
 
-/** The name of the Secret with which a RestoreKeys or ListChanges decrypts the history. */
+/** The name of the Secret with which a RestoreKeys or ListChanges operation decrypts the continuous backup. */
 export const decryptionSecretOf = ({ spec }: EtcdOperation): string | undefined =>
   (spec.restoreKeys ?? spec.listChanges)?.decryptionSecret;
 

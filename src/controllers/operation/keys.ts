@@ -95,7 +95,7 @@ function progressFromAnswer(
     : { ...restoringProgress, found };
 }
 
-/** The progress of a RestoreKeys or ListChanges while its agent only reads the history. */
+/** The progress of a RestoreKeys or ListChanges operation while its agent only reads the continuous backup. */
 const readingProgress = inProgress('ReadingHistory', 'An agent reads the history, and writes nothing.');
 /** The progress of a RestoreKeys while its agent writes the keys. */
 const restoringProgress = inProgress(

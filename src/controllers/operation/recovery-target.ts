@@ -29,6 +29,6 @@ export function whyInvalidRecoveryTarget(
   );
 }
 
-/** The sentence on the times between which the history can restore, to append to a message. Empty if they are unknown. */
+/** The sentence on the times between which the continuous backup can restore, to append to a message. Empty if they are unknown. */
 const formatRecoveryWindow = ({ from, until }: BackupStatus = {}): string =>
   from === undefined || until === undefined ? '' : `. The history reaches from ${from} to ${until}`;

@@ -84,7 +84,7 @@ const windowToleranceMs = 300_000;
 const basesAroundWindowStart = (bases: readonly EtcdSnapshot[], { until = '' }: BackupStatus, keepMs: number) =>
   bases.filter((each) => snapshotTakenAt(each) <= parseTimeMs(until) - keepMs + windowToleranceMs);
 
-/** The base snapshots from which the recovery window possibly continues after a gap in the history. */
+/** The base snapshots from which the recovery window possibly continues after a gap in the continuous backup. */
 const basesAfterInterruptions = (bases: readonly EtcdSnapshot[], { interruptions = [] }: BackupStatus) =>
   interruptions.flatMap(({ from, until }) => {
     const since = bases.filter((each) => snapshotTakenAt(each) >= parseTimeMs(from) - windowToleranceMs);

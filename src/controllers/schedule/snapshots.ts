@@ -83,7 +83,7 @@ export function newestGoodSnapshots({ cluster, schedule, snapshots, others }: Ob
   return { good: good[0], verified: good.find(isVerified) };
 }
 
-/** The snapshots to delete, the oldest first: those that neither the retention nor a history keeps, and old failures. */
+/** A schedule's snapshots to delete, the oldest first: those that neither its retention nor a continuous backup needs, and old failures. */
 export function snapshotsToDelete(o: ObservedSchedule): readonly EtcdSnapshot[] {
   const {
     schedule: { spec },

@@ -27,11 +27,11 @@ export function isBase(cluster: EtcdCluster, { status }: EtcdSnapshot): boolean 
   );
 }
 
-/** Whether the EtcdSnapshot is a base of the history that the status can offer: the store has its data, and the keys of the history open it. */
+/** Whether the status can offer the EtcdSnapshot as a base of the continuous backup: the store has its data, and the backup's keys decrypt it. */
 export const isUsableBaseSnapshot = (cluster: EtcdCluster, snapshot: EtcdSnapshot): boolean =>
   isBase(cluster, snapshot) && !isDataMissing(snapshot) && hasKeysOfHistory(cluster, snapshot);
 
-/** Whether each encryption key of the history opens the snapshot. It can have its own `encryption`, for example for an offline key. */
+/** Whether each encryption key of the continuous backup decrypts the snapshot. A snapshot can have its own `encryption`, such as an offline key. */
 export function hasKeysOfHistory(cluster: EtcdCluster, { spec }: EtcdSnapshot): boolean {
   const own = spec.encryption?.recipients ?? [];
   const ofHistory = cluster.spec.backup?.encryption?.recipients ?? [];
@@ -74,7 +74,7 @@ interface Replay {
 const replayTransactionsPerMs = 6.4;
 /** The lowest measured speed at which recorded writes are replayed, in compressed bytes per millisecond. */
 const replayBytesPerMs = 10_000;
-/** The extra time that a replay needs for each encrypted segment of the history, because of its key exchange. */
+/** The extra time that a replay needs for each encrypted segment of the continuous backup, because of its key exchange. */
 const encryptedSegmentMs = 4;
 
 /** The longest replay of recorded writes, for each GB of the database, before another base snapshot is justified. */

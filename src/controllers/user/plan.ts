@@ -49,6 +49,7 @@ export interface UserPlan extends UserCondition {
   readonly isWritten?: true;
 }
 
+/** Decides the next state of an EtcdUser and its Secret: blocked, still being prepared, to be replaced, or supplied with credentials. */
 export function planUser(o: ObservedUser): UserPlan {
   const { offer } = o;
   const obstacle = userBlockerOf(o);

@@ -20,6 +20,7 @@ export interface OperationIdentity {
   readonly acceptedAt?: number;
 }
 
+/** The name and UID of an EtcdOperation, and when it was created and accepted. */
 export const operationIdentityOf = ({ metadata, status }: EtcdOperation): OperationIdentity => ({
   operation: metadata?.name ?? '',
   uid: metadata?.uid,

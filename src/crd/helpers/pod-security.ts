@@ -10,6 +10,7 @@ const nonRootID = 65532;
 /** The part of an EtcdCluster's spec that decides the security contexts. */
 type Spec = Pick<EtcdClusterSpec, 'pod'>;
 
+/** The security context of a cluster's member and agent Pods: non-root defaults, overridden by `spec.pod.securityContext`. */
 export const podSecurityContextOf = ({ pod }: Spec): Raw<V1PodSecurityContext> => ({
   runAsNonRoot: true,
   ...(pod?.securityProfile === 'Platform' ? {} : { runAsUser: nonRootID, runAsGroup: nonRootID, fsGroup: nonRootID }),
@@ -20,6 +21,7 @@ export const podSecurityContextOf = ({ pod }: Spec): Raw<V1PodSecurityContext> =
   ...pod?.securityContext,
 });
 
+/** The security context of a cluster's containers: restrictive defaults, overridden by `spec.pod.containerSecurityContext`. */
 export const containerSecurityContextOf = ({ pod }: Spec): Raw<V1SecurityContext> => ({
   allowPrivilegeEscalation: false,
   readOnlyRootFilesystem: true,

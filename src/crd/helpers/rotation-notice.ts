@@ -11,6 +11,7 @@ export interface RotationNotice {
   readonly action: string;
 }
 
+/** Whether the text is one of the reasons of a notice about a CA or certificate rotation. */
 export const isRotationReason = (reason: string): reason is RotationNotice['reason'] =>
   rotationReasons.some((each) => each === reason);
 
@@ -18,6 +19,7 @@ export const isRotationReason = (reason: string): reason is RotationNotice['reas
 export const serializeRotationNotice = (notice: RotationNotice | undefined): string =>
   notice === undefined ? '' : [notice.reason, notice.message, notice.action].join('\n');
 
+/** Reads the notice to users about a CA or certificate rotation from an object's annotations. Undefined if there is no valid one. */
 export function parseRotationNotice(notes: Readonly<Record<string, string>>): RotationNotice | undefined {
   const [reason = '', message = '', action = ''] = (notes[annotations.rotationNotice] ?? '').split('\n');
   return isRotationReason(reason) ? { reason, message, action } : undefined;

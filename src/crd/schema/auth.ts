@@ -15,6 +15,7 @@ const accessSchema = choice('What is allowed with these keys: Read, Write or Rea
 /** The shortest and the longest etcd key that a permission in a spec can name. */
 const keyLengthLimits = { minLength: 1, maxLength: 1024 };
 
+/** Builds the CRD schema of an etcd permission: access to one key, a range or a prefix. */
 export const permissionSchema = (message: string) =>
   object(
     'Access to one key, to a range of keys, or to all keys with a prefix.',
@@ -127,6 +128,7 @@ const delegationSchema = object('Keys that the EtcdUsers of other namespaces can
 /** CEL: the role is root, or is defined in `auth.roles`. */
 const isKnownRoleCEL = "role == 'root' || (has(self.roles) && self.roles.exists(each, each.name == role))";
 
+/** The schema of an EtcdCluster's `spec.auth`: the users of etcd and their permissions. */
 export const authSchema = object(
   'Users of etcd, and what they are allowed to do. Users and roles that are not listed stay as they are. Default: everybody who can connect has all rights.',
   {

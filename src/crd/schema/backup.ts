@@ -72,6 +72,7 @@ const agentSchema = object('The Pods that save, restore and delete snapshots, an
   ),
 });
 
+/** The schema of an EtcdCluster's `spec.backup`: what its backups share, such as destination and encryption. */
 export const backupSchema = object(
   'What the snapshots of this cluster share. An EtcdSnapshot can choose otherwise, unless restrictDestination is true.',
   {

@@ -61,6 +61,7 @@ const faultFields = {
 /** The schema of the faults that a performance test has injected so far. */
 const pastFaultsSchema = list('The faults that have happened.', object('A fault.', faultFields), 8);
 
+/** The status schema of one voter's disk latencies, as measured during a check of the cluster. */
 const diskLatencySchema = object(
   'The disk of a voter during the test. The figures are the ends of the buckets that etcd has.',
   {

@@ -66,6 +66,7 @@ const s3Fields = {
   ),
 };
 
+/** The CRD schema of a backup destination in Amazon S3, or in a compatible store. */
 const s3Schema = object('A bucket of Amazon S3, or of another store with the same API.', s3Fields, {
   rules: [
     unlessStored({
@@ -75,11 +76,13 @@ const s3Schema = object('A bucket of Amazon S3, or of another store with the sam
   ],
 });
 
+/** The CRD schema of a backup destination in Google Cloud Storage. */
 const gcsSchema = object('A bucket of Google Cloud Storage.', {
   bucket: text('Name of the bucket.', { minLength: 3, maxLength: 222 }),
   credentialsSecret: credentialsSecretField('serviceAccount.json'),
 });
 
+/** The CRD schema of a backup destination in Azure Blob Storage. */
 const azureSchema = object('A container of Azure Blob Storage.', {
   serviceURL: text('URL of the storage account, such as https://ACCOUNT.blob.core.windows.net.', {
     maxLength: 512,

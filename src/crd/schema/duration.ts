@@ -3,6 +3,7 @@ import type { TUnsafe } from '@sinclair/typebox';
 import { durationMs, durationPattern } from '../../values/duration.ts';
 import { text, unlessStored } from './schema.ts';
 
+/** The shortest and the longest value that a duration field of a CRD accepts. */
 export interface DurationBounds {
   /** Default: 1s. */
   readonly least?: string;

@@ -45,11 +45,13 @@ const versionRules: readonly CELRule[] = [
   }),
 ];
 
+/** The schema of an EtcdCluster's `spec.version`: the etcd version. */
 const versionSchema = text(
   'The etcd version, X.Y.Z or vX.Y.Z from 3.4 to 3.7. An upgrade goes over each minor version, member by member. From 3.6 on, a downgrade by one minor version is possible. Default: the default of the operator when it creates the cluster. The cluster then keeps this version.',
   { maxLength: 16, rules: versionRules },
 );
 
+/** The schema of an EtcdCluster's `spec.resources`: CPU and memory of each member. */
 const resourcesSchema = object(
   'CPU and memory of each member, as in a container. From Kubernetes 1.33 on, most changes restart no member. Default: requests of 100m CPU and 256Mi memory.',
   {

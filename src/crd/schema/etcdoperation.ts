@@ -200,6 +200,7 @@ export const etcdOperation = object(
 export type EtcdOperationSpec = Static<typeof operationSpecSchema>;
 export type EtcdOperationStatus = Static<typeof operationStatusSchema>;
 
+/** The custom resource that requests a one-time task on an EtcdCluster, such as a restore. */
 export interface EtcdOperation extends KubeObject {
   spec: EtcdOperationSpec;
   status?: EtcdOperationStatus | undefined;

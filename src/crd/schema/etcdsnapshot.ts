@@ -68,6 +68,7 @@ const locationFields = {
   serviceAccountName: Type.Optional(text('ServiceAccount of the Pod that wrote the snapshot. Absent: default.')),
 };
 
+/** The final outcome in an EtcdSnapshot's status: Succeeded or Failed. */
 export type SnapshotResult = 'Succeeded' | 'Failed';
 
 /** The length limit of short strings in an EtcdSnapshot's status, such as revisions and IDs. */

@@ -7,6 +7,7 @@ import { maxClusterNameLength, patterns } from './patterns.ts';
 import { choice, integer, list, object, text, time, openEnum } from './schema.ts';
 import { conditionSchema, observedGeneration } from './status.ts';
 
+/** How an EtcdUser authenticates to etcd: with a client certificate or a password. */
 export type LoginMethod = 'Certificate' | 'Password';
 
 const clusterRefSchema = object('The EtcdCluster.', {
@@ -107,6 +108,7 @@ export const etcdUser = object(
 export type EtcdUserSpec = Static<typeof userSpecSchema>;
 export type EtcdUserStatus = Static<typeof userStatusSchema>;
 
+/** The custom resource that requests an etcd user with permissions, and a Secret with which an application logs in. */
 export interface EtcdUser extends KubeObject {
   spec: EtcdUserSpec;
   status?: EtcdUserStatus | undefined;

@@ -58,6 +58,7 @@ const historyTrialSchema = object(
   },
 );
 
+/** The schema of an EtcdCluster's `status.backup`: the times to which its continuous backup can restore. */
 export const backupStatusSchema = object(
   'The recovery window: the times to which the cluster can be restored. The operator writes this once a minute, and at once for an interruption. Absent without spec.backup.history.',
   {

@@ -20,6 +20,7 @@ const decryptionSecret = Type.Optional(
   }),
 );
 
+/** The schema of an EtcdOperation's `spec.restoreKeys`: which keys to restore from the continuous backup, and to which point. */
 export const restoreKeysSchema = object(
   'For the type RestoreKeys: the keys that come back, and their recovery target. The cluster needs backup.history.',
   {
@@ -124,6 +125,7 @@ export const keysStatusFields = {
 export type RestoreKeys = Static<typeof restoreKeysSchema>;
 /** The parameters of the operation that lists the changes of one etcd key in the continuous backup. */
 export type ListChanges = Static<typeof listChangesSchema>;
+/** What a RestoreKeys operation would change (its preview) or has changed, as its status shows it. */
 export type KeyRestoreOutcome = Static<typeof previewSchema>;
 /** The result of a ListChanges operation: the newest writes and deletions of one etcd key. */
 export type KeyChangesStatus = Static<typeof keyChangesSchema>;

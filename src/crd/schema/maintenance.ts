@@ -60,6 +60,7 @@ const defragmentSchema = object('When the operator gives unused space of databas
   ),
 });
 
+/** The schema of an EtcdCluster's `spec.maintenance`: the time windows in which the operator can restart members for a change. */
 export const maintenanceSchema = object('When the operator can restart members for a change.', {
   windows: Type.Optional(
     list(

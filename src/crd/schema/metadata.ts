@@ -9,6 +9,7 @@ interface RuleMessages {
   readonly form: string;
 }
 
+/** The CEL expression that tests whether `k` is a valid key of a Kubernetes label or annotation. */
 const isQualifiedNameCEL = `k.matches('${patterns.qualifiedName}')`;
 
 /** The schema of labels that users add to our objects. `others` are more reserved names. */

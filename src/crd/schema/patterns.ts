@@ -1,6 +1,7 @@
 // The forms of names and values, as regular expressions with the same meaning in CEL (RE2) and in JavaScript.
 import { minors } from '../../etcd/versions.ts';
 
+/** Regular expression for one number of an IPv4 address: 0 to 255, without leading zeros. */
 const octetPattern = '(25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])';
 /** Regular expression for an IPv4 address. */
 const ipv4 = `${octetPattern}([.]${octetPattern}){3}`;
@@ -57,6 +58,7 @@ export const allowedClusterSizes = [0, 1, 3, 5, 7, 9] as const;
 
 /** Whether the text is a DNS subdomain, as Kubernetes demands for the names of most kinds. kubectl reads no such name as an option. */
 export const isObjectName = (name: string): boolean => name.length <= 253 && new RegExp(patterns.secretName).test(name);
+/** Whether the text is a valid name for a Kubernetes Secret. */
 export const isSecretName = isObjectName;
 /** Whether the text is a valid key in the data of a Secret. */
 export const isSecretKey = (key: string): boolean => /^[\w.-]{1,253}$/.test(key);
@@ -79,6 +81,7 @@ export const reservedClaimAnnotationPrefixes = [
   'volume.beta.kubernetes.io/',
 ] as const;
 
+/** Whether the annotation's name has the operator's own prefix, `etcdoperator.dev/`. */
 export const isReservedAnnotation = (name: string): boolean => name.startsWith(reservedPrefix);
 
 /** Whether users cannot set this label, because the operator finds its objects by it. */

@@ -4,6 +4,7 @@ import { durationSchema } from './duration.ts';
 import { messages } from './messages.ts';
 import { choice, flag, list, object, operationUIDField, text, time } from './schema.ts';
 
+/** The schema of the EtcdCluster setting for what the operator does when the data of a majority of members is lost. */
 export const quorumLossSpecSchema = object(
   'What the operator does after the data of so many members is lost that the others are no quorum. The operator never gives up members that can come back.',
   {
@@ -27,6 +28,7 @@ const memberNamesField = (description: string) => list(description, text('Name o
 const logIndexField = (description: string) =>
   Type.Optional(Type.Unsafe<number>({ type: 'integer', format: 'int64', description }));
 
+/** The schema of the status field with the highest raft index that the operator has seen. Restored data starts above it. */
 export const highestRaftIndexSchema = logIndexField(
   'The highest raft index that the operator has seen, rounded down to millions. Restored data starts above it, also if a clock is wrong.',
 );

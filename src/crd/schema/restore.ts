@@ -99,6 +99,7 @@ const defaultJumpOnlyRule = unlessStored({
   message: messages.restoreJump,
 });
 
+/** Builds the CRD schema of a restore's settings, such as the source of its data, with a given description and further CEL rules. */
 const buildRestoreSchema = (description: string, ...rules: readonly (typeof defaultJumpOnlyRule)[]) =>
   object(
     description,

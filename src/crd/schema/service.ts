@@ -34,6 +34,7 @@ const serviceRules: readonly CELRule[] = [
   },
 ];
 
+/** The schema of an EtcdCluster's settings for its client Service. */
 export const serviceSchema = object(
   'The Service for clients. Its name is the name of the cluster and -client, and its port is 2379. Only a change of advertise or advertiseURLs restarts members.',
   {

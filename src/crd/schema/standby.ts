@@ -120,6 +120,7 @@ export const standbyPhaseForwardRule: CELRule = {
 /** The schema of an optional int64 field. */
 const optionalCount = (description: string) => Type.Optional(integer(description, { format: 'int64' }));
 
+/** The schema of the part of an EtcdCluster's status that shows the progress of a live migration from another etcd. */
 export const standbyStatusSchema = object('The progress of the live migration. Absent without spec.standby.', {
   phase: openEnum<StandbyPhase>(
     'Copying: the members get a snapshot of the source. Following: they get each write. Fencing: a Switch stops the writes at the source. TakingBack: the source gets its writes back. TakingOver: the members take over, and a rollback is no longer possible. TakenOver: this is an ordinary cluster.',
@@ -145,4 +146,5 @@ export const standbyStatusSchema = object('The progress of the live migration. A
 
 /** The type of `spec.standby`: the etcd that this cluster replicates until it takes over. */
 export type Standby = Static<typeof standbySchema>;
+/** The progress of a live migration from another etcd, in an EtcdCluster's status. */
 export type StandbyStatus = Static<typeof standbyStatusSchema>;

@@ -129,6 +129,7 @@ const integrityStatusSchema = object(
   },
 );
 
+/** The schema of the EtcdCluster status field that names the newest good snapshot of a schedule. */
 const lastSnapshotSchema = object('The newest good snapshot that a schedule has taken.', {
   name: text('Name of the EtcdSnapshot.', { maxLength: 63 }),
   time: time('When the snapshot began. The snapshot has all earlier writes.'),
@@ -313,11 +314,15 @@ export type MemberStatus = Static<typeof memberStatusSchema>;
 export type PlanStatus = Static<typeof planSchema>;
 /** An earlier value of `status.plan`, with the time when it began. */
 export type PastPlan = Static<typeof pastPlanSchema>;
+/** An EtcdCluster's `status.bootstrap`: how the cluster was created. */
 export type BootstrapStatus = Static<typeof bootstrapStatusSchema>;
+/** The part of an EtcdCluster's status that shows an in-place restore in progress. */
 export type RestoreStatus = Static<typeof restoreStatusSchema>;
 /** The record of an earlier etcd cluster, whose data a restore or a quorum recovery has replaced. */
 export type RecoveryStatus = Static<typeof recoveryRecordSchema>;
+/** The part of an EtcdCluster's status that says which members still have their data after a loss of quorum. */
 export type QuorumLossStatus = Static<typeof quorumLossStatusSchema>;
 /** The write that the operator makes now. It is in the status so that a restarted operator finishes it first. */
 export type StepStatus = Static<typeof stepStatusSchema>;
+/** One entry of `status.conditions` in the operator's custom resources. */
 export type Condition = Static<typeof conditionSchema>;

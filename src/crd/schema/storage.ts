@@ -8,6 +8,7 @@ import { choice, object, quantity, text, unlessStored, type CELRule } from './sc
 /** What can happen to a member's PVC when the member leaves: Retain or Delete. */
 const claimRetentionPolicies = ['Retain', 'Delete'] as const;
 
+/** The CEL rule that a field is a Kubernetes quantity of at least 1Mi. */
 const atLeastOneMiCEL = "isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('1Mi')) >= 0";
 
 /** The CEL rule that `storage.size` is a quantity of at least 1Mi. */
@@ -69,6 +70,7 @@ const storageRules: readonly CELRule[] = [
   },
 ];
 
+/** The schema of the setting for whether the operator deletes a member's PVC when the member leaves or the cluster is deleted. */
 const claimRetentionSchema = object(
   'Whether the operator deletes the PVC of a member, and its data, when the member leaves.',
   {
@@ -91,6 +93,7 @@ const claimRetentionSchema = object(
   { default: { whenDeleted: 'Retain', whenScaled: 'Delete', whenReplaced: 'Delete' } },
 );
 
+/** The schema of an EtcdCluster's `spec.storage`: the volumes in which members keep their data. */
 export const storageSchema = object(
   'Where members keep their data. Each member has its own volume.',
   {

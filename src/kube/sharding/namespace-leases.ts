@@ -7,6 +7,7 @@ import { HeldLease, isWriteConflict } from './held-lease.ts';
 import type { Kube } from '../kube.ts';
 import type { Shards } from './owned-shards.ts';
 
+/** The options for the per-namespace Leases that keep two installations of the operator from working in the same namespace. */
 export interface NamespaceLeasesOptions {
   readonly kube: Kube;
   readonly clock: Clock;

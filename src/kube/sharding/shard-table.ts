@@ -50,6 +50,7 @@ const heartbeatAnnotationPrefix = 'replica.etcdoperator.dev/';
 /** The length above which the shard table is written without its handover notes. The annotations of an object can have 256 KiB. */
 const maxTableLength = 200_000;
 
+/** Whether a parsed JSON value is an object or an array. Its fields are not checked. */
 const isRecord = (value: unknown): value is HandoverNotes => typeof value === 'object' && value !== null;
 
 /** Parses a JSON object, such as the notes that a replica leaves for the next owner of its shards. Empty if the text is none. */

@@ -30,6 +30,7 @@ export const logsCommand: Command = {
 /** A callback that gets each parsed line of a Pod's log. */
 type LogSink = (entry: LogEntry) => void;
 
+/** Streams the logs of a cluster's members through kubectl, and passes each parsed line to the sink. */
 async function readMemberLogs({ kubectl, options }: Invocation, cluster: EtcdCluster, sink: LogSink): Promise<void> {
   for await (const line of kubectl.lines(memberLogsArgs(cluster, options)))
     sink(parseLogEntry(line, cluster.status?.leader));

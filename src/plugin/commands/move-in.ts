@@ -140,6 +140,7 @@ async function tryList<T>(kubectl: Kubectl, kind: string, resource: string): Pro
   return list === undefined ? { items: [], unlisted: [kind] } : { items: JSON.parse(list).items, unlisted: [] };
 }
 
+/** Reads a Secret or ConfigMap through kubectl, with decoded values. Returns a list of one, or an empty list if it cannot be read. */
 async function readSecretOrConfigMap(kubectl: Kubectl, { kind, name }: DataObjectRef): Promise<readonly DataObject[]> {
   // Kubernetes accepts any text as the name of a mounted Secret.
   if (!isObjectName(name)) return [];

@@ -139,6 +139,7 @@ async function createArchive(folder: string, name: string, archive: string): Pro
   if (code !== 0) throw new CliError(`The program tar cannot write ${archive}.`);
 }
 
+/** The text that replaces a sensitive value in a diagnostic report. */
 const redactionMarker = 'REMOVED';
 
 /** Matches a field or a flag with the name of a secret, up to its value. */

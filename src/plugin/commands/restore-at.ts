@@ -42,7 +42,7 @@ export async function resolvePointInTimeSource(call: Invocation, at: string): Pr
   return { cluster, restore, data: 'that point in time' };
 }
 
-/** The decryption Secret from the options. Throws a CliError if the history is encrypted, and the user names none. */
+/** The decryption Secret from the command-line options. Throws a CliError if the continuous backup is encrypted, and the user names none. */
 export function requireDecryption(call: Invocation, cluster: EtcdCluster): Pick<Restore, 'decryptionSecret'> {
   const decryption = decryptionOf(call);
   if (decryption.decryptionSecret !== undefined || !isEncrypted(cluster)) return decryption;

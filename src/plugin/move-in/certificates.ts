@@ -26,6 +26,7 @@ interface KeyPairLocation {
   readonly key: DataKeyRef;
 }
 
+/** Parses all X.509 certificates in a PEM text, and skips invalid ones. */
 function parseCertificates(text = ''): readonly X509Certificate[] {
   return (text.match(/-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g) ?? []).flatMap((pem) => {
     try {

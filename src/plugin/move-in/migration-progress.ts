@@ -13,6 +13,7 @@ const migrationSteps = [
   'Stop the old members',
   'Remove spec.standby',
 ] as const;
+/** The title of one step of a live migration in the plugin's progress display, such as "Copy a snapshot". */
 type MigrationStep = (typeof migrationSteps)[number];
 
 /** The condition ReadyToSwitch in a standby's status, which says whether a cutover can start. */

@@ -2,7 +2,7 @@
 import { leaseCallTimeoutMs, lookUpTTLs, type KnownLease, type LeaseTable } from './lease-lookups.ts';
 import type { WatchTail } from './tail.ts';
 
-/** How many lease polls pass between two history entries that list all leases. */
+/** How many polls of etcd's leases pass between two entries of the continuous backup that list all leases. */
 const pollsPerLeaseList = 60;
 
 /** The most lease TTLs to look up in one poll. Limits the load on etcd when a new stream finds many leases: the base snapshot has nearly all. */

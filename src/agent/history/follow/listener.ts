@@ -3,7 +3,7 @@ import type { EtcdError } from '../../../errors.ts';
 import type { HistoryEntry } from '../entry.ts';
 import type { InterruptionCause } from '../../protocol/record-task.ts';
 
-/** A position in a change stream: enough to resume, and to notice that the source has another history. */
+/** A position in the stream of an etcd's writes: enough to resume, and to notice that the source now has other data at that revision. */
 export interface StreamPosition {
   readonly revision: bigint;
   /** Of the transaction with this revision. Computed on demand, because only one of many is stored. */

@@ -206,5 +206,6 @@ export class MemberConnection implements Disposable {
   }
 }
 
+/** Whether the error is gRPC's RESOURCE_EXHAUSTED, the code for a message above the size limit. */
 const isTooLargeForGrpc = (error: unknown): boolean =>
   error instanceof GrpcStatusError && error.code === status.RESOURCE_EXHAUSTED;

@@ -35,7 +35,7 @@ export interface TailOptions {
   readonly ended: AbortSignal;
 }
 
-/** Turns the etcd watch on one connection into history entries, after verifying that it continues the known position. */
+/** Turns the etcd watch on one connection into continuous backup entries, after verifying that it continues the known position. */
 export class WatchTail {
   readonly connection: MemberConnection;
   position: StreamPosition;

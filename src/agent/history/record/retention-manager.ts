@@ -28,7 +28,7 @@ const deleteConcurrency = 8;
  */
 export const deletionGraceMs = 3_600_000;
 
-/** Tracks which segments and snapshots the store has of a history, and deletes its expired hours. */
+/** Tracks which segments and snapshots of a continuous backup are in the object store, and deletes the hourly folders past their retention. */
 export class RetentionManager {
   /** The version of the member that the recorder follows. */
   etcdVersion: string | undefined;

@@ -60,7 +60,7 @@ function memberWithRefusedPod(o: Observed): ObservedMember | undefined {
   return o.members.find((m) => m.pod === undefined && hasStarted(m) && mayHavePod(o, m));
 }
 
-/** The hash of all in the spec that Pods are made from. It identifies the spec of a trial. */
+/** The hash of all in the cluster's spec that Pods are made from. It identifies the spec that a canary member tries in a rollout. */
 export function specHashOf(o: Observed): string {
   const { spec } = o.cluster;
   const version = spec.version ?? latchedVersion(o) ?? o.settings.defaultVersion;

@@ -39,7 +39,7 @@ import { ownerReferences } from './user-fields.ts';
 /** The names of a restore Pod's containers that run one after another, in their order. */
 export const restoreContainerNames = ['fetch', 'copy', 'save', 'prepare', 'replay', 'restore', 'finish'] as const;
 
-/** The name of the etcd sidecar, which runs on the cloned data of an old member, or on the snapshot that a history is replayed into. */
+/** The container name of the temporary etcd in a restore Pod. It runs on an old member's cloned data, or on the base snapshot of a replay. */
 export const sidecarEtcdName = 'etcd';
 
 /** The name of the only container of the Pod that reads the last raft log entry of an old member. */
@@ -184,7 +184,7 @@ const survivorDataSource = (input: RestoreContainerInput & SurvivorRestoreInput)
   volumes: [survivorVolume(input.survivor)],
 });
 
-/** The containers and volumes of a restore Pod that downloads a snapshot, and replays the history if there is a recovery target. */
+/** The containers and volumes of a restore Pod that downloads a snapshot, and replays the continuous backup if there is a recovery target. */
 function snapshotDataSource(input: RestoreContainerInput & SnapshotRestoreInput): RestoreDataSource {
   const { spec, version, restore } = input;
   const { serviceAccountName = spec.backup?.agent?.serviceAccountName, ...from } = input.location;
@@ -224,7 +224,10 @@ function replayOf(input: RestoreContainerInput & SnapshotRestoreInput): ReplayOp
   return target && { ...target, copy: sidecarFolderOf(input), ...scope, ...loss, ...terms };
 }
 
-/** An agent downloads a snapshot, etcd starts on it as a follower, and another agent feeds it the history and saves the result. */
+/**
+ * The containers of a restore Pod for a point-in-time recovery.
+ * An agent downloads a snapshot, etcd starts on it as a follower, and another agent sends it the continuous backup's writes and saves the result.
+ */
 function replayContainers(
   input: RestoreContainerInput,
   task: FetchTask,
@@ -246,7 +249,7 @@ function replayContainers(
   ];
 }
 
-/** Whether the restore Pod runs a temporary etcd as a sidecar: for the data of a survivor, or to replay a history. */
+/** Whether the restore Pod runs a temporary etcd as a sidecar: on the data of a member that survived a quorum loss, or to replay a continuous backup. */
 const hasSidecarEtcd = (input: RestorePodInput): boolean =>
   'survivor' in input || recoveryTargetOf(input.restore) !== undefined;
 

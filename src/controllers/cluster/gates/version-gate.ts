@@ -174,7 +174,7 @@ export function cancelDowngrade(
 /** Whether etcd has a downgrade enabled to the minor of this version. */
 const isDowngradeEnabledTo = (o: Observed, to: string): boolean => downgradeTo(o) === minorOrVersion(to);
 
-/** The etcd version that the member reports, or else the one in its latch. */
+/** The etcd version that the member reports, or else the one recorded in the annotations of its PVC or Pod (its latch). */
 const runningVersionOf = (m: ObservedMember): string | undefined => reachableAnswerOf(m)?.version ?? m.latch.version;
 /** Whether this etcd version is older than 3.6. */
 const isBefore36 = (version: string): boolean => isMinorAbove('3.6.0', version);

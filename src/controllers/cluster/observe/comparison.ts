@@ -127,6 +127,7 @@ export async function compareCompaction(
   return { at: o.now, revision, ...(await compareKeptHashes(etcd, voters, last?.revision, voterCount(o))) };
 }
 
+/** Reads a member's last compacted revision from its metrics. Undefined if the request fails or the metrics show no compaction. */
 async function fetchCompactRevision(etcd: Etcd, at: MemberTarget): Promise<number | undefined> {
   const { compactRevision = 0 } = (await undefinedOnError(etcd.metrics(toEtcdEndpoint(at)))) ?? {};
   return compactRevision > 0 ? compactRevision : undefined;

@@ -252,8 +252,10 @@ const fingerprint = ({ members }: VoterMemberList): string =>
     .sort()
     .join();
 
+/** Whether two voters list the same member IDs, and the same ones as learners. */
 const isSameMemberList = (a: VoterMemberList, b: VoterMemberList): boolean => fingerprint(a) === fingerprint(b);
 
+/** Says which members one voter lists, for a message: "NAME lists ...". */
 const formatMemberList = ({ from, members }: VoterMemberList): string =>
   `${from} lists ${members.length === 0 ? 'no member' : formatList(members.map(formatListedMember).sort())}`;
 

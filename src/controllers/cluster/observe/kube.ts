@@ -115,10 +115,7 @@ export function deniedOrThrow(cluster: EtcdCluster, error: unknown): DeniedObser
   throw error;
 }
 
-/**
- * All answers. If some reads are forbidden, throws one error with all of them, in the order of the reads: so the status is the same at every
- * observation.
- */
+/** Like `Promise.all` for Kubernetes reads, but merges all Forbidden errors into one that names each missing permission. Any other error wins. */
 async function allPermitted<T extends readonly unknown[]>(reads: {
   readonly [K in keyof T]: Promise<T[K]>;
 }): Promise<T>;

@@ -244,7 +244,7 @@ function buildObserved(
   };
 }
 
-/** What the operator's ConfigMaps say about certificates, history and authentication. */
+/** What the operator's ConfigMaps for a cluster say about its trusted CAs, its continuous backup and its authentication. */
 function configMapFacts(
   cluster: ClusterName,
   { tickets }: LabelledObjects,

@@ -56,20 +56,20 @@ export const removalReasons = [
   'ByHand',
   'Superseded',
 ] as const;
-/** Why a member is removed from the etcd cluster, as its latch records it. */
+/** Why a member is removed from the etcd cluster, as recorded in the annotations of its PVC or Pod (its latch). */
 export type RemovalReason = (typeof removalReasons)[number];
 
 /** Whether the member was removed as corrupt or superseded. Only a person deletes such a PVC, and no cluster uses it again. */
 export const isQuarantined = ({ removed }: Latch): boolean => removed === 'Corrupt' || removed === 'Superseded';
 
-/** Whether the member's latch says that its data differs, or possibly differs, from that of other members. */
+/** Whether the annotations of a member's PVC or Pod (its latch) say that its data differs, or possibly differs, from that of other members. */
 export const hasSuspectData = ({ data }: Latch): boolean => data === 'Differs';
 
 /** Whether this removal reason is one with which the operator removes a voter. Until etcd has done that, the member still votes. */
 export const isVoterRemoval = (removed: RemovalReason | undefined): boolean =>
   removed === 'Scaled' || removed === 'Replaced' || removed === 'Corrupt';
 
-/** The fields of the latch that are stored as plain strings. */
+/** The fields of a member's latch (durable facts in the annotations of its PVC or Pod) that are stored as plain strings. */
 const latchKeys = [
   'clusterID',
   'memberID',

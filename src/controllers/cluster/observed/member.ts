@@ -15,7 +15,7 @@ import { unreservedMetadata, orphanFacts, type LabelsAndAnnotations } from './me
 import type { PodFacts } from './pod.ts';
 import type { RestorePodFacts } from './restore/restore.ts';
 
-/** One member: its Kubernetes objects, its latch, its entry in the membership list, and its own answer. */
+/** What a reconcile sees of one member: its Kubernetes objects, the facts recorded on them (latch), its entry in etcd's member list, and its status. */
 export interface ObservedMember {
   readonly name: string;
   readonly peerURL: string;

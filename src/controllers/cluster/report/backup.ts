@@ -16,7 +16,7 @@ const hasHistory = ({ cluster }: Observed): boolean => cluster.spec.backup?.hist
 export const backupStatusOf = (o: Observed): EtcdClusterStatus['backup'] =>
   hasHistory(o) ? (o.history?.backup ?? o.cluster.status?.backup) : undefined;
 
-/** The condition BackedUp for schedules and history together: True only if both are. */
+/** The cluster's condition BackedUp for snapshot schedules and the continuous backup together: True only if each that is configured is. */
 export function combineBackupConditions(
   o: Observed,
   ofSchedules: ConditionState | undefined,

@@ -140,7 +140,7 @@ const maxPlanMessageLength = 200;
 /** The most characters that the CRD allows in a text of the plan. */
 export const maxSchemaMessageLength = 1024;
 
-/** Truncates a text for the status. The operator's own are short enough, so this cuts off only long quotes of Kubernetes or etcd. Commands stay whole. */
+/** Truncates a status message, by default to the maximum length of a plan's message. */
 export function shortenMessage(text: string, length?: number): string;
 export function shortenMessage(text: string | undefined, length?: number): string | undefined;
 export function shortenMessage(text: string | undefined, length = maxPlanMessageLength): string | undefined {
@@ -151,7 +151,7 @@ export function shortenMessage(text: string | undefined, length = maxPlanMessage
 const isExplainedBy = ({ held, reason }: Plan, { reason: other }: Held): boolean =>
   other === 'WaitingForMembers' && [reason, ...held.map((h) => h.reason)].includes('WaitingForReplacement');
 
-/** `status.history`: the last 20 plans. A plan enters it when another one replaces it. */
+/** Computes `status.history`: the operator's last 20 plans for the cluster, the newest first. A plan enters it when another one replaces it. */
 export function planHistory(o: ReportContext, plan: Plan): PastPlan[] {
   const { plan: before, history: past = [] } = o.cluster.status ?? {};
   if (before === undefined || (before.kind === planKindNames[plan.kind] && before.reason === plan.reason))

@@ -15,6 +15,7 @@ export const deletedAt = ({ metadata }: EtcdSnapshot): number => parseTimeMs(met
 export const hasSnapshotFinalizer = ({ metadata }: EtcdSnapshot): boolean =>
   metadata?.finalizers?.includes(snapshotFinalizer) === true;
 
+/** Whether the EtcdSnapshot has succeeded. A failed one is not complete. */
 export const isSnapshotComplete = ({ status }: EtcdSnapshot): boolean => status?.result === 'Succeeded';
 
 /** Where an EtcdSnapshot's data is in the backup store. Undefined if nothing is stored, or if an edit begins a failed snapshot again. */

@@ -12,6 +12,7 @@ import { chooseAccessPath, withDestinationEditAdvice } from './access-paths.ts';
 import type { SnapshotPlan, StoredSnapshot } from '../progress.ts';
 import { deletedAt, hasDeletionBegun, findOrDeleteTimeoutMinutes, possibleDataLocationOf } from '../assess/state.ts';
 
+/** Plans the next step for an EtcdSnapshot that is being deleted: delete or keep its stored data, wait, or remove its finalizer. */
 export function planSnapshotDeletion(o: ObservedSnapshot): SnapshotPlan {
   const { spec } = o.snapshot;
   const location = possibleDataLocationOf(o.snapshot);
@@ -101,6 +102,7 @@ function alternativeLocations(o: ObservedSnapshot, stored: StoredSnapshot['locat
 const allowedEdit = (o: ObservedSnapshot, known: Destination): Destination | undefined =>
   violationOfEdit(o) === undefined ? editedDestination(known, o.snapshot) : undefined;
 
+/** Whether the agent's ServiceAccount is now another one than was recorded for a snapshot. False if either name is unset. */
 const isServiceAccountReplaced = (earlier: string | undefined, today = earlier): boolean =>
   earlier !== undefined && earlier !== today;
 
@@ -125,6 +127,7 @@ function deletionJobOf(o: ObservedSnapshot, stored: StoredSnapshot['location']):
   return work;
 }
 
+/** Plans the last steps of an EtcdSnapshot's deletion: delete its agent Pods, and remove its finalizer. */
 const planRemoveFinalizer = (o: ObservedSnapshot, reason: Reason, message: string): SnapshotPlan => ({
   progress: { kind: 'inProgress', reason, message },
   steps: [...deleteAgentSteps(o.agents), { kind: 'SetFinalizer', present: false }],

@@ -106,6 +106,7 @@ const isOfOtherCluster = (
 const recipientsFor = ({ snapshot }: ObservedSnapshot, { spec }: EtcdCluster): readonly string[] =>
   (snapshot.spec.encryption ?? spec.backup?.encryption)?.recipients ?? [];
 
+/** Whether an encrypted EtcdSnapshot asks for verification by a restore, but names no Secret with the private key. */
 const lacksDecryptionKey = ({ spec }: EtcdSnapshot, recipients: readonly string[]): boolean =>
   spec.verify === 'Restore' && recipients.length > 0 && spec.decryptionSecret === undefined;
 

@@ -34,6 +34,7 @@ export function baseOfFeeder({ standby }: StandbyInputs): StandbyBase | undefine
   return base !== undefined && 'id' in base ? base : undefined;
 }
 
+/** The names of the members with which a standby cluster starts, from `status.bootstrap.members`. */
 export const standbyMemberNames = ({ cluster }: Observed): readonly string[] =>
   cluster.status?.bootstrap?.members ?? [];
 

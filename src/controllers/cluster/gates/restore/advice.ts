@@ -32,6 +32,7 @@ const destinationEditAdvice = ({ restore: { restricted } = {} }: Observed): stri
     ? editDestinationAdvice
     : `The operator ignores \`destination\` in the EtcdSnapshot: ${restricted}.`;
 
+/** What the user should do when `spec.bootstrap.fromBackup` cannot restore the cluster, by failure reason. */
 const fromBackupAdviceByReason: Readonly<Partial<Record<Reason, string>>> = {
   NoBackup: 'Check `spec.backup.destination`. For a new cluster, set `spec.bootstrap.fromBackup.policy` to IfPresent.',
   BackupStillGrowing: 'If this lasts, stop the original cluster, and check the clocks.',

@@ -11,7 +11,7 @@ import { presumedVoters } from '../../assess/members.ts';
 import { dataLeft } from '../../assess/survivor.ts';
 import type { Observed } from '../../observed/observed.ts';
 
-/** Whether the restore targets the newest point of this cluster's own history. The data of any other recovery target or history is final. */
+/** Whether the restore targets the newest point of this cluster's own continuous backup. The data of any other recovery target or backup is final. */
 export const isRestoreToOwnNewest = (o: Observed, { bootstrap }: RestoreStatus, reached: ReachedStatus): boolean =>
   bootstrap.restore?.target === 'Newest' && reached.clusterID === o.cluster.status?.clusterID;
 

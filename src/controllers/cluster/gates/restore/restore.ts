@@ -165,6 +165,7 @@ const progressReasonOf = (context: RestoreContext): Reason =>
 export const describeRestoredData = ({ survivors, restore }: Bootstrap): string =>
   survivors === undefined ? describeRequestedData(restore) : 'the data that was left';
 
+/** Plans the deletion of a member's restore Pod that has read or restored the data, or a wait until that Pod is gone. */
 function deleteFinishedRestorePod(o: Observed, context: RestoreContext, m: ObservedMember): RuleVerdict {
   const message = 'The operator deletes the Pod that has read or restored the data.';
   return (
@@ -320,6 +321,7 @@ export const waitForCertificates = (o: Observed, tls: MemberTLS, impact: string)
         lacks: [],
       });
 
+/** Plans the step that creates a member's restore Pod. */
 const createRestorePod = (
   context: RestoreContext,
   { name }: ObservedMember,

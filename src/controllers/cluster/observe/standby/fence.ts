@@ -34,6 +34,6 @@ export async function observeFence(
   return clusterID === undefined ? {} : { fence: { clusterID } };
 }
 
-/** Whether this etcd member ID belongs to one of the cluster's members, by their latches. */
+/** Whether this etcd member ID belongs to one of the cluster's members, by the IDs recorded on their PVCs or Pods (their latches). */
 const isMember = ({ members }: Pick<Observed, 'members'>, id: string | undefined): boolean =>
   id !== undefined && members.some(({ latch }) => latch.memberID === id);

@@ -30,15 +30,15 @@ export function restoreToNewestPoint(
 const startedBefore = ({ status }: EtcdSnapshot, time = ''): boolean =>
   parseTimeMs(status?.startTime ?? '') < parseTimeMs(time);
 
-/** Whether the snapshot is in the same store and under the same prefix as the history. */
+/** Whether the snapshot is in the same store and under the same prefix as the continuous backup. */
 function isStoredWithHistory({ status }: EtcdSnapshot, history: Destination): boolean {
   const { destination } = status?.location ?? {};
   return destination !== undefined && isSameStore(destination, history) && destination.prefix === history.prefix;
 }
 
 /**
- * The restore that created the cluster, with the target `Newest` pinned to the revision that it reached. The history that a cluster has started with can
- * have gone on since then, with writes that this cluster never had.
+ * Returns the settings of the restore that created the cluster, with the target `Newest` pinned to the revision that it reached.
+ * The continuous backup that a cluster has started from can have grown since then, with writes that this cluster never had.
  */
 export function repeatInitialRestore({
   restore: first,

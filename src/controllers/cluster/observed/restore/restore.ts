@@ -164,7 +164,7 @@ export function newestRestorableSource(snapshots: readonly EtcdSnapshot[]): Snap
 
 /**
  * Chooses what an automatic restore uses: the newest verified snapshot of this data, else the newest unverified one, else the one that the cluster started
- * from. `history`: where the cluster stores its history, if it has one.
+ * from. `history`: where the cluster stores its continuous backup, if it has one.
  */
 export function chooseLastResort(
   snapshots: readonly EtcdSnapshot[],

@@ -196,6 +196,7 @@ const databaseSpaceOf = (o: Observed, m: ObservedMember) =>
 const previousMemberStatus = ({ cluster }: Observed, m: ObservedMember): MemberStatus | undefined =>
   cluster.status?.members?.find(({ name }) => name === m.name);
 
+/** Whether a member's etcd container runs, in a Pod that is not being deleted. */
 const isContainerRunning = ({ pod }: ObservedMember): boolean => pod?.container.state === 'running' && !pod.deleting;
 
 /** Says why a member of a standby does not replicate. */

@@ -54,6 +54,7 @@ function memberForAuthCalls(o: Observed): string | undefined {
   return (serving.find(hasClientTLS) ?? serving[0])?.name;
 }
 
+/** Whether a member currently accepts TLS connections from clients. */
 const hasClientTLS = (m: Observed['members'][number]): boolean => currentTLS(m).client !== 'Off';
 
 /** A wait with the reason WaitingForAuthentication: a change of users or of authentication is postponed. */

@@ -121,6 +121,7 @@ function waitForNodePort(o: Observed): RuleVerdict | undefined {
   });
 }
 
+/** Returns a plan to wait instead of restarting members if `spec.rollout.paused` is set. Otherwise undefined. */
 function waitIfRolloutPaused(o: Observed, behind: readonly ObservedMember[]): RuleVerdict | undefined {
   if (!o.cluster.spec.rollout.paused) return undefined;
   return wait(

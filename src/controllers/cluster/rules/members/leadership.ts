@@ -66,6 +66,7 @@ function moveLeaderIfNeeded(o: Observed, leader: ObservedMember, why: string | u
 const cordonedLeaderCause = (o: Observed, leader: ObservedMember): string | undefined =>
   isOnCordonedNode(o, leader) ? `${leader.name} is on the cordoned node ${leader.pod?.node ?? ''}` : undefined;
 
+/** Whether a candidate for a leadership transfer is on a node that is not cordoned. */
 const isOnSchedulableNode: CandidateFilter = (o, next) => !isOnCordonedNode(o, next);
 
 /** The cause for a transfer if the leader has wrong data. Not while there is a learner: it has possibly received that data, and leaves first. */

@@ -36,6 +36,7 @@ function reconcileClaimMetadata(o: Observed) {
   );
 }
 
+/** Plans the updates of labels and annotations on the members' Pods, which need no restart. */
 function reconcilePodMetadata(o: Observed) {
   const fields = userFieldsOfPod(clusterName(o), o.cluster.spec);
   const steps = membersWithManagedMetadata(o).flatMap(({ name, pod }) =>

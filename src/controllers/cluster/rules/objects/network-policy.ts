@@ -34,6 +34,7 @@ function applyNetworkPolicy(o: Observed): Act | undefined {
   return isMissing && isBeforeFirstPod(o) ? { ...doing, lacks: 'everything' } : yieldingIfRefused(o, doing);
 }
 
+/** Plans the deletion of the cluster's NetworkPolicy, if it exists, for a spec that does not enable it. */
 function removeNetworkPolicy(o: Observed): Act | undefined {
   const uid = o.networkPolicy?.live?.metadata?.uid;
   if (uid === undefined) return undefined;
