@@ -92,15 +92,18 @@ async function etcdUsersOf(kubectl: Kubectl, cluster: EtcdCluster): Promise<stri
   return JSON.stringify({ listed: scope, items: users }, undefined, 2);
 }
 
-/** The Events that name the cluster. Other Events of the namespace do not belong into the report. */
+/** The Events of the cluster. Other Events of the namespace do not belong into the report. */
 async function eventsOf(kubectl: Kubectl, cluster: EtcdCluster): Promise<string> {
   const all = await kubectl.read(['get', namespaceFlagOf(cluster), 'events', '--sort-by=.lastTimestamp']);
-  const name = `/${cluster.metadata?.name ?? ''}`;
-  return all
-    .split('\n')
-    .filter((line) => line.includes(name))
-    .join('\n');
+  return eventLinesOf(all, cluster.metadata?.name ?? '');
 }
+
+/** The lines of `kubectl get events` that name the cluster, or an object whose name begins with `NAME-`, as those of its Pods and PVCs do. */
+export const eventLinesOf = (table: string, name: string): string =>
+  table
+    .split('\n')
+    .filter((line) => line.includes(`/${name} `) || line.includes(`/${name}-`))
+    .join('\n');
 
 /** Reads the recent log of the operator replica that owns the cluster's namespace. */
 async function operatorLog(kubectl: Kubectl, { metadata }: EtcdCluster): Promise<string> {
