@@ -183,12 +183,13 @@ test/unit/controllers/cluster/loop/quorum-lost-users.test.ts:
   - after a loss of quorum, users that the spec no longer lists are still removed
 test/unit/controllers/cluster/loop/quorum-lost.test.ts:
   - a volume that exists without its PVC is not lost
+  - the log of a member is read again after the next loss of quorum
+test/unit/controllers/cluster/loop/recovery-lost-volumes.test.ts:
   - a new member that lost its volume before its start gets another one
   - a recovery that has lost its last volume returns to the old cluster ID, so that a backup can be restored
   - a recovered member that lost its volume after its start is replaced under another name
   - a copy that runs is not ended for the loss of its source, and its PVC is never deleted
-  - the Pod that keeps the last PVCs of a recovery from their deletion is not deleted, also if it has failed
-  - the log of a member is read again after the next loss of quorum
+  - the Pod that keeps the last PVCs of a recovery from their deletion is not deleted, also if it has failed, has not begun or is outdated
 test/unit/controllers/cluster/loop/recovery-waits.test.ts:
   - an operation that waits stops no member while a volume can come back
   - an operation from the time with a quorum never recovers a cluster

@@ -143,3 +143,7 @@ const compareLogPositions = (
 /** Whether a restore or recovery can be repeated without a loss: no survivor's PVC is gone, or has lost its volume. */
 export const areAllSurvivorsUsable = (o: Observed, record: BootstrapStatus): boolean =>
   usableSurvivors(o, record).length === (record.survivors ?? []).length;
+
+/** The PVC that a recovery copies from, if somebody has deleted it. It lasts only as long as the Pod that has it, and no other Pod can mount it. */
+export const deletedSourceClaim = (o: Observed, record: BootstrapStatus): string | undefined =>
+  o.retained.find(({ kind, name, deleting }) => kind === 'Claim' && deleting && name === survivorOf(o, record))?.name;

@@ -3,7 +3,8 @@
 // Danger avoided: the cluster stays without an ID for ever, and an EtcdOperation needs one to restore a backup.
 import { formatShortList } from '../../../../values/sentence.ts';
 import { dataLossReason } from '../../assess/data.ts';
-import { areAllSurvivorsUsable, noLogEntry, survivorOf, usableSurvivors } from '../../assess/survivor.ts';
+import { areAllSurvivorsUsable, deletedSourceClaim, noLogEntry, usableSurvivors } from '../../assess/survivor.ts';
+import { restorePodName } from '../../desired/names.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import type { Bootstrap } from '../../steps/cluster.ts';
@@ -68,10 +69,10 @@ function needsSource(first: ObservedMember | undefined): boolean {
 
 /** Stalls before the operator deletes a Pod that alone keeps a deleted PVC with what is possibly the last copy. `isLost`: the member's own volume. */
 function stallOnLastCopy(o: Observed, record: Bootstrap, m: ObservedMember, isLost: boolean): Held | undefined {
-  const endsPod = isLost ? (m.pod ?? m.restorePod) !== undefined : m.restorePod?.state === 'failed';
+  const endsPod = isLost ? (m.pod ?? m.restorePod) !== undefined : m.restorePod !== undefined && needsSource(m);
   const pvcs = endsPod ? deletedLastCopies(o, record, m) : [];
   if (pvcs.length === 0) return undefined;
-  const pod = m.pod === undefined ? `${m.name}-restore` : m.name;
+  const pod = m.pod === undefined ? restorePodName(m.name) : m.name;
   return stalled(
     'RestoreFailed',
     `The new cluster does not start: somebody has deleted the PVC ${formatShortList(pvcs)}. That data is lost when Pod ${pod} ends.`,
@@ -84,9 +85,9 @@ function stallOnLastCopy(o: Observed, record: Bootstrap, m: ObservedMember, isLo
 
 /** The PVCs of the source and of the new member that are being deleted. None while all survivors keep their PVCs, because the copy can be repeated. */
 function deletedLastCopies(o: Observed, record: Bootstrap, m: ObservedMember): readonly string[] {
-  const source = o.retained.find(({ kind, name }) => kind === 'Claim' && name === survivorOf(o, record));
+  const source = deletedSourceClaim(o, record);
   const own = m.claim?.deleting === true ? [m.name] : [];
-  if (source?.deleting === true) return [source.name, ...own];
+  if (source !== undefined) return [source, ...own];
   return areAllSurvivorsUsable(o, record) ? [] : own;
 }
 
@@ -116,7 +117,7 @@ function discardFirstMember(o: Observed, record: Bootstrap, m: ObservedMember, m
   return (
     actIfAny('ReplacingData', message, deleteRestorePod(m)) ??
     wait('ReplacingData', message, {
-      next: `The operator goes on when Pod ${m.name}-restore is gone.`,
+      next: `The operator goes on when Pod ${restorePodName(m.name)} is gone.`,
       ...explainStuckPods(o, [{ pod: m.restorePod }]),
       lacks: 'everything',
     })

@@ -15,9 +15,10 @@ import { shouldReplaceWaitingPod, isStartOverdue, describeWaitProblem } from '..
 import { durationMs } from '../../../../values/duration.ts';
 import { backupSizeThatGrows } from '../../assess/growth.ts';
 import { clusterName, latchedClusterID } from '../../assess/identity.ts';
-import { survivorOf } from '../../assess/survivor.ts';
+import { deletedSourceClaim, survivorOf } from '../../assess/survivor.ts';
 import { hasCertificates } from '../../assess/tls.ts';
 import { specForMember } from '../../assess/volumes.ts';
+import { restorePodName } from '../../desired/names.ts';
 import { desiredRestorePod, type RestorePodInput, type RestoreTerms } from '../../desired/restore-pod.ts';
 import type { Latch } from '../../observed/latch.ts';
 import type { ObservedMember } from '../../observed/member.ts';
@@ -139,7 +140,7 @@ function monitorRestorePod(
     return { ...waitForData(context, message), ...explainStuckPods(o, [{ pod }]) };
   }
   if (pod.state === 'done') return actIfAny(progressReasonOf(context), work.done, latchStep(m, work.notes(pod)));
-  if (isRestorePodOutdated(o, pod, work.wanted)) {
+  if (isRestorePodOutdated(o, pod, work.wanted) && deletedSourceClaim(o, context.record) === undefined) {
     // Not always after an edit of the spec: a recovery can go back to an earlier patch by itself.
     const message = 'The restore begins again, because its Pod needs another image or other settings.';
     return actIfAny(progressReasonOf(context), message, deleteRestorePod(m));
@@ -353,7 +354,7 @@ function retryFailedRestore(
 const reportRestoreFailure = (o: Observed, context: RestoreContext, m: ObservedMember, pod: RestorePodFacts): Held =>
   cannotRestore(context, pod.reason ?? 'RestoreFailed', restoreFailureMessage(pod), {
     next: `The operator tries again ${pod.reason === 'OutOfMemory' ? 'after this edit, or when the wait ends' : 'every minute'}.`,
-    action: `${restoreFailureAdvice(o, pod.reason, context)} For details run ${kubectl(o, `describe pod ${m.name}-restore`)}.`,
+    action: `${restoreFailureAdvice(o, pod.reason, context)} For details run ${kubectl(o, `describe pod ${restorePodName(m.name)}`)}.`,
   });
 
 /** The failure message of a restore Pod, without its final full stop. */
