@@ -39,6 +39,7 @@ export type Volume = Raw<V1PersistentVolume>;
 export type ConfigMap = Raw<V1ConfigMap>;
 /** A Secret. Its values are base64. */
 export type Secret = Raw<V1Secret>;
+/** A Kubernetes Service. */
 export type Service = Raw<V1Service>;
 export type ServiceAccount = Raw<V1ServiceAccount>;
 /** A PodDisruptionBudget. */

@@ -16,7 +16,7 @@ type Obstacle = OperationProgress | undefined;
 /** Why a CheckPerformance waits or is refused. Undefined: it can begin. */
 export function whyNoCheck(o: ObservedOperation, cluster: EtcdCluster): Obstacle {
   const asked = checkRequestOf(o.operation.spec);
-  const obstacle = whyNotYet(o, cluster, asked);
+  const obstacle = firstUnmetPrecondition(o, cluster, asked);
   return asked.faults.length > 0 && hasWaitedTooLong(o, obstacle)
     ? refusedProgress('FaultsUnsafe', tooLateMessage(obstacle?.reason ?? ''))
     : obstacle;
@@ -39,7 +39,7 @@ const tooLateMessage = (reason: string): string =>
   `check.faults must begin within 10 minutes, and the test still waits (${reason}). Create it again when the cluster serves`;
 
 /** The first unmet precondition of a CheckPerformance, as a wait or a refusal. */
-function whyNotYet(o: ObservedOperation, cluster: EtcdCluster, asked: CheckRequest): Obstacle {
+function firstUnmetPrecondition(o: ObservedOperation, cluster: EtcdCluster, asked: CheckRequest): Obstacle {
   return (
     whyClusterUnavailable(cluster) ??
     whyPaused(cluster) ??

@@ -148,6 +148,7 @@ export const bootstrapRestoreSchema = buildRestoreSchema(
   'Start with the data of a snapshot. You can change this until the first member starts.',
 );
 
+/** The schema of `spec.restore` of an EtcdOperation. */
 export const inPlaceRestoreSchema = buildRestoreSchema(
   'For the type Restore: the snapshot that replaces the data.',
   defaultJumpOnlyRule,

@@ -25,7 +25,7 @@ export const checkCommand: Command = {
     const task = { type: 'CheckPerformance', ...asked, ttlAfterFinished: '7d' } as const;
     const result = await runOperation(call, cluster, task, {
       generateName: 'check-',
-      goesOn: 'The test',
+      workName: 'The test',
       resultOf: (status) => (status.check?.verdict === undefined ? undefined : status.check),
     });
     call.say(checkScreen(result));

@@ -9,8 +9,8 @@ import type { OperationRequest } from './tasks.ts';
 /** How `runOperation` names an EtcdOperation, and reads the result from its status. */
 interface FollowOptions<T> {
   readonly generateName: string;
-  /** For an operation that writes: the user must know that Ctrl-C does not stop this. */
-  readonly goesOn?: string | undefined;
+  /** For an operation that writes: what to call it in the warning that Ctrl-C does not stop it. */
+  readonly workName?: string | undefined;
   readonly resultOf: (status: EtcdOperationStatus) => T | undefined;
 }
 
@@ -22,15 +22,15 @@ export async function runOperation<T>(
   call: Invocation,
   cluster: EtcdCluster,
   task: OperationRequest,
-  { generateName, goesOn, resultOf: answerIn }: FollowOptions<T>,
+  { generateName, workName, resultOf: answerIn }: FollowOptions<T>,
 ): Promise<NonNullable<T>> {
   const spec = { clusterName: cluster.metadata?.name, ...task };
   const input = JSON.stringify({ apiVersion, kind: etcdOperations.kind, metadata: { generateName }, spec });
   const created = await call.kubectl.json<EtcdOperation>(['create', namespaceFlagOf(cluster), '--filename=-'], {
     input,
   });
-  if (goesOn !== undefined)
-    call.say(`${goesOn} goes on also if you end this command. ${stopAdvice(operationResource, created)}\n`);
+  if (workName !== undefined)
+    call.say(`${workName} goes on also if you end this command. ${stopAdvice(operationResource, created)}\n`);
   const status = await waitForTask(call, operationResource, created);
   const answer = status && answerIn(status);
   if (answer !== undefined && answer !== null) return answer;

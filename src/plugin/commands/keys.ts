@@ -119,12 +119,12 @@ function runKeysOperation<F extends 'preview' | 'restored' | 'changes'>(
   task: OperationRequest,
   field: F,
 ) {
-  const [generateName, ttlAfterFinished, goesOn] =
+  const [generateName, ttlAfterFinished, workName] =
     field === 'restored' ? ['restore-keys-', '7d', 'The restore'] : ['read-keys-', '10m'];
   return runOperation(
     call,
     cluster,
     { ...task, ttlAfterFinished },
-    { generateName, goesOn, resultOf: (status) => status[field] },
+    { generateName, workName, resultOf: (status) => status[field] },
   );
 }

@@ -54,8 +54,8 @@ const claimFields: MigratedFieldTable = {
 
 /** Matches the Pod annotations that only serve to trigger a rolling restart of a StatefulSet, such as `checksum/config`. */
 const restartAnnotation = /^checksum\/|^kubectl\.kubernetes\.io\/restartedAt$/;
-/** Labels and annotations of service meshes and network plugins. */
-const networkMetadata =
+/** Matches the label and annotation keys of service meshes and network plugins. */
+const meshOrCNIKeyPattern =
   /(istio\.io|linkerd\.io|kuma\.io|consul\.hashicorp\.com|cilium\.io|projectcalico\.org|cni\.cncf\.io)\//;
 
 /** Whether the value is undefined, null, or an object or array without entries. */
@@ -89,7 +89,7 @@ function networkSettings({ set }: SourceInstallation, { container }: SourceEtcdS
       .filter((name) => name !== container.name)
       .map(formatNamedObject('sidecar')),
     ...Object.keys({ ...labels, ...annotations })
-      .filter((name) => networkMetadata.test(name))
+      .filter((name) => meshOrCNIKeyPattern.test(name))
       .map(quoteIfUnusual),
   ];
 }
@@ -105,7 +105,7 @@ function droppedPodSettings({ set }: SourceInstallation, { container }: SourceEt
     ...droppedFieldNames(pod.affinity, { handled: ['nodeAffinity'] }),
     ...droppedFieldNames(metadata, { handled: ['annotations'], irrelevant: ['name'] }),
     ...Object.keys(metadata?.annotations ?? {})
-      .filter((name) => !restartAnnotation.test(name) && !networkMetadata.test(name))
+      .filter((name) => !restartAnnotation.test(name) && !meshOrCNIKeyPattern.test(name))
       .map(formatNamedObject('annotation')),
     ...(pod.volumes ?? [])
       .filter((volume) => droppedFieldNames(volume, volumeFields).length > 0)
