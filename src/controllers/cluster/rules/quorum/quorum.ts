@@ -150,7 +150,11 @@ function dataLossAdvice(o: Observed, left: SurvivingData): string {
     return `To continue with the data that is left, run ${command}.${autoRecoveryMessage(due)}`;
   if (left.away.length > 0) return absentMembersAdvice(o, left);
   if (o.restoreAsked !== undefined) return `Wait for the restore of EtcdOperation ${o.restoreAsked.operation}.`;
-  return oldPVCAdvice(o, left) ?? `No data is left. ${privateKeyAdvice(o)}${snapshotRestoreAdvice(o, due)}`;
+  return (
+    oldPVCAdvice(o, left) ??
+    migrationSourceAdvice(o) ??
+    `No data is left. ${privateKeyAdvice(o)}${snapshotRestoreAdvice(o, due)}`
+  );
 }
 
 /** The status sentence on which Secret must have the private key to decrypt the backup of the advised restore. Empty if none is needed. */
@@ -168,6 +172,14 @@ function oldPVCAdvice(o: Observed, left: SurvivingData): string | undefined {
   return o.restore?.lastResort === undefined || left.oldPVC === claimOfAbandonedRecovery(o)
     ? `Look for a newer snapshot first: ${listSnapshotsCommand(o)}. ${old}`
     : undefined;
+}
+
+/** The advice if a migrated cluster loses all data before its first snapshot. The source can still have everything up to the takeover. */
+function migrationSourceAdvice({ cluster, restore }: Observed): string | undefined {
+  const time = cluster.status?.switch?.takeoverTime;
+  return time === undefined || restore?.lastResort !== 'None'
+    ? undefined
+    : `This cluster has no snapshot, but the source of its migration had the data up to ${time}. Restore a snapshot of the source in place. If nothing is left there, create the cluster again.`;
 }
 
 /** The kubectl command that lists the EtcdSnapshots of the namespace. */

@@ -94,6 +94,25 @@ testRuleTable(quorumRule, {
     names: ['shop-aaaaa'],
     commands: ['kubectl -n prod delete etcdclusters.etcdoperator.dev/shop'],
   },
+  'all data is lost before the first snapshot after a migration: the source has the data': {
+    given: observed(
+      members(member('a', voter(), noPod(), lostVolume)),
+      withoutQuorum,
+      snapshotsAre('None'),
+      withStatus({
+        switch: {
+          operation: 'move',
+          operationUID: 'u',
+          askedTime: rfc3339(now),
+          startTime: rfc3339(now),
+          takeoverTime: '2026-01-01T00:00:00Z',
+        },
+      }),
+    ),
+    expected: allLost,
+    names: ['shop-aaaaa'],
+    mentions: ['the source of its migration', '2026-01-01T00:00:00Z'],
+  },
   'all data is lost, and there is a snapshot': {
     given: observed(members(member('a', voter(), noPod(), lostVolume)), withoutQuorum, snapshotsAre(fromSnapshot)),
     expected: allLost,
