@@ -9,7 +9,15 @@ import { loseClaim } from '../support/e2e/volumes.ts';
 import { offeredTimes } from './claims.ts';
 import { migrate } from './migration.ts';
 import { etcdVersions, pickOf, type actionNames, type Step } from './schedule.ts';
-import { createOperation, currentCluster, decryptionOf, historyOf, patchSpec, type Subject } from './subject.ts';
+import {
+  assertHasSnapshot,
+  createOperation,
+  currentCluster,
+  decryptionOf,
+  historyOf,
+  patchSpec,
+  type Subject,
+} from './subject.ts';
 
 export type Perform = (subject: Subject, step: Step) => Promise<unknown>;
 
@@ -102,6 +110,7 @@ export const actions: Readonly<Record<(typeof actionNames)[number], Perform>> = 
   'restore-newest': restore((subject) => ({ ...historyOf(subject), target: 'Newest' })),
   // The recovery itself is the command that the status then names: see administrator.ts.
   async 'recover-quorum'(subject, { pick }) {
+    await assertHasSnapshot(subject);
     const members = await memberPods(subject, subject.name);
     const survivor = pickOf([...members, 'none'], pick);
     await Promise.all(members.filter((pod) => pod !== survivor).map((pod) => loseClaim(subject, pod)));

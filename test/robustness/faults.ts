@@ -8,7 +8,7 @@ import { killOperator, operatorNamespace, ownerPod } from '../support/e2e/operat
 import { loseClaim, loseVolume } from '../support/e2e/volumes.ts';
 import type { Perform } from './actions.ts';
 import { pickOf, type faultNames } from './schedule.ts';
-import { patchSpec, type Subject } from './subject.ts';
+import { assertHasSnapshot, patchSpec, type Subject } from './subject.ts';
 
 type FindPod = (subject: Subject, pick: number) => Promise<PodProcesses>;
 
@@ -76,6 +76,7 @@ export const faults: Readonly<Record<(typeof faultNames)[number], Perform>> = {
     return partitionNode(subject, pickOf(nodes, pick));
   }),
   async 'lose-volume'(subject, { pick }) {
+    await assertHasSnapshot(subject);
     await pickOf([loseClaim, loseVolume], pick)(
       subject,
       pickOf(await memberPods(subject, subject.name), (pick * 2) % 1),

@@ -3,7 +3,7 @@ import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import type { Destination } from '../../src/crd/schema/destination.ts';
 import { applyCluster, getCluster, waitUntilSettled } from '../support/e2e/etcdcluster.ts';
 import { waitForBackedUp } from '../support/e2e/histories.ts';
-import { etcdClusters, etcdOperations } from '../support/e2e/kinds.ts';
+import { etcdClusters, etcdOperations, etcdSnapshots } from '../support/e2e/kinds.ts';
 import { infrastructureNode } from '../support/e2e/nodes.ts';
 import { createS3Credentials, createSecret, startS3 } from '../support/e2e/s3.ts';
 import type { ScenarioRun } from '../support/e2e/scenario.ts';
@@ -66,6 +66,13 @@ function accessSpec({ namespace }: ScenarioRun, { access }: Configuration) {
 }
 
 export const currentCluster = (subject: Subject) => getCluster(subject, subject.name);
+
+/** Throws until the cluster has a snapshot. Without one, lost volumes can leave nothing to restore, and so nothing to test. */
+export async function assertHasSnapshot({ api, namespace, name }: Subject): Promise<void> {
+  const snapshots = await api.list(etcdSnapshots, { namespace });
+  if (!snapshots.some(({ spec, status }) => spec.clusterName === name && status?.result === 'Succeeded'))
+    throw new Error(`${name} has no snapshot yet`);
+}
 
 export async function patchSpec(subject: Subject, spec: object, name = subject.name): Promise<void> {
   await subject.api.patch(etcdClusters, { namespace: subject.namespace, name }, { spec });
