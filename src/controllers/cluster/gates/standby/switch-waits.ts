@@ -56,8 +56,10 @@ const switchStallAfterMs = 20_000;
  */
 export function waitForSwitchRollback(o: Observed, { startTime }: SwitchStatus): Held {
   const message = 'The switch has failed, and the source possibly still accepts no writes.';
-  const free = ` Then, or if the source is gone, remove the finalizer ${switchFinalizer} from this EtcdCluster.`;
-  const action = `To end the fence yourself, run ${endFenceCommands(o)} at the source.${isClusterBeingDeleted(o) ? free : ''}`;
+  const otherwise = isClusterBeingDeleted(o)
+    ? `Then, or if the source is gone, remove the finalizer ${switchFinalizer} from this EtcdCluster.`
+    : 'If the source is down, repair or restore it: the rollback then ends. An EtcdCluster must be unpaused for that.';
+  const action = `To end the fence yourself, run ${endFenceCommands(o)} at the source. ${otherwise}`;
   const details = { next: feederProgressMessage(o), action, lacks };
   return (o.now - parseTimeMs(startTime) < switchStallAfterMs ? wait : stalled)('TakingBack', message, details);
 }

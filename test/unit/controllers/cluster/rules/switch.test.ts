@@ -164,6 +164,11 @@ describe('the way back', () => {
       expected: { kind: 'stalled', reason: 'TakingBack', holds },
       commands: endFenceCommands,
     },
+    'the source is down for good: a person hears how the rollback ends': {
+      given: readyStandby(inPhase('TakingBack', { phase: 'TakingBack' }), afterSeconds(20)),
+      expected: { kind: 'stalled', reason: 'TakingBack', holds },
+      mentions: ['restore it', 'unpaused'],
+    },
     'the source accepts writes again': {
       given: readyStandby(inPhase('TakingBack', { phase: 'TakenBack' })),
       expected: acts('FinishingSwitch', 'SetPhase Following', 'RecordSwitch go'),
