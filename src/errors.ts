@@ -102,7 +102,11 @@ export const isTooLarge = (error: unknown): error is KubeError =>
 
 /** Whether a create failed because the namespace is terminating. That is no fault, and nobody can correct it. */
 export const isTerminatingNamespaceError = (error: unknown): boolean =>
-  error instanceof KubeError && error.message.includes('because it is being terminated');
+  error instanceof KubeError && isTerminatingNamespaceMessage(error.message);
+
+/** Whether this is the message with which Kubernetes refuses a create in a terminating namespace. */
+export const isTerminatingNamespaceMessage = (message: string): boolean =>
+  message.includes('because it is being terminated');
 
 /** HTTP 401: the API server could not authenticate the caller, so the answer says nothing about permissions. */
 export const isUnauthenticated = ({ message }: KubeError): boolean => message.endsWith(': Unauthorized');

@@ -4,7 +4,7 @@ import type { EtcdClusterStatus, PastPlan, PlanKind, PlanStatus } from '../../..
 import { natureOf } from '../../../crd/reasons.ts';
 import { refusedUserAdvice, stripUnusableSCCs } from '../../../crd/helpers/pod-security.ts';
 import type { ProgressStatus } from '../../../crd/schema/progress.ts';
-import { errorMessage } from '../../../errors.ts';
+import { errorMessage, isTerminatingNamespaceMessage } from '../../../errors.ts';
 import type { EventContent } from '../../../kube/events.ts';
 import { retryingMessage, truncate, withFullStop } from '../../../values/sentence.ts';
 import { parseTimeMs, rfc3339 } from '../../../values/time.ts';
@@ -77,12 +77,23 @@ type PlanMessages = Pick<PlanStatus, 'message' | 'next' | 'action'>;
 
 /** The texts of `status.plan`, shortened. Those of a refusal or failure replace the plan's own. */
 function planMessagesOf(plan: Plan, failure: ReportedFailure | undefined): PlanMessages {
+  if (failure !== undefined && isTerminatingNamespaceMessage(failure.message))
+    return terminatingNamespaceMessages(plan);
   const { message, next, action } = { next: undefined, action: undefined, ...plan };
   const refusal = refusalMessagesOf(failure);
   return withoutUndefined<PlanMessages>({
     message: shortenMessage(refusal?.message ?? message),
     next: refusal?.next ?? (failure === undefined ? shortenMessage(next) : retryMessage(failure)),
     action: shortenMessage(action ?? refusal?.action, maxSchemaMessageLength),
+  });
+}
+
+/** The texts if a step fails because the namespace is terminating. Nobody can correct that, so the advice is that of the stall which delays the deletion. */
+function terminatingNamespaceMessages({ held }: Plan): PlanMessages {
+  const stall = held.find(({ kind }) => kind === 'stalled');
+  return withoutUndefined<PlanMessages>({
+    message: shortenMessage(`The namespace is being deleted. ${stall?.message ?? 'Kubernetes creates nothing in it.'}`),
+    action: shortenMessage(stall?.action, maxSchemaMessageLength),
   });
 }
 

@@ -1,6 +1,7 @@
 // `status.plan` and `status.history`: what the operator does now, and what it did before.
 import { describe, expect, test } from '@jest/globals';
 import { planCluster, type Plan } from '../../../../src/controllers/cluster/plan.ts';
+import { planStatus } from '../../../../src/controllers/cluster/report/plan.ts';
 import { clusterStatusOf } from '../../../../src/controllers/cluster/report/status.ts';
 import { act, stalled, wait } from '../../../../src/controllers/cluster/gates/rule.ts';
 import { observed, withStatus } from '../../../support/builders/observed.ts';
@@ -50,6 +51,17 @@ describe('the plan', () => {
       { reason: 'MemberDown', message: 'c is down.', action: 'Look at the Pod c.' },
       { reason: 'NameTaken', message: 'Rename it.' },
     ]);
+  });
+
+  test('says what delays the deletion of its namespace, and does not ask to fix the refusal', () => {
+    const message = 'create Service a/b: unable to create new content in namespace a because it is being terminated';
+    const held = [stalled('TakingBack', 'The source is fenced.', { action: 'Remove the finalizer.' })];
+    expect(planStatus(observed(), { ...acting, held }, { reason: 'Forbidden', message, degrades: true })).toMatchObject(
+      {
+        message: 'The namespace is being deleted. The source is fenced.',
+        action: 'Remove the finalizer.',
+      },
+    );
   });
 
   test('cuts off long quotes at 200 characters', () => {
