@@ -36,7 +36,7 @@ export const personReasons = {
   ),
   DataLost: person(
     'The size is 0, and all PVCs are deleted: the data is lost.',
-    'Delete the EtcdCluster and create it again.',
+    'If there is a backup, set `spec.size`, and restore it in place. Otherwise delete the EtcdCluster and create it again.',
   ),
   PVCDeleted: person(
     'The size is 0, but a member still runs. Its PVC is being deleted: the data is lost when the Pod ends.',

@@ -67,7 +67,7 @@ function reportLostData(o: Observed): RuleVerdict | undefined {
   const hadData = latchedClusterID(o) !== undefined;
   if (!hadData || o.members.some((m) => keepsData(o, m)) || claimOfAbandonedRecovery(o) !== undefined) return undefined;
   return stalled('DataLost', 'The data of this cluster is lost: the size is 0, and all PVCs are deleted.', {
-    action: `Run ${kubectl(o, `delete ${clusterResourceRef(o)}`)}, and create the cluster again. The new cluster is empty.`,
+    action: `If there is a backup, set spec.size: the status then names the restore. Otherwise run ${kubectl(o, `delete ${clusterResourceRef(o)}`)}, and create the cluster again, empty.`,
     ...lacksRunningMembers,
   });
 }

@@ -145,6 +145,7 @@ describe('hibernate', () => {
     'all PVCs were deleted: the data is lost': {
       given: observed(sizeZero, members(member('a', noPod(), noClaim(), ticket('voided'))), withoutQuorum),
       expected: { kind: 'stalled', reason: 'DataLost', holds: needsMembers },
+      mentions: ['backup', 'spec.size'],
       commands: ['kubectl -n prod delete etcdclusters.etcdoperator.dev/shop'],
     },
     'an invalid spec stops no member': {
