@@ -29,6 +29,9 @@ export async function followAdvice(subject: Subject, signal: AbortSignal): Promi
   }
 }
 
+/** Each cluster of a run has a backup, so its deletion is never the right advice to follow. */
+const deletesCluster = (command: string): boolean => command.includes(' delete etcdclusters');
+
 async function advisedCommands({ api, namespace, running }: Subject): Promise<readonly string[]> {
   if ([...running].some((step) => faultNames.some((name) => name === step.do))) return [];
   // The API server can stop during the call.
@@ -36,5 +39,6 @@ async function advisedCommands({ api, namespace, running }: Subject): Promise<re
   // The source of a migration is paused. It stays, because its Secrets are still in use.
   return clusters
     .filter(({ spec }) => !spec.paused)
-    .flatMap(({ status }) => (status?.plan?.kind === 'Stalled' ? (commandIn(status.plan.action ?? '') ?? []) : []));
+    .flatMap(({ status }) => (status?.plan?.kind === 'Stalled' ? (commandIn(status.plan.action ?? '') ?? []) : []))
+    .filter((command) => !deletesCluster(command));
 }

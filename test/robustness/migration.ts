@@ -4,7 +4,7 @@ import type { EtcdCluster } from '../../src/crd/schema/etcdcluster.ts';
 import { conditionOf, deleteCluster, getCluster, isSettled } from '../support/e2e/etcdcluster.ts';
 import { etcdClusters, etcdOperations } from '../support/e2e/kinds.ts';
 import { until } from '../support/e2e/wait.ts';
-import { phaseOf, resultOf, standbyName } from '../support/move-in/steps.ts';
+import { phaseOf, standbyName } from '../support/move-in/steps.ts';
 import type { Step } from './schedule.ts';
 import { createOperation, currentCluster, firstName, patchSpec, type Subject } from './subject.ts';
 
@@ -101,8 +101,20 @@ async function cutOver(subject: Subject, { at, pick, afterwards }: Step): Promis
     await subject.api.delete(etcdOperations, { namespace: subject.namespace, name });
     await request();
   }
-  await resultOf(subject, name);
+  await waitForResult(subject, name);
   const hasEnded = ({ status }: EtcdCluster) =>
     status?.switch === undefined || status.switch.completionTime !== undefined;
   return phaseOf(await untilStandby(subject, 'to end its cutover', hasEnded)) === 'TakenOver';
+}
+
+/** Waits for the end of a Switch. A rollback can stall on a source that is down, and its status then asks to unpause the source. */
+async function waitForResult(subject: Subject, name: string): Promise<void> {
+  await until(`the end of ${name}`, async () => {
+    const { status } = await subject.api.get(etcdOperations, { namespace: subject.namespace, name });
+    if (status?.completionTime !== undefined) return { is: true };
+    const { plan } = (await getCluster(subject, standbyName)).status ?? {};
+    const isStalled = plan?.kind === 'Stalled' && plan.reason === 'TakingBack';
+    if (isStalled && (await currentCluster(subject)).spec.paused) await patchSpec(subject, { paused: false });
+    return { seen: status?.message ?? '' };
+  });
 }
