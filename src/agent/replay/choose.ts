@@ -150,18 +150,20 @@ function chooseNewest(
 const acceptsGap = ({ orLess, acceptLoss }: ReplayOptions): boolean => orLess === true || acceptLoss === true;
 
 /** A snapshot that is newer than the end of this range. In one timeline the revision tells what is later: the clock of the recorder can be ahead. */
-function laterSnapshot(
-  { part, last, timeline }: ContinuousRange,
-  all: readonly ContinuousRange[],
-  snapshots: readonly ListedSnapshot[],
-) {
+function laterSnapshot(range: ContinuousRange, all: readonly ContinuousRange[], snapshots: readonly ListedSnapshot[]) {
+  const { part, last, timeline } = range;
+  const earlier = all.slice(0, all.indexOf(range));
   const current = all.findLast((each) => each.part.clusterID === part.clusterID)?.timeline ?? timeline;
   return snapshots.find(({ manifest }) =>
     manifest.cluster.id === part.clusterID
       ? completionUpperBound(manifest) > Math.min(current.from, current.until) && BigInt(manifest.revision) > last
-      : completionUpperBound(manifest) > timeline.until,
+      : completionUpperBound(manifest) > timeline.until && !earlier.some((each) => hasPassed(each, manifest)),
   );
 }
+
+/** Whether the range has recorded the revision of the snapshot. The snapshot then has nothing newer, whatever the clock of its node has shown. */
+const hasPassed = ({ part, last }: ContinuousRange, { cluster, revision }: ListedSnapshot['manifest']): boolean =>
+  part.clusterID === cluster.id && last >= BigInt(revision);
 
 /** The choice to restore a snapshot without any replay, with a warning that says why. */
 function snapshotOnlyChoice(snapshot: ListedSnapshot, ranges: readonly ContinuousRange[], end: string): RestoreChoice {

@@ -221,6 +221,15 @@ describe('with recorders that overlap, the newest moment', () => {
     expect(await chosen(history, newest)).toEqual({ base: 1000, last: 1010 });
   });
 
+  test('is that of a restored cluster, also if a clock was ahead for a snapshot of the one before', async () => {
+    const { history } = await begun();
+    history.snapshot(615, 25);
+    const restored = await history.beginTimeline(30, 1000, { clusterID: 'beef' });
+    history.snapshot(32, 1000, ofOther);
+    await restored.appendUpTo(60, 1010);
+    expect(await chosen(history, newest)).toEqual({ base: 1000, last: 1010 });
+  });
+
   test('is unclear if volumes went back in time, and the clock too', async () => {
     const { history, part } = await begun();
     await part.appendUpTo(3600, 30);
