@@ -101,20 +101,30 @@ async function cutOver(subject: Subject, { at, pick, afterwards }: Step): Promis
     await subject.api.delete(etcdOperations, { namespace: subject.namespace, name });
     await request();
   }
-  await waitForResult(subject, name);
+  if (!(await waitForResult(subject, name))) return false;
   const hasEnded = ({ status }: EtcdCluster) =>
     status?.switch === undefined || status.switch.completionTime !== undefined;
   return phaseOf(await untilStandby(subject, 'to end its cutover', hasEnded)) === 'TakenOver';
 }
 
-/** Waits for the end of a Switch. A rollback can stall on a source that is down, and its status then asks to unpause the source. */
-async function waitForResult(subject: Subject, name: string): Promise<void> {
-  await until(`the end of ${name}`, async () => {
+/** Resolves to true when the Switch has ended, and to false if the standby was given up before. */
+function waitForResult(subject: Subject, name: string): Promise<boolean> {
+  return until(`the end of ${name}`, async () => {
     const { status } = await subject.api.get(etcdOperations, { namespace: subject.namespace, name });
     if (status?.completionTime !== undefined) return { is: true };
-    const { plan } = (await getCluster(subject, standbyName)).status ?? {};
-    const isStalled = plan?.kind === 'Stalled' && plan.reason === 'TakingBack';
-    if (isStalled && (await currentCluster(subject)).spec.paused) await patchSpec(subject, { paused: false });
-    return { seen: status?.message ?? '' };
+    return (await handleStalledRollback(subject)) ? { is: false } : { seen: status?.message ?? '' };
   });
+}
+
+/** Follows the manual if a rollback stalls: unpauses the source, and gives the standby up once the source is restored. Resolves to whether it did the latter. */
+async function handleStalledRollback(subject: Subject): Promise<boolean> {
+  const { plan, standby } = (await getCluster(subject, standbyName)).status ?? {};
+  if (plan?.kind !== 'Stalled' || plan.reason !== 'TakingBack') return false;
+  const source = await currentCluster(subject);
+  if (source.spec.paused) await patchSpec(subject, { paused: false });
+  if ([undefined, standby?.sourceClusterID].includes(source.status?.clusterID)) return false;
+  const place = { namespace: subject.namespace, name: standbyName };
+  await subject.api.delete(etcdClusters, place);
+  await subject.api.patch(etcdClusters, place, { metadata: { finalizers: [] } });
+  return true;
 }

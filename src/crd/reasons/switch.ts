@@ -21,7 +21,7 @@ export const switchReasons = {
   ),
   TakingBack: work(
     'The switch has failed. The operator lets the source accept writes again.',
-    'Usually nothing. If the feeder cannot reach the source, `status.plan.action` has the commands that end the fence. If the source is down, repair or restore it. If the namespace is being deleted, then also remove the finalizer `etcdoperator.dev/switch`.',
+    'Usually nothing. If the feeder cannot reach the source, `status.plan.action` has the commands that end the fence. If the source is down, repair it. If it needs a restore, delete this EtcdCluster afterwards. Then, or if the namespace is being deleted, also remove the finalizer `etcdoperator.dev/switch`.',
   ),
   MovingClients: work('The operator gives the Services in `standby.services` the selector of the members.'),
   StoppingSource: work('The operator deletes the Pods of the source, so that their clients connect again.'),

@@ -58,7 +58,7 @@ export function waitForSwitchRollback(o: Observed, { startTime }: SwitchStatus):
   const message = 'The switch has failed, and the source possibly still accepts no writes.';
   const otherwise = isClusterBeingDeleted(o)
     ? `Then, or if the source is gone, remove the finalizer ${switchFinalizer} from this EtcdCluster.`
-    : 'If the source is down, repair or restore it: the rollback then ends. An EtcdCluster must be unpaused for that.';
+    : 'If the source is down, repair it. If it needs a restore, delete this EtcdCluster after that.';
   const action = `To end the fence yourself, run ${endFenceCommands(o)} at the source. ${otherwise}`;
   const details = { next: feederProgressMessage(o), action, lacks };
   return (o.now - parseTimeMs(startTime) < switchStallAfterMs ? wait : stalled)('TakingBack', message, details);

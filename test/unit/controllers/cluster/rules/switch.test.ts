@@ -167,7 +167,7 @@ describe('the way back', () => {
     'the source is down for good: a person hears how the rollback ends': {
       given: readyStandby(inPhase('TakingBack', { phase: 'TakingBack' }), afterSeconds(20)),
       expected: { kind: 'stalled', reason: 'TakingBack', holds },
-      mentions: ['restore it', 'unpaused'],
+      mentions: ['repair it', 'delete this EtcdCluster'],
     },
     'the source accepts writes again': {
       given: readyStandby(inPhase('TakingBack', { phase: 'TakenBack' })),
