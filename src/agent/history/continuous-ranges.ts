@@ -69,9 +69,12 @@ export function earliestRestorableTime({ period, from, manifest }: BaseSnapshot,
   return period < inPeriod ? completionUpperBound(manifest) : Infinity;
 }
 
+/** When the snapshot was complete, in milliseconds since the epoch. Never before its start: the clock of its agent can have been behind. */
+export const snapshotCompletedAt = ({ startTime, completionTime }: SnapshotManifest): number =>
+  Math.max(parseTimeMs(startTime), parseTimeMs(completionTime));
+
 /** The latest time of a write in the snapshot. The times of a manifest are rounded down to seconds, so this is a second later. */
-export const completionUpperBound = ({ completionTime }: SnapshotManifest): number =>
-  parseTimeMs(completionTime) + 1000;
+export const completionUpperBound = (manifest: SnapshotManifest): number => snapshotCompletedAt(manifest) + 1000;
 
 /** The listed snapshots, without those of a member that had other data than most voters. */
 export const trustedSnapshots = ({ snapshots, voids }: HistoryListing): readonly ListedSnapshot[] =>
@@ -125,7 +128,7 @@ function asBaseOfRange(snapshot: ListedSnapshot, range: RangeWithoutBases): read
   const { manifest } = snapshot;
   const { after, times, periods } = range;
   const revision = BigInt(manifest.revision);
-  const completed = parseTimeMs(manifest.completionTime);
+  const completed = snapshotCompletedAt(manifest);
   // A segment before this range can have a user or a lease of the same revision, which came after the snapshot.
   const lacksNothing = revision > after || (revision === after && beganSince(manifest, times.from));
   if (!lacksNothing || !beganWithin(manifest, range) || completed > times.until) return [];

@@ -247,8 +247,9 @@ export interface SnapshotManifest {
   readonly snapshot: { readonly name: string; readonly uid: string };
   readonly cluster: ObjectName & { readonly id: string };
   readonly member: string;
-  /** RFC 3339. */
+  /** RFC 3339, by the clock of the operator. */
   readonly startTime: string;
+  /** RFC 3339, by the clock of the agent. */
   readonly completionTime: string;
   /** X.Y.Z of the member. */
   readonly etcdVersion: string;

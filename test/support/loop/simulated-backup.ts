@@ -6,6 +6,7 @@ import { SegmentBatcher } from '../../../src/agent/history/record/segment-batche
 import { deletionGraceMs, RetentionManager } from '../../../src/agent/history/record/retention-manager.ts';
 import { storedHistoryStateOf } from '../../../src/agent/history/record/state.ts';
 import { HistoryCatalog } from '../../../src/agent/history/catalog.ts';
+import { rfc3339 } from '../../../src/values/time.ts';
 import { atSecond, HistoryBuilder } from '../builders/histories.ts';
 import { task as example } from '../builders/snapshot-task.ts';
 
@@ -177,10 +178,12 @@ export class SimulatedBackup {
     }
   }
 
-  snapshot(recipients = this.keys.slice(-1)): void {
+  /** `skewMs`: of the agent's clock, which gives the completion time. The start time comes from the operator. */
+  snapshot({ recipients = this.keys.slice(-1), skewMs = 0 } = {}): void {
     this.now += 1_000;
     const cluster = { ...example.cluster, id: this.data.clusterID };
-    const more = { cluster, etcdVersion: this.version, storageVersion: this.version };
+    const completionTime = rfc3339(this.now + skewMs);
+    const more = { cluster, completionTime, etcdVersion: this.version, storageVersion: this.version };
     const name = this.history.snapshot((this.now - atSecond(0)) / 1000, this.data.revision, more, recipients);
     this.snapshots.set(name, this.data);
     this.now += 1_000;

@@ -14,7 +14,7 @@ import { SourceCluster } from '../follow/source.ts';
 import type { Generation, Segment } from '../names.ts';
 import type { HistoryStateLine, HistoryState, RecordTask } from '../../protocol/record-task.ts';
 import { HistoryCatalog } from '../catalog.ts';
-import { completionUpperBound } from '../continuous-ranges.ts';
+import { completionUpperBound, snapshotCompletedAt } from '../continuous-ranges.ts';
 import { SegmentBatcher } from './segment-batcher.ts';
 import { RetentionManager } from './retention-manager.ts';
 import { formatTimeWithMs, storedHistoryStateOf } from './state.ts';
@@ -225,7 +225,7 @@ export class Recorder {
 
   #requestSegmentsAfterSnapshots(): void {
     for (const { manifest } of this.#retention.listing?.snapshots ?? []) {
-      if (parseTimeMs(manifest.completionTime) <= Date.now())
+      if (snapshotCompletedAt(manifest) <= Date.now())
         this.#batcher?.requestSegmentAfter(completionUpperBound(manifest));
     }
   }

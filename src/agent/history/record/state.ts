@@ -12,6 +12,7 @@ import { subtractSpans, intersectSpans, unionOfSpans } from '../spans.ts';
 import {
   continuousRangesOf,
   filterBases,
+  snapshotCompletedAt,
   type BaseSnapshot,
   type HistoryListing,
   type ContinuousRange,
@@ -121,6 +122,6 @@ function newestRangeState({
   if (base === undefined) return { revision, needsBaseSince: formatTimeWithMs(times.from) };
   const bytes = runs.filter(({ end }) => end.last > base.revision).reduce((sum, run) => sum + run.bytes, 0);
   const transactions = Number(last - base.revision);
-  const time = formatTimeWithMs(parseTimeMs(base.manifest.completionTime));
+  const time = formatTimeWithMs(snapshotCompletedAt(base.manifest));
   return { revision, newestBase: { manifest: base.manifestName, time, transactions, bytes } };
 }

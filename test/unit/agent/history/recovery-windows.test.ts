@@ -34,6 +34,7 @@ const event = fc.oneof(
     skewMs: fc.option(skewMs, { nil: 0, freq: 2 }),
   }),
   fc.record({ kind: kind('wrong clock'), skewMs, isBusy, restarts: fc.boolean(), takesSnapshot: fc.boolean() }),
+  fc.record({ kind: kind('snapshot with a wrong clock'), skewMs }),
   fc.record({ kind: kind('delete'), which: fc.nat() }),
   fc.record({ kind: kind('version'), version: fc.constantFrom('3.5.37', '3.6.18', '3.7.5') }),
   fc.record({ kind: kind('new key') }),
@@ -77,7 +78,8 @@ class Story {
     const from = world.now;
     const handlers: { readonly [K in Event['kind']]: (event: Of<K>) => unknown } = {
       run: ({ minutes, isBusy }) => world.advanceMinutes(minutes, isBusy, this.recorder),
-      snapshot: ({ isForOfflineKey }) => world.snapshot(isForOfflineKey ? ['age1-offline'] : undefined),
+      snapshot: ({ isForOfflineKey }) => world.snapshot(isForOfflineKey ? { recipients: ['age1-offline'] } : {}),
+      'snapshot with a wrong clock': ({ skewMs }) => world.snapshot({ skewMs }),
       downtime: async ({ minutes, isBusy, compacts }) => {
         await world.advanceMinutes(minutes, isBusy);
         if (compacts) world.compacted = world.data.revision;
@@ -119,7 +121,7 @@ class Story {
     const from = world.now;
     await (restarts ? this.#restart(skewMs) : void (this.recorder.skewMs = skewMs));
     await world.advanceMinutes(1, isBusy, this.recorder);
-    if (takesSnapshot && skewMs < 0) world.snapshot();
+    if (takesSnapshot) world.snapshot({ skewMs });
     await world.advanceMinutes(1, isBusy, this.recorder);
     await this.recorder.deleteExpired();
     const shown = { from: from + skewMs, until: world.now + skewMs };

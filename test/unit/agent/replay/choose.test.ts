@@ -86,6 +86,15 @@ describe('a moment that the history lacks is refused', () => {
   });
 });
 
+test.each([
+  ['the same cluster', {}],
+  ['a restored cluster', ofOther],
+])('the newest data is in a later snapshot of %s, also if the clock of its agent was behind', async (_, of) => {
+  const { history } = await begun();
+  history.snapshot(60, 1000, { ...of, completionTime: rfc3339(atSecond(62 - 600)) });
+  expect(await chosen(history, newest)).toMatchObject({ base: 1000, last: undefined });
+});
+
 test('a time with a comma is restored, and a text that only Kubernetes takes for a time is refused', async () => {
   const { history } = await begun();
   const written = (text: string) => chosen(history, { target: 'Time', time: text });
