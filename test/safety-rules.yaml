@@ -759,7 +759,10 @@ test/contract/history/etcd-recovery-targets.contract.ts:
   - an outage of the store never shortens a restore
   - a revision that came after the operation never replaces the data
   - an alarm in the snapshot drops no write of the history
+test/unit/controllers/snapshot/status.test.ts:
+  - the clock of an agent never dates a snapshot before its start, or into the future
 test/unit/agent/replay/choose.test.ts:
+  - a restore of the newest data overlooks no snapshot whose agent had a clock that was behind
   - a time that came after the operation never replaces the data
   - a restore never chooses between two clusters that ran at the same time
   - a snapshot leads only into its own one of two histories with the same cluster ID

@@ -1,4 +1,5 @@
 // The status of a snapshot, from an observation and its plan. Pure.
+import type { SnapshotManifest } from '../../agent/protocol/task.ts';
 import { dataObjectName } from '../../agent/protocol/names.ts';
 import { buildCondition, type ConditionState } from '../../crd/conditions.ts';
 import type { EtcdSnapshot, EtcdSnapshotStatus } from '../../crd/schema/etcdsnapshot.ts';
@@ -7,7 +8,7 @@ import { progressStatusOf } from '../../crd/helpers/progress.ts';
 import type { Condition } from '../../crd/schema/status.ts';
 import { formatBytes } from '../../values/quantity.ts';
 import { truncate } from '../../values/sentence.ts';
-import { parseTimeMs, rfc3339 } from '../../values/time.ts';
+import { clockSkewToleranceMs, parseTimeMs, rfc3339 } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import {
   foreignEndpointWarning,
@@ -69,7 +70,7 @@ function progressStatus({ snapshot, now, isSought }: ObservedSnapshot, progress:
   return withoutUndefined<EtcdSnapshotStatus>({
     ...content,
     ...earlierFailureFields(snapshot),
-    ...completionFields(progress, now),
+    ...completionFields(progress, now, isSought === true),
     ...progressFields(snapshot, progress, now),
     observedGeneration: snapshot.metadata?.generation ?? 0,
     message,
@@ -106,11 +107,29 @@ function earlierFailureFields(snapshot: EtcdSnapshot): StatusFields {
 }
 
 /** The result and completion time for a snapshot's status. Empty until it has succeeded or failed. */
-function completionFields({ kind, stored, verified }: SnapshotProgress, now: number): Partial<EtcdSnapshotStatus> {
+function completionFields(
+  { kind, stored, verified }: SnapshotProgress,
+  now: number,
+  isSought: boolean,
+): Partial<EtcdSnapshotStatus> {
   if (kind === 'failed') return { result: 'Failed', completionTime: rfc3339(now) };
   if (kind !== 'succeeded') return {};
-  const completionTime = stored?.manifest.completionTime ?? rfc3339(now);
+  const completionTime = stored === undefined ? rfc3339(now) : plausibleCompletionTime(stored.manifest, now, isSought);
   return { result: 'Succeeded', progressPercent: 100, completionTime, ...(verified === undefined ? {} : { verified }) };
+}
+
+/**
+ * The completion time that the agent reports, unless its clock was wrong: this time decides which snapshot is the newest, and when the next one is due.
+ * `isSought`: the snapshot is an old one that was found in the store, so its start is a better estimate than now.
+ */
+function plausibleCompletionTime(
+  { startTime, completionTime }: SnapshotManifest,
+  now: number,
+  isSought: boolean,
+): string {
+  const time = parseTimeMs(completionTime);
+  if (parseTimeMs(startTime) <= time && time <= now + clockSkewToleranceMs) return completionTime;
+  return isSought ? startTime : rfc3339(now);
 }
 
 /** The fields that say what is stored. They stay in the status while the snapshot is verified, and while it is being deleted. */

@@ -227,3 +227,9 @@ test('a complete snapshot of version 0.1.0 gets the note, and nothing else', asy
   expect(env.kube.writes).toMatchObject([{ verb: 'patch', kind: 'EtcdSnapshot' }]);
   expect((await env.snapshot())?.metadata?.annotations?.[annotations.origin]).toContain(manifestName);
 });
+
+test('an old snapshot does not count as new because the clock of its agent was ahead', async () => {
+  await bringBack(velero(saved));
+  await passes(5, { ok: true, manifest: { ...manifest, completionTime: '2026-02-01T00:00:00Z' }, manifestName });
+  expect(await status()).toMatchObject({ result: 'Succeeded', completionTime: manifest.startTime });
+});

@@ -4,6 +4,7 @@ import { etcdSnapshots } from '../../../../src/crd/kinds.ts';
 import {
   at,
   failedAnswer,
+  manifest,
   runningPodStatus,
   SnapshotTestEnv,
   SnapshotControllerHarness,
@@ -41,6 +42,17 @@ test('the last error stays in the message during the next attempt, until one suc
   await env.agentsAnswer(storedAnswer);
   await operator.pass();
   expect(await status()).toMatchObject({ result: 'Succeeded', message: expect.not.stringContaining('Denied') });
+});
+
+test.each([
+  ['right', '2026-01-01T00:00:20Z', '2026-01-01T00:00:20Z'],
+  ['behind', '2025-12-01T00:00:20Z', '2026-01-01T00:00:30Z'],
+  ['ahead', '2026-02-01T00:00:20Z', '2026-01-01T00:00:30Z'],
+])('a snapshot is complete between its start and now, if the clock of its agent is %s', async (_, given, expected) => {
+  await passes(2, 30_000);
+  await env.agentsAnswer({ ok: true, manifest: { ...manifest, completionTime: given }, manifestName: 'x.json' });
+  await operator.pass();
+  expect(await status()).toMatchObject({ result: 'Succeeded', completionTime: expected });
 });
 
 test('an error from before an edit is not in the message', async () => {
