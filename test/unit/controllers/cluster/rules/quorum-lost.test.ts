@@ -44,6 +44,16 @@ const waitsSince = (seconds: number): Modifier =>
     plan: { kind: 'Wait', reason: 'WaitingForLeader', message: '', sinceTime: rfc3339(now - seconds * 1_000) },
   });
 
+const migrated = withStatus({
+  switch: {
+    operation: 'move',
+    operationUID: 'u',
+    askedTime: rfc3339(now),
+    startTime: rfc3339(now),
+    takeoverTime: '2026-01-01T00:00:00Z',
+  },
+});
+
 const allLost = { kind: 'stalled', reason: 'QuorumLost', holds: rulesNeedingQuorum } as const;
 
 testRuleTable(quorumRule, {
@@ -95,23 +105,21 @@ testRuleTable(quorumRule, {
     commands: ['kubectl -n prod delete etcdclusters.etcdoperator.dev/shop'],
   },
   'all data is lost before the first snapshot after a migration: the source has the data': {
-    given: observed(
-      members(member('a', voter(), noPod(), lostVolume)),
-      withoutQuorum,
-      snapshotsAre('None'),
-      withStatus({
-        switch: {
-          operation: 'move',
-          operationUID: 'u',
-          askedTime: rfc3339(now),
-          startTime: rfc3339(now),
-          takeoverTime: '2026-01-01T00:00:00Z',
-        },
-      }),
-    ),
+    given: observed(members(member('a', voter(), noPod(), lostVolume)), withoutQuorum, snapshotsAre('None'), migrated),
     expected: allLost,
     names: ['shop-aaaaa'],
     mentions: ['the source of its migration', '2026-01-01T00:00:00Z'],
+  },
+  'all data was in memory after a migration: a restore in place would be refused': {
+    given: observed(
+      withSpec({ storage: { medium: 'Memory' } }),
+      members({ ...member('a', voter(), noPod(), inMemory()), podGone: true, claimGone: true }),
+      withoutQuorum,
+      snapshotsAre('None'),
+      migrated,
+    ),
+    expected: allLost,
+    mentions: ['the source of its migration', 'storage.medium: Disk'],
   },
   'all data is lost, and there is a snapshot': {
     given: observed(members(member('a', voter(), noPod(), lostVolume)), withoutQuorum, snapshotsAre(fromSnapshot)),
