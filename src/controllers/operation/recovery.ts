@@ -91,8 +91,11 @@ function progressAfterLoss(o: ObservedOperation, { status }: EtcdCluster, loss: 
 
 /** Why a quorum recovery must wait: the cluster is being restored, or is paused. */
 function whyPostponed(status: EtcdCluster['status']): string | undefined {
-  if (status?.restore !== undefined) return 'the cluster is being restored from a snapshot';
-  return status?.phase === 'Paused' ? 'the cluster is paused' : undefined;
+  const { restore, phase } = status ?? {};
+  if (restore?.operation !== undefined)
+    return `EtcdOperation ${restore.operation} restores a snapshot. To continue with the data that is left instead, delete ${restore.operation}`;
+  if (restore !== undefined) return 'the cluster is being restored from a snapshot';
+  return phase === 'Paused' ? 'the cluster is paused' : undefined;
 }
 
 /** The progress that refuses a RecoverQuorum for good. */

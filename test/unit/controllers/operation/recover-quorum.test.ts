@@ -95,6 +95,15 @@ test.each<[string, Partial<EtcdClusterStatus>, string, Partial<EtcdOperationSpec
     { clusterID: 'cafe', quorumLoss: lost, restore: { bootstrap: { ...bootstrapStatus, size: 1, members: ['d'] } } },
     'inProgress WaitingToRecover',
   ],
+  [
+    'during a Restore, which can be stalled',
+    {
+      clusterID: 'cafe',
+      quorumLoss: lost,
+      restore: { operation: 'back', bootstrap: { ...bootstrapStatus, size: 1, members: ['d'] } },
+    },
+    'inProgress WaitingToRecover',
+  ],
   ['that has begun', { recoveries }, 'inProgress RecoveringQuorum'],
   [
     'that is complete',
