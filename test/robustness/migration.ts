@@ -28,13 +28,15 @@ export async function migrate(subject: Subject, step: Step): Promise<void> {
   }
 }
 
+/** Has no deadline, because the migration has its own. */
 export async function waitForCutover(subject: Subject): Promise<void> {
-  await until('a cutover', async () => {
+  const look = async () => {
     const isMigrating = [...subject.running].some((step) => step.do === 'migrate');
     return isMigrating && (await getCluster(subject, standbyName)).status?.switch === undefined
       ? { seen: 'none' }
       : { is: true };
-  });
+  };
+  await until('a cutover', look, Infinity);
 }
 
 function standbySpec({ spec: { version, storage, tls, auth, backup }, status }: EtcdCluster): object {

@@ -1,13 +1,14 @@
 // Follows the statuses during a run: prints their changes, and collects what they claim.
 import { setInterval } from 'node:timers/promises';
 import type { EtcdCluster } from '../../src/crd/schema/etcdcluster.ts';
+import type { EtcdOperation } from '../../src/crd/schema/etcdoperation.ts';
 import type { EtcdSnapshot } from '../../src/crd/schema/etcdsnapshot.ts';
 import type { EtcdClusterStatus } from '../../src/crd/schema/status.ts';
 import type { Stored } from '../support/e2e/api.ts';
 import { conditionOf } from '../support/e2e/etcdcluster.ts';
 import { watchEachObject } from '../support/e2e/identities.ts';
 import { etcdClusters, etcdOperations, etcdSnapshots } from '../support/e2e/kinds.ts';
-import { offeredTimes, restoredEpoch, type Epoch, type RestoreRequest, type RestorePoint } from './claims.ts';
+import { offeredTimes, replacedEpoch, type Epoch, type RestoreRequest, type RestorePoint } from './claims.ts';
 import { type Subject, firstName } from './subject.ts';
 
 export class Observer {
@@ -16,6 +17,10 @@ export class Observer {
   readonly #snapshots = new Map<string | undefined, EtcdSnapshot>();
   /** By the UID of the EtcdOperation, and by its name, which is all that the previous release records. */
   readonly #requests = new Map<string | undefined, RestoreRequest>();
+  /** The requests that have led to another cluster ID. */
+  readonly #fulfilled = new Set<RestoreRequest | undefined>();
+  /** By UID, including deleted ones. */
+  readonly #operations = new Map<string, Stored<EtcdOperation>>();
   readonly #epochs = new Map<string | undefined, Epoch>();
   /** The last recovery window of each cluster ID. */
   readonly #offers = new Map<string | undefined, readonly RestorePoint[]>();
@@ -35,6 +40,26 @@ export class Observer {
     return [...this.#offers.values()].flat();
   }
 
+  /** How many EtcdOperations of each type have which result. A run says nothing about a type that never succeeded. */
+  get results(): string {
+    const groups = Map.groupBy(
+      this.#operations.values(),
+      ({ spec, status }) => `${spec.type} ${status?.result ?? 'unfinished'}`,
+    );
+    return [...groups]
+      .map(([result, { length }]) => `${result} ${length}`)
+      .sort()
+      .join(', ');
+  }
+
+  /** A problem for each restore or recovery that has succeeded without replacing the data. */
+  get falseSuccesses(): readonly string[] {
+    return [...this.#operations.values()]
+      .filter(({ spec, status }) => ['Restore', 'RecoverQuorum'].includes(spec.type) && status?.result === 'Succeeded')
+      .filter(({ metadata }) => !this.#fulfilled.has(this.#requests.get(metadata.uid)))
+      .map(({ metadata }) => `status: ${metadata.name} has succeeded, but has not replaced the data`);
+  }
+
   addEpoch(epoch: Epoch): void {
     this.#epochs.set(epoch.cluster, epoch);
   }
@@ -47,19 +72,19 @@ export class Observer {
         this.#snapshots.set(snapshot.metadata.name, snapshot);
         this.#print(snapshot.metadata.name, snapshot.status?.result, snapshot.status?.message);
       }),
-      watchEachObject(
-        this.#subject,
-        etcdOperations,
-        signal,
-        ({ metadata: { name, uid }, spec: { clusterName, restore }, status }) => {
-          this.#print(name, status?.result, status?.message);
-          if (this.#requests.has(uid)) return;
-          const lastOfferedTime = offeredTimes(this.#statuses.get(clusterName)?.backup).at(-1);
-          const request = { restore, snapshot: this.#snapshots.get(restore?.snapshotName), lastOfferedTime };
-          this.#requests.set(uid, request).set(name, request);
-        },
-      ),
+      watchEachObject(this.#subject, etcdOperations, signal, (operation) => this.#seeOperation(operation)),
     ]);
+  }
+
+  #seeOperation(operation: Stored<EtcdOperation>): void {
+    const { name, uid } = operation.metadata;
+    const { clusterName, restore } = operation.spec;
+    this.#operations.set(uid, operation);
+    this.#print(name, operation.status?.result, operation.status?.message);
+    if (this.#requests.has(uid)) return;
+    const lastOfferedTime = this.offeredPoints.findLast((point) => point.name === clusterName)?.time;
+    const request = { restore, snapshot: this.#snapshots.get(restore?.snapshotName), lastOfferedTime };
+    this.#requests.set(uid, request).set(name, request);
   }
 
   #seeCluster({ metadata: { name }, status }: Stored<EtcdCluster>): void {
@@ -94,14 +119,8 @@ export class Observer {
     if (cluster === undefined || recovery === undefined || this.#epochs.has(cluster)) return;
     const request = this.#requests.get(recovery.operationUID ?? recovery.operation);
     if (request === undefined) return;
-    // A restore of the newest data copies a member in order to lose nothing.
-    const survived = {
-      cluster,
-      parent: recovery.clusterID,
-      mayLose: request.restore === undefined,
-      raftIndex: recovery.lastIndex,
-    };
-    this.addEpoch(recovery.survivor === undefined ? restoredEpoch(status, request) : survived);
+    this.#fulfilled.add(request);
+    this.addEpoch(replacedEpoch(status, recovery, request));
   }
 
   async #sampleHealth(signal: AbortSignal): Promise<void> {

@@ -7,7 +7,7 @@ import { ensureBinaries } from '../../tools/build/binaries.ts';
 import { checkout, etcdBuilds } from '../../tools/build/catalog.mjs';
 import { ensureEarlyEtcdImage } from '../../tools/build/images.ts';
 import { exec } from '../../tools/cluster/exec.ts';
-import { assertInvariant } from '../support/e2e/failures.ts';
+import { assertInvariant, DeadlineMissed, InvariantViolation } from '../support/e2e/failures.ts';
 import { localClusterOf } from '../support/e2e/nodes.ts';
 import { installEarlierRelease } from '../support/e2e/operator-upgrades.ts';
 import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
@@ -18,7 +18,7 @@ import { faults } from './faults.ts';
 import { expectSettled, restorePoint } from './final-checks.ts';
 import { waitForCutover } from './migration.ts';
 import { Observer } from './observer.ts';
-import { earlyPatch, formatSchedule, type Configuration, type Schedule, type Step, pickOf } from './schedule.ts';
+import { earlyPatch, formatSchedule, type Schedule, type Step, pickOf } from './schedule.ts';
 import { createSubject, type Subject } from './subject.ts';
 import { fetchRecord, readAllKeys, startTraffic, stopTraffic, waitUntilEachClientWrites } from './traffic.ts';
 
@@ -43,18 +43,13 @@ export function robustnessScenario(schedule: Schedule): Scenario {
         // Indented lines are changes of a status.
         if (!line.startsWith(' ')) run.logProgress(line);
       };
-      const problems = await play({ ...run, logProgress }, schedule, folder);
-      assertInvariant(problems.length === 0, [...problems, `Schedule, timeline and record: ${folder}`].join('\n'));
+      await play({ ...run, logProgress }, schedule, folder);
     },
   };
 }
 
-/** Resolves to the problems found. The record is judged also if the cluster does not settle. */
-async function play(
-  run: ScenarioRun,
-  { seed, configuration, steps }: Schedule,
-  folder: string,
-): Promise<readonly string[]> {
+/** Plays the schedule. A final check judges the record, so that it runs also after a timeout. */
+async function play(run: ScenarioRun, { seed, configuration, steps }: Schedule, folder: string): Promise<void> {
   if (configuration.operator !== 'checkout') await installEarlierRelease(run, configuration.operator);
   if (configuration.version === earlyPatch)
     await localClusterOf(run).loadImage((await ensureEarlyEtcdImage((line) => run.logProgress(line))).archive);
@@ -67,16 +62,34 @@ async function play(
     await background;
   });
   await startTraffic(subject, seed);
-  const performed = await Promise.all(steps.map((step) => perform(subject, step)));
-  run.logProgress(`${performed.filter(Boolean).length} of ${steps.length} steps were performed`);
-  const problems = await checkEnd(subject, observer, seed).catch((error: unknown) => [String(error)]);
-  await stopTraffic(subject);
-  await writeFile(join(folder, 'record.jsonl'), await fetchRecord(subject));
-  await writeFile(join(folder, 'claims.json'), JSON.stringify(observer.claims, undefined, 2));
-  return [...problems, ...(await checkRecord(subject, folder))];
+  // Any problem is an InvariantViolation: the runner retries a missed deadline, and would overwrite the record.
+  let problems: readonly string[] = ['the run has not ended in time'];
+  run.atEnd(async () => {
+    const all = [
+      ...problems,
+      ...observer.falseSuccesses,
+      ...(await checkRecord(subject, observer, folder).catch(asProblems)),
+    ];
+    assertInvariant(all.length === 0, [...all, `Schedule, timeline and record: ${folder}`].join('\n'));
+  });
+  problems = [...(await performAll(subject, steps)), ...(await checkEnd(subject, observer, seed).catch(asProblems))];
+  run.logProgress(`operations: ${observer.results}`);
 }
 
-/** A step can be impossible at its time, such as a downgrade of the oldest version. */
+const asProblems = (error: unknown): readonly string[] => [String(error)];
+
+const problemsOf = (results: readonly PromiseSettledResult<unknown>[]): readonly string[] =>
+  results.flatMap((one) => (one.status === 'rejected' ? asProblems(one.reason) : []));
+
+/** Resolves to the problems found. */
+async function performAll(subject: Subject, steps: readonly Step[]): Promise<readonly string[]> {
+  const results = await Promise.allSettled(steps.map((step) => perform(subject, step)));
+  const performed = results.filter((one) => one.status === 'fulfilled' && one.value);
+  subject.logProgress(`${performed.length} of ${steps.length} steps were performed`);
+  return problemsOf(results);
+}
+
+/** Resolves to false if the step is impossible at its time, such as a downgrade of the oldest version. A step that never ends is a problem. */
 async function perform(subject: Subject, step: Step): Promise<boolean> {
   await sleep(step.at * 1000);
   try {
@@ -86,6 +99,7 @@ async function perform(subject: Subject, step: Step): Promise<boolean> {
     await { ...actions, ...faults }[step.do](subject, step);
     return true;
   } catch (error) {
+    if (error instanceof DeadlineMissed || error instanceof InvariantViolation) throw error;
     subject.logProgress(`skipped ${step.do}: ${String(error)}`);
     return false;
   } finally {
@@ -103,24 +117,23 @@ async function checkEnd(subject: Subject, observer: Observer, seed: number): Pro
   const restores = [random() / 2, 0.5 + random() / 2, 1 - Number.EPSILON].map(async (pick, index) =>
     observer.addEpoch(await restorePoint(subject, `point-${index}`, pickOf(observer.offeredPoints, pick))),
   );
-  return (await Promise.allSettled(restores)).flatMap((one) => (one.status === 'rejected' ? [String(one.reason)] : []));
+  return problemsOf(await Promise.allSettled(restores));
 }
 
-interface Violation {
-  readonly check: string;
-  readonly message: string;
+/** The output of `writer check`, which has more totals. */
+interface Report {
+  readonly watchEvents: number;
+  readonly violations: readonly { readonly check: string; readonly message: string }[];
 }
 
-/** etcd before 3.4.27 has no `--bump-revision` (CHANGELOG-3.4.md of etcd), so an open watch does not notice a restore. */
-const isKnownFaultOfEtcd = ({ version }: Configuration, { check }: Violation): boolean =>
-  version === earlyPatch && check === 'watch-across-restore';
-
-async function checkRecord(subject: Subject, folder: string): Promise<readonly string[]> {
+/** Saves the record of the clients and the claims of the status, and resolves to their contradictions. */
+async function checkRecord(subject: Subject, observer: Observer, folder: string): Promise<readonly string[]> {
+  await stopTraffic(subject);
+  await writeFile(join(folder, 'record.jsonl'), await fetchRecord(subject));
+  await writeFile(join(folder, 'claims.json'), JSON.stringify(observer.claims, undefined, 2));
   const writer = (await ensureBinaries(['writer'], () => undefined))('writer', 'writer');
-  const { violations, ...totals }: { violations: Violation[] } = JSON.parse(
-    await exec(writer, ['check', folder], { seconds: 600 }),
-  );
+  const { violations, ...totals }: Report = JSON.parse(await exec(writer, ['check', folder], { seconds: 600 }));
   subject.logProgress(`checked ${JSON.stringify(totals)}`);
-  const found = violations.filter((violation) => !isKnownFaultOfEtcd(subject.configuration, violation));
-  return [...new Set(found.map(({ check, message }) => `${check}: ${message}`))];
+  const found = new Set(violations.map(({ check, message }) => `${check}: ${message}`));
+  return [...found, ...(totals.watchEvents === 0 ? ['watch: no event has arrived'] : [])];
 }

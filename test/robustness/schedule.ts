@@ -1,5 +1,5 @@
 // The schedule of a robustness run: a configuration and timed steps, drawn from a seed. As a file, it can be edited and replayed.
-import { Type, type Static } from '@sinclair/typebox';
+import { KindGuard, Type, type Static } from '@sinclair/typebox';
 import { Value } from '@sinclair/typebox/value';
 import { Document, parse, visit } from 'yaml';
 import { versions } from '../../tools/build/catalog.mjs';
@@ -46,7 +46,7 @@ const closed = { additionalProperties: false };
 
 const configurationSchema = Type.Object(
   {
-    size: Type.Integer({ minimum: 1 }),
+    size: Type.Integer({ minimum: 1, maximum: 9 }),
     version: oneOf(etcdVersions),
     /** A login by certificate or password includes TLS. */
     access: oneOf(['open', 'tls', 'certificate', 'password']),
@@ -58,18 +58,14 @@ const configurationSchema = Type.Object(
   closed,
 );
 
+/** `legend` explains the fields. */
 const stepSchema = Type.Object(
   {
-    /** Seconds after the start. A step does not wait for earlier ones. */
     at: Type.Number({ minimum: 0 }),
     do: oneOf([...actionNames, ...faultNames]),
-    /** Chooses among what exists by then: a member, a version, a point in time. */
     pick: Type.Number({ minimum: 0, exclusiveMaximum: 1 }),
-    /** How long a fault or a hibernation lasts, or when an action is cancelled. */
     seconds: Type.Number({ minimum: 0 }),
-    /** The step waits until a running migration fences its source, or ends. */
     atCutover: Type.Optional(Type.Boolean()),
-    /** `reapply` cancels the action, and at once applies it again, with the same name and another pick. */
     afterwards: Type.Optional(oneOf(['cancel', 'reapply'])),
   },
   closed,
@@ -134,9 +130,20 @@ export const onPreviousRelease = ({ seed, configuration, steps }: Schedule): Sch
   steps: steps.filter((step) => step.do !== 'upgrade-operator'),
 });
 
+/** The comment at the top of a saved schedule. */
+const legend = ` at: seconds after the start. A step does not wait for earlier ones.
+ do: ${actionNames.join(', ')},
+     ${faultNames.join(', ')}.
+ pick: from 0 to 0.99. Chooses among what exists by then: a member, a version, a point in time.
+ seconds: how long a fault or a hibernation lasts, or when an action is cancelled.
+ afterwards: cancel, or reapply with the same name and another pick. With either, migrate applies its Switch again.
+     Faults, hibernate, recover-quorum and upgrade-operator ignore it.
+ atCutover: with true, the step waits until a running migration fences its source, or ends.`;
+
 /** YAML with one line for each step. */
 export function formatSchedule(schedule: Schedule): string {
   const document = new Document(schedule);
+  document.commentBefore = legend;
   visit(document, { Map: (_, map) => void (map.flow = map.has('do')) });
   return document.toString({ lineWidth: 0 });
 }
@@ -144,6 +151,8 @@ export function formatSchedule(schedule: Schedule): string {
 export function parseSchedule(text: string): Schedule {
   const schedule: unknown = parse(text);
   if (Value.Check(scheduleSchema, schedule)) return schedule;
-  const { path, message, value } = Value.Errors(scheduleSchema, schedule).First() ?? {};
-  throw new Error(`the schedule has ${JSON.stringify(value)} at ${path || '/'}: ${message}`);
+  const { path, message, value, schema } = Value.Errors(scheduleSchema, schedule).First() ?? {};
+  const choices = KindGuard.IsUnion(schema) ? schema.anyOf.map((each) => String(each['const'])) : [];
+  const advice = choices.length === 0 ? message : `use one of ${choices.join(', ')}`;
+  throw new Error(`the schedule has ${JSON.stringify(value)} at ${path || '/'}: ${advice}`);
 }

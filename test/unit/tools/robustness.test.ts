@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
 import { commandIn } from '../../robustness/administrator.ts';
-import { offeredTimes } from '../../robustness/claims.ts';
+import { offeredTimes, replacedEpoch } from '../../robustness/claims.ts';
 import { parseRobustnessArguments } from '../../robustness/options.ts';
 import {
   actionNames,
@@ -31,12 +31,13 @@ test('thirty seeds have each version, action and fault', () => {
 });
 
 test('a mistake in an edited schedule is named', () => {
-  const edited = formatSchedule(drawSchedule(1, 1)).replace(/do: [\w-]+/, 'do: sacle');
-  expect(() => parseSchedule(edited)).toThrow('"sacle" at /steps/0/do');
+  const edited = formatSchedule(drawSchedule(1, 1)).replace(/, do: [\w-]+/, ', do: sacle');
+  expect(() => parseSchedule(edited)).toThrow('"sacle" at /steps/0/do: use one of scale, upgrade');
 });
 
 test.each([
   ['--minutes 5', 'either --seed or --replay'],
+  ['--replay a.yaml --minutes 5', 'without --minutes'],
   ['--seed one', '--seed needs'],
   ['--seed 1 --minutes 121', 'from 1 to 120'],
 ])('%s is refused', (args, message) => {
@@ -48,6 +49,13 @@ test('no time in a gap or a late span is offered', () => {
   const gaps = { lateSpans: [{ from: at(1), until: at(3) }], interruptions: [{ from: at(6), cause: 'Compacted' }] };
   expect(offeredTimes({ from: at(0), until: at(9), ...gaps })).toEqual([0, 4, 5].map(at));
   expect(offeredTimes(undefined)).toEqual([]);
+});
+
+test('a survivor in the status does not excuse a restore from its target', () => {
+  const time = '2026-01-01T00:00:00Z';
+  const recovery = { clusterID: 'old', time, survivor: 'a', lastIndex: 7 };
+  const restore = { source: 'Location', target: 'Time', time } as const;
+  expect(replacedEpoch({ observedGeneration: 1 }, recovery, { restore })).toMatchObject({ dropsFrom: time });
 });
 
 test('the administrator skips commands that only read', () => {

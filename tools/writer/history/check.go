@@ -29,9 +29,10 @@ type Violation struct {
 }
 
 type Report struct {
-	Operations int `json:"operations"`
-	Unanswered int `json:"unanswered"`
-	Clusters   int `json:"clusters"`
+	Operations  int `json:"operations"`
+	Unanswered  int `json:"unanswered"`
+	Clusters    int `json:"clusters"`
+	WatchEvents int `json:"watchEvents"`
 	// The first of each check for each cluster ID.
 	Violations []*Violation `json:"violations"`
 }
@@ -69,13 +70,15 @@ func check(record []Operation, claims Claims, folder string, timeout time.Durati
 		history, cuts := l.history(cluster)
 		e := l.epochs[cluster]
 		found = append(found,
+			l.checkLossIsStated(e),
+			l.checkOneWritable(cluster),
 			l.checkTarget(e, cuts[e.Parent]),
 			checkRevisions(history),
 			checkLinearizable(cluster, withUnanswered(history, l.unanswered), folder, timeout),
-			checkWatches(l.answered[cluster], history, cuts))
+			l.checkWatches(cluster, history, cuts))
 	}
 	found = slices.DeleteFunc(found, func(v *Violation) bool { return v == nil })
-	return Report{len(record), len(l.unanswered), len(l.clusters), found}
+	return Report{len(record), len(l.unanswered), len(l.clusters), countWatchEvents(record), found}
 }
 
 // checkHealthy finds a client whose writes keep failing under a Healthy status.

@@ -53,6 +53,7 @@ func TestChecks(t *testing.T) {
 	revoke := Operation{Kind: Revoke, Group: "g", Cluster: "old", Revision: 4}
 	swap := Operation{Kind: CompareAndSwap, Group: "g", Key: key, Value: "c", Expected: "a", Swapped: true, Found: []KeyValue{b}, Cluster: "old", Revision: 4}
 	healthy := Claims{Healthy: []Span{{minute(0), minute(9)}}}
+	unbumped := restored(Epoch{Revision: 2, LacksRevisionBump: true})
 	type then = []Operation
 	// Each history begins with the writes a and b.
 	for name, test := range map[string]struct {
@@ -87,12 +88,19 @@ func TestChecks(t *testing.T) {
 		"a recovery loses later entries":     {then{status, read("new", 100, a)}, restored(Epoch{RaftIndex: 29}), ""},
 		"a recovery loses a stated entry":    {then{status, read("new", 100, a)}, restored(Epoch{RaftIndex: 30}), "linearizable"},
 
+		"a replaced cluster accepts a write": {then{put("new", 100, "c"), put("old", 4, "d")}, restored(Epoch{Revision: 3}), "linearizable"},
+		"a recovery states no position":      {then{read("new", 100)}, restored(Epoch{}), "restore"},
+		"a restore states an unknown source": {then{read("new", 100)}, Claims{Epochs: []Epoch{{Cluster: "new", Parent: "other", MayLose: true, Revision: 3}}}, "restore"},
+
 		"a watch has all events":    {then: then{watch("old", 1, 3, a, b)}},
 		"a watch skips an event":    {then: then{watch("old", 1, 3, b)}, fails: "watch"},
 		"a watch repeats an event":  {then: then{watch("old", 2, 3, a, b)}, fails: "watch"},
 		"a watch changes the order": {then: then{watch("old", 1, 3, b, a)}, fails: "watch"},
 		"a watch is silent":         {then: then{watch("old", 2, 3)}, fails: "watch"},
 		"a watch misses a restore":  {then{put("new", 4, "c"), watch("new", 3, 4, c)}, restored(Epoch{Revision: 2}), "watch-across-restore"},
+
+		"a watch misses a restore without a revision bump": {then{put("new", 4, "c"), watch("new", 3, 4, c)}, unbumped, ""},
+		"that hides no later fault of a watch":             {then{put("new", 4, "c"), watch("new", 3, 4, c), watch("new", 2, 4)}, unbumped, "watch"},
 
 		"Healthy during single errors": {then{unanswered("x"), put("old", 4, "c"), unanswered("y")}, healthy, ""},
 		"Healthy during an outage":     {then{unanswered("x"), unanswered("y")}, healthy, "status"},

@@ -24,6 +24,8 @@ type Epoch struct {
 	// When the status said that the source of a cutover has stopped. Until then it answers reads, because no alarm of etcd stops them.
 	// Those count only in the history of the source.
 	SourceStopped time.Time `json:"sourceStopped"`
+	// The restore has skipped no revisions, so an open watch cannot notice it.
+	LacksRevisionBump bool `json:"lacksRevisionBump"`
 }
 
 type lineage struct {
@@ -112,6 +114,30 @@ func (l lineage) leastRevision(e Epoch) (least int64) {
 
 func isPromised(e Epoch, o Operation) bool {
 	return o.Wrote() && timeOf(o.End).Before(e.KeepsUntil)
+}
+
+// checkLossIsStated finds a restore or recovery whose status names no known source, or no position in it. Any loss would pass then.
+func (l lineage) checkLossIsStated(e Epoch) *Violation {
+	if _, isKnown := l.epochs[e.Parent]; e.MayLose && (!isKnown || e.Revision == 0 && e.RaftIndex == 0) {
+		return violation("restore", "the status does not say which data %s has: %+v", e.Cluster, e)
+	}
+	return nil
+}
+
+// checkOneWritable finds a write that an earlier cluster has acknowledged after the first write of this one. No restore excuses its loss.
+func (l lineage) checkOneWritable(cluster string) *Violation {
+	first := slices.IndexFunc(l.answered[cluster], Operation.Wrote)
+	if first < 0 {
+		return nil
+	}
+	for _, earlier := range l.clusters[:slices.Index(l.clusters, cluster)] {
+		for _, o := range l.answered[earlier] {
+			if o.Wrote() && o.Start > l.answered[cluster][first].End {
+				return violation("linearizable", "two clusters accept writes: %s came after the first write of %s", describe(o), cluster)
+			}
+		}
+	}
+	return nil
 }
 
 // checkTarget compares what a restore has reached with what was requested.

@@ -8,13 +8,16 @@ import (
 )
 
 // checkWatches judges the responses that came from one cluster.
-func checkWatches(own, history []Operation, cuts map[string]int64) *Violation {
+func (l lineage) checkWatches(cluster string, history []Operation, cuts map[string]int64) *Violation {
 	known := knownEvents(history)
-	for _, o := range own {
+	for _, o := range l.answered[cluster] {
 		if o.Kind != Watch {
 			continue
 		}
 		if o.After > cuts[o.AfterCluster] {
+			if l.lacksRevisionBump(o.AfterCluster, cluster) {
+				continue
+			}
 			return violation("watch-across-restore", "%s continues after revision %d of %s, which that cluster lacks", describe(o), o.After, o.AfterCluster)
 		}
 		delivered, previous := map[KeyValue]bool{}, o.After+1
@@ -32,6 +35,25 @@ func checkWatches(own, history []Operation, cuts map[string]int64) *Violation {
 		}
 	}
 	return nil
+}
+
+// lacksRevisionBump says whether a restore between these two clusters has skipped no revisions.
+func (l lineage) lacksRevisionBump(from, to string) bool {
+	for e := l.epochs[to]; e.Parent != "" && e.Cluster != from; e = l.epochs[e.Parent] {
+		if e.LacksRevisionBump {
+			return true
+		}
+	}
+	return false
+}
+
+func countWatchEvents(record []Operation) (count int) {
+	for _, o := range record {
+		if o.Kind == Watch {
+			count += len(o.Found)
+		}
+	}
+	return count
 }
 
 // knownEvents are those that any client has caused or seen, in order.
