@@ -759,6 +759,11 @@ test/contract/history/etcd-recovery-targets.contract.ts:
   - an outage of the store never shortens a restore
   - a revision that came after the operation never replaces the data
   - an alarm in the snapshot drops no write of the history
+test/unit/controllers/cluster/overlapping-actions.test.ts:
+  - a restored member is never rolled back to the version of the old members
+  - a restore of the newest data never copies from a minority of the volumes
+  - the PVC of a member that was removed earlier is not advised for a recovery
+  - size 0 does not end a member that still runs on a lost volume
 test/unit/controllers/snapshot/status.test.ts:
   - the clock of an agent never dates a snapshot before its start, or into the future
 test/unit/agent/replay/choose.test.ts:

@@ -2736,6 +2736,10 @@ spec:
                         type: string
                         maxLength: 63
                         description: A member name.
+                    minSurvivors:
+                      type: integer
+                      format: int32
+                      description: "In a restore of the newest data: so many survivors together have all writes. With fewer, the operator restores the history."
                     restoredSnapshot:
                       type: string
                       maxLength: 1024
@@ -2857,6 +2861,10 @@ spec:
                             type: string
                             maxLength: 63
                             description: A member name.
+                        minSurvivors:
+                          type: integer
+                          format: int32
+                          description: "In a restore of the newest data: so many survivors together have all writes. With fewer, the operator restores the history."
                         restoredSnapshot:
                           type: string
                           maxLength: 1024

@@ -84,6 +84,8 @@ export const annotations = {
   storageHash: `${group}/storage-hash`,
   /** On a PVC: the size that automatic growth has chosen. */
   grownSize: `${group}/grown-size`,
+  /** On a PVC: the newer minor version of etcd from which its member was rolled back without quorum. */
+  rolledBackFrom: `${group}/rolled-back-from`,
   restored: `${group}/restored`,
   reached: `${group}/reached`,
   lastEntry: `${group}/last-entry`,

@@ -2738,6 +2738,10 @@ spec:
                         type: string
                         maxLength: 63
                         description: A member name.
+                    minSurvivors:
+                      type: integer
+                      format: int32
+                      description: "In a restore of the newest data: so many survivors together have all writes. With fewer, the operator restores the history."
                     restoredSnapshot:
                       type: string
                       maxLength: 1024
@@ -2859,6 +2863,10 @@ spec:
                             type: string
                             maxLength: 63
                             description: A member name.
+                        minSurvivors:
+                          type: integer
+                          format: int32
+                          description: "In a restore of the newest data: so many survivors together have all writes. With fewer, the operator restores the history."
                         restoredSnapshot:
                           type: string
                           maxLength: 1024

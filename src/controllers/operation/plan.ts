@@ -156,8 +156,10 @@ function defragmentProgress(o: ObservedOperation, cluster: EtcdCluster): Operati
   );
   const obstacle = whyMemberTaskCannotBegin(o, cluster);
   if (obstacle !== undefined) return obstacle;
-  if (members.length === 0 && member !== undefined)
-    return refusedProgress('MemberLeft', `${member} is no longer a voter`);
+  if (members.length === 0)
+    return member === undefined
+      ? progressWithClusterPlan(cluster, 'Defragmenting', 'The cluster has no voter yet.')
+      : refusedProgress('MemberLeft', `${member} is no longer a voter`);
   const done = members.filter((m) => isDefragmented(o, m));
   const count = `${String(done.length)} of ${String(members.length)} members defragmented.`;
   return done.length === members.length && !awaitsAlarmDisarm(o, cluster)
@@ -213,7 +215,7 @@ function replaceMemberProgress(o: ObservedOperation, cluster: EtcdCluster): Oper
   if (isVoter(cluster, member))
     return progressWithClusterPlan(cluster, 'ReplacingMember', `${member} is still a member.`);
   const { size = 0, readyMembers, wantedSize } = cluster.status ?? {};
-  if (readyMembers === wantedSize && size === wantedSize)
+  if (size > 0 && readyMembers === wantedSize && size === wantedSize)
     return { kind: 'succeeded', reason: 'Succeeded', message: `${member} has left, and a new member votes.` };
   return progressWithClusterPlan(cluster, 'ReplacingMember', `${member} has left. The new member does not vote yet.`);
 }

@@ -35,11 +35,11 @@ export const personReasons = {
     'Look for a NetworkPolicy, or a missing route from the operator to the Pods, on port 2379. Members on very busy nodes also answer too late.',
   ),
   DataLost: person(
-    'The size is 0, and all PVCs are deleted: the data is lost.',
+    'The size is 0, and all PVCs or their volumes are deleted: the data is lost.',
     'If there is a backup, set `spec.size`, and restore it in place. Otherwise delete the EtcdCluster and create it again.',
   ),
   PVCDeleted: person(
-    'The size is 0, but a member still runs. Its PVC is being deleted: the data is lost when the Pod ends.',
+    'The size is 0, but a member still runs. Its PVC or volume is deleted: the data is lost when the Pod ends.',
     'To keep the data, set `spec.size` back to its old value. To discard the data, delete the Pod.',
     'ClaimGoing',
   ),

@@ -33,6 +33,11 @@ export const bootstrapStatusSchema = object(
         9,
       ),
     ),
+    minSurvivors: Type.Optional(
+      integer(
+        'In a restore of the newest data: so many survivors together have all writes. With fewer, the operator restores the history.',
+      ),
+    ),
     restoredSnapshot: Type.Optional(
       text('The snapshot that the cluster started with: the name of its manifest in the store, or of the plain file.', {
         maxLength: 1024,

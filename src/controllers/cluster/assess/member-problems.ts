@@ -8,6 +8,7 @@ import { awaitsRestore, hasEmptiedDisk, exitedOnInconsistentData, volumeLossReas
 import { hasStarted } from './identity.ts';
 import { isDefragmenting } from './space.ts';
 import { isHealthy, isVoter, formatMemberNames, type ReachableMemberAnswer } from './members.ts';
+import { versionBeforeFailedRollback } from './version-rollback.ts';
 
 /** Why the member does not run or serve. Messages of the scheduler, the kubelet and etcd stay as they are: people search for them. */
 export function memberProblem(m: ObservedMember): string {
@@ -71,7 +72,9 @@ const hasNoStorageClass = ({ claim }: ObservedMember): boolean =>
 
 /** The problem of the member with those of its PVC, disk and node, in one sentence without a full stop. */
 export function detailedMemberProblem(o: Observed, m: ObservedMember): string {
-  const notes = [claimProblem(m), diskProblem(m), nodeProblem(o, m)].filter((note) => note !== undefined);
+  const notes = [claimProblem(m), diskProblem(m), rollbackProblem(m), nodeProblem(o, m)].filter(
+    (note) => note !== undefined,
+  );
   return notes.length === 0 ? primaryProblem(m) : `${primaryProblem(m)} (${notes.join('; ')})`;
 }
 
@@ -113,6 +116,12 @@ function claimProblem(m: ObservedMember): string | undefined {
 /** The status message for a member whose etcd exited on a full disk. Undefined otherwise. */
 const diskProblem = ({ pod }: ObservedMember): string | undefined =>
   pod?.container.end?.cause === 'DiskFull' ? 'its volume is full: raise storage.size' : undefined;
+
+/** The status message for a member that crashes after the rollback of an upgrade. Undefined otherwise. */
+function rollbackProblem(m: ObservedMember): string | undefined {
+  const version = versionBeforeFailedRollback(m);
+  return version && `if its data is too new, set spec.version to ${version} again`;
+}
 
 /** Says that the node of the member is deleted or not ready. Undefined also where the operator is not allowed to read Nodes. */
 export function nodeProblem(o: Observed, { pod }: ObservedMember): string | undefined {

@@ -68,7 +68,7 @@ export function claimOfAbandonedRecovery(o: Observed): string | undefined {
   return survivorOf(o, { survivors: own.map(({ name }) => name) });
 }
 
-/** The last raft entry that is recorded on a PVC whose data is damaged or lost: any other data is better. */
+/** The last raft entry that is recorded on a PVC whose data is damaged, lost or stale: any other data is better. */
 export const noLogEntry = '0/0';
 
 /** The PVCs of former members that a new Pod can mount. */

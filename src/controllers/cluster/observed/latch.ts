@@ -15,6 +15,8 @@ export interface Latch {
   readonly started?: string;
   /** The last etcd version that the operator gave the member. */
   readonly version?: string;
+  /** The version, of a newer minor, from which the member was rolled back without quorum. Its data possibly needs that minor. */
+  readonly rolledBackFrom?: string;
   /** The cluster version (X.Y) under which the member has written a raft snapshot. `none`: no longer true. See assess/upgrade-path.ts. */
   readonly raftSnapshot?: string;
   /** How the member uses TLS, for its next Pod: see desired/tls.ts. */
@@ -77,6 +79,7 @@ const latchKeys = [
   'volumeUID',
   'started',
   'version',
+  'rolledBackFrom',
   'raftSnapshot',
   'peerTLS',
   'clientTLS',

@@ -5,7 +5,7 @@ import { volumeBytesWithoutWAL, roundUpVolumeSize } from '../../../../etcd/argum
 import { formatExactBytes, wholeQuantity } from '../../../../values/quantity.ts';
 import { rfc3339 } from '../../../../values/time.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
-import { reachableAnswerOf, formatMemberNames } from '../../assess/members.ts';
+import { reachableAnswerOf, formatMemberNames, presumedVoters } from '../../assess/members.ts';
 import { dataLeft } from '../../assess/survivor.ts';
 import { targetTLS } from '../../assess/tls.ts';
 import { quotaOf } from '../../desired/arguments.ts';
@@ -65,6 +65,8 @@ export function recoverFromSurvivors(
     storage: { ...storage, size: recoveryVolumeSize(o, survivors) },
     members: [...unusedMemberNames(o, 1)],
     survivors: survivors.map(({ name }) => name),
+    // Half of the voters share a member with each quorum.
+    ...(restore && { minSurvivors: Math.ceil(presumedVoters(o).length / 2) }),
     startTime: time,
   };
   const { operation, operationUID, givenUp } = decision;

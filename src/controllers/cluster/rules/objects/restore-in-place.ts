@@ -11,7 +11,7 @@ import type { Pod } from '../../../../kube/objects.ts';
 import { deepEqual } from '../../../../values/same.ts';
 import { rfc3339 } from '../../../../values/time.ts';
 import { dataLossReason, diskLossReason } from '../../assess/data.ts';
-import { clusterName, isRecovering, wasKnown } from '../../assess/identity.ts';
+import { clusterName, isFormerMember, isRecovering, wasKnown } from '../../assess/identity.ts';
 import { formatMemberNames, presumedVoters } from '../../assess/members.ts';
 import { noLogEntry, possiblyRuns } from '../../assess/survivor.ts';
 import { isHibernated, specProblems } from '../../assess/wanted.ts';
@@ -300,8 +300,8 @@ const shutdownMessagesFor = (record: Bootstrap | undefined, old: readonly Observ
 function stopMemberSteps(o: Observed, m: ObservedMember): Step[] {
   if (isUnusedReplacement(m)) return deleteMemberSteps(m);
   const isNoted = m.claim === undefined || isQuarantined(m.latch);
-  // Only the Pod shows that a disk is empty, so this is the last chance to note it.
-  const empty = dataLossReason(o, m) === undefined ? {} : { lastEntry: noLogEntry };
+  // Only the Pod shows that a disk is empty, so this is the last chance to note it. The data of a member that was removed earlier can be of any age.
+  const empty = dataLossReason(o, m) === undefined && !isFormerMember(o, m) ? {} : { lastEntry: noLogEntry };
   const noted = isNoted ? [] : latchStep(m, { removed: 'Superseded', ...empty });
   return [...noted, ...deletePod(m), ...deleteTicket(m), ...deleteService(m)];
 }

@@ -1,5 +1,6 @@
 // Size 0: no member runs, and the PVCs stay. The members stay in the membership list of etcd, and continue with their data later.
 import { formatShortList } from '../../../../values/sentence.ts';
+import { diskLossReason } from '../../assess/data.ts';
 import { areFirstMembersFinal, isFormerMember, latchedClusterID } from '../../assess/identity.ts';
 import { formatMemberNames } from '../../assess/members.ts';
 import { claimOfAbandonedRecovery } from '../../assess/survivor.ts';
@@ -30,12 +31,13 @@ export const hibernateRule: Rule = {
 /** Verdict fields that skip the rules which need running members. */
 const lacksRunningMembers = { lacks: ['running members'] } as const;
 
-/** Whether the PVC is being deleted. Kubernetes keeps it, and its data, only as long as the Pod exists. */
-const hasDeletedClaim = (m: ObservedMember): boolean => m.claim?.deleting === true;
+/** Whether the data lasts only as long as the Pod: the PVC is being deleted, or the member still runs on a volume that no new Pod can get. */
+const losesDataWithPod = (m: ObservedMember): boolean =>
+  m.claim !== undefined && (m.claim.deleting || (m.answer.reachable && diskLossReason(m) !== undefined));
 
-/** Deletes all member Pods, except for those that keep a deleted PVC alive. */
+/** Deletes all member Pods, except for those whose data would end with them. */
 function deletePods(o: Observed): RuleVerdict | undefined {
-  const running = o.members.filter((m) => !hasDeletedClaim(m));
+  const running = o.members.filter((m) => !losesDataWithPod(m));
   const steps = running.flatMap(deletePod);
   const names = formatShortList(steps.map(stepTargetOf));
   return actIfAny(
@@ -45,13 +47,13 @@ function deletePods(o: Observed): RuleVerdict | undefined {
   );
 }
 
-/** Stalls the hibernation while a Pod still runs on a PVC that is being deleted: its data would end with the Pod. */
+/** Stalls the hibernation while a Pod still runs on a deleted PVC or volume: its data would end with the Pod. */
 function reportDeletedClaims(o: Observed): RuleVerdict | undefined {
-  const pods = o.members.filter((m) => hasDeletedClaim(m) && m.pod?.deleting === false).map((m) => m.name);
+  const pods = o.members.filter((m) => losesDataWithPod(m) && m.pod?.deleting === false).map((m) => m.name);
   if (pods.length === 0) return undefined;
   return stalled(
     'PVCDeleted',
-    `The size is 0, but ${formatShortList(pods)} still runs: its PVC is being deleted. The data is lost when the Pod ends.`,
+    `The size is 0, but ${formatShortList(pods)} still runs: its PVC or volume is deleted. The data is lost when the Pod ends.`,
     {
       action: `To keep the data, set spec.size to its old value until the member is replaced. To discard the data, run ${kubectl(o, `delete pod ${pods.join(' ')}`)}.`,
       ...lacksRunningMembers,
@@ -59,17 +61,22 @@ function reportDeletedClaims(o: Observed): RuleVerdict | undefined {
   );
 }
 
-/** Whether the member has a PVC to start from again. PVCs of removed members do not count: these never start again. */
-const keepsData = (o: Observed, m: ObservedMember): boolean => m.claim !== undefined && !isFormerMember(o, m);
+/** Whether the member has a PVC and its volume to start from again. PVCs of removed members do not count: these never start again. */
+const keepsData = (o: Observed, m: ObservedMember): boolean =>
+  m.claim !== undefined && diskLossReason(m) === undefined && !isFormerMember(o, m);
 
-/** Stalls a hibernated cluster that had data, if all its PVCs are gone. */
+/** Stalls a hibernated cluster that had data, if all its PVCs or volumes are gone. */
 function reportLostData(o: Observed): RuleVerdict | undefined {
   const hadData = latchedClusterID(o) !== undefined;
   if (!hadData || o.members.some((m) => keepsData(o, m)) || claimOfAbandonedRecovery(o) !== undefined) return undefined;
-  return stalled('DataLost', 'The data of this cluster is lost: the size is 0, and all PVCs are deleted.', {
-    action: `If there is a backup, set spec.size: the status then names the restore. Otherwise run ${kubectl(o, `delete ${clusterResourceRef(o)}`)}, and create the cluster again, empty.`,
-    ...lacksRunningMembers,
-  });
+  return stalled(
+    'DataLost',
+    'The data of this cluster is lost: the size is 0, and all PVCs or their volumes are deleted.',
+    {
+      action: `If there is a backup, set spec.size: the status then names the restore. Otherwise run ${kubectl(o, `delete ${clusterResourceRef(o)}`)}, and create the cluster again, empty.`,
+      ...lacksRunningMembers,
+    },
+  );
 }
 
 /** Waits until the Pods of a hibernating cluster are gone. */

@@ -1,5 +1,6 @@
 // Each member that has a PVC gets a Pod: also after a cold start, an eviction or a deleted Pod. A new Pod cannot start a second cluster,
 // because the ticket decides how etcd starts.
+import { isMinorAbove } from '../../../../etcd/upgrade-path.ts';
 import { formatShortList } from '../../../../values/sentence.ts';
 import { startsUnchecked } from '../../assess/comparison.ts';
 import { mayHavePod } from '../../assess/data.ts';
@@ -9,6 +10,7 @@ import { isReadyToStart, formatMemberNames } from '../../assess/members.ts';
 import { differsFromSpecAt, hasSameSpec, needsNewPod } from '../../assess/outdated.ts';
 import { currentTLS, hasCertificates } from '../../assess/tls.ts';
 import { followsSpec } from '../../assess/trial.ts';
+import { versionWithoutQuorum } from '../../assess/version-rollback.ts';
 import { isHibernated, specProblems } from '../../assess/wanted.ts';
 import type { Role } from '../../desired/names.ts';
 import {
@@ -22,6 +24,7 @@ import { explainStuckPods } from '../../gates/terminating.ts';
 import { versionAllowedNow } from '../../gates/version-gate.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
+import { latchStep } from '../../steps/claim.ts';
 import { createPodStep, stepsToUpdate } from '../../steps/member.ts';
 import { deletePod } from '../../steps/pod.ts';
 import { stepTargetOf, type Step } from '../../steps/step.ts';
@@ -98,20 +101,19 @@ const isSpecRunningNowhere = (o: Observed, m: ObservedMember): boolean =>
 /** The steps that give a failing Pod the current spec and version, unless that would lose data in memory. */
 function updateFailingPodSteps(o: Observed, m: ObservedMember): Step[] {
   if (!followsSpec(o, m.name)) return [];
-  const version = isNewMember(o, m) ? versionForNewMember(o) : (rollbackVersionOf(o, m) ?? versionAllowedNow(o, m));
+  const version = isNewMember(o, m) ? versionForNewMember(o) : (versionWithoutQuorum(o, m) ?? versionAllowedNow(o, m));
   // Another image keeps the Pod, and with it the data in memory.
   if (version === undefined || (isInMemory(o, m) && !isNewMember(o, m) && needsNewPod(o, m, version))) return [];
-  return differsFromSpecAt(o, m, version) ? stepsToUpdate(o, m, version, deletePod) : [];
+  return differsFromSpecAt(o, m, version)
+    ? [...latchRollback(o, m, version), ...stepsToUpdate(o, m, version, deletePod)]
+    : [];
 }
 
-/**
- * The version to go back to without quorum: the member was given another version, and the spec names `status.version` again.
- * If the member did run, etcd refuses to start with the earlier version, and changes no data.
- */
-function rollbackVersionOf(o: Observed, m: ObservedMember): string | undefined {
-  const { spec, status } = o.cluster;
-  const isBack = !o.membership.known && m.latch.version !== spec.version && status?.version === spec.version;
-  return isBack ? spec.version : undefined;
+/** The step that records a rollback to an older minor, so that it can be undone. */
+function latchRollback(o: Observed, m: ObservedMember, version: string): Step[] {
+  const { version: own = version, rolledBackFrom } = m.latch;
+  const isNew = !o.membership.known && isMinorAbove(own, version) && rolledBackFrom !== own;
+  return isNew ? latchStep(m, { rolledBackFrom: own }) : [];
 }
 
 /** Whether a new member lacks a node, a volume or an image. That others run with the same spec proves nothing: they run elsewhere. */

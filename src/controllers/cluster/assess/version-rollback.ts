@@ -1,0 +1,34 @@
+// The changes of an etcd version that need no quorum: the rollback of a member that does not start, and the undoing of that rollback. Pure.
+// Danger avoided: a member has an older etcd than its data, and no edit of the spec brings it back.
+import { isMinorAbove, upgradePathTo } from '../../../etcd/upgrade-path.ts';
+import { minorOf } from '../../../etcd/versions.ts';
+import type { ObservedMember } from '../observed/member.ts';
+import type { Observed } from '../observed/observed.ts';
+import { isRecovering } from './identity.ts';
+
+/**
+ * The version that a failing member gets without quorum. Undefined: it keeps its own. It is rolled back if the spec names `status.version` again. If it
+ * did run, etcd refuses to start with the earlier version, and changes no data. In a restore or recovery, `status.version` is that of the old members.
+ */
+export function versionWithoutQuorum(o: Observed, m: ObservedMember): string | undefined {
+  const { spec, status } = o.cluster;
+  if (o.membership.known || isRecovering(o) || spec.version === undefined || m.latch.version === spec.version)
+    return undefined;
+  return status?.version === spec.version ? spec.version : versionUndoingRollback(m, spec.version);
+}
+
+/** The next version on the way to `target`, if it is of the minor from which this crashing member was rolled back. */
+function versionUndoingRollback(m: ObservedMember, target: string): string | undefined {
+  const before = versionBeforeFailedRollback(m);
+  const [next] = upgradePathTo([m.latch.version ?? target], target) ?? [];
+  return before !== undefined && minorOf(next ?? '') === minorOf(before) ? next : undefined;
+}
+
+/** The newer version from which the member was rolled back, if its etcd has exited since. */
+export function versionBeforeFailedRollback({
+  latch: { version, rolledBackFrom },
+  pod,
+}: ObservedMember): string | undefined {
+  if (version === undefined || rolledBackFrom === undefined || pod?.container.state !== 'exited') return undefined;
+  return isMinorAbove(rolledBackFrom, version) ? rolledBackFrom : undefined;
+}

@@ -1,0 +1,174 @@
+// A restore, a recovery or a hibernation overlaps with another action, or with lost volumes. Through the whole loop.
+import { expect, test } from '@jest/globals';
+import { etcdSnapshots } from '../../../../src/crd/kinds.ts';
+import type { EtcdOperationSpec } from '../../../../src/crd/schema/etcdoperation.ts';
+import type { EtcdClusterStatus } from '../../../../src/crd/schema/status.ts';
+import { claimKind, podKind } from '../../../../src/kube/objects.ts';
+import { fromSnapshot } from '../../../support/builders/from-snapshot.ts';
+import { createSettled, editSpec, listAll } from '../../../support/loop/lifecycle.ts';
+import { reconcileUntil, untilSettled } from '../../../support/loop/loop-end.ts';
+import { at, TestEnv, TestOperator } from '../../../support/loop/loop.ts';
+import {
+  createOperation,
+  OperationControllerHarness,
+  operationOf,
+  withOperations,
+} from '../../../support/loop/operations.ts';
+import { removeObjects } from '../../../support/loop/quorum-lost.ts';
+import { addOperatorPod, addSnapshot } from '../../../support/loop/restored.ts';
+
+/** A settled cluster with a snapshot and a history of its own. */
+async function start(spec: Parameters<typeof createSettled>[1]) {
+  const env = new TestEnv();
+  env.kubelet.nodes = 6;
+  await addOperatorPod(env);
+  await addSnapshot(env);
+  await createSettled(env, spec);
+  const status = async (): Promise<Partial<EtcdClusterStatus>> => (await env.cluster()).status ?? {};
+  const { clusterID = '' } = await status();
+  const ofCluster = { metadata: {}, status: { clusterID } };
+  await env.others.patch(etcdSnapshots, { ...at, name: 'nightly' }, ofCluster, 'status');
+  env.kubelet.reached = { revision: '77', time: '2025-12-31T10:14:59Z', clusterID };
+  const all = withOperations(new TestOperator(env), new OperationControllerHarness(env));
+  const until = (is: (now: Partial<EtcdClusterStatus>) => unknown) =>
+    reconcileUntil(env, all, async () => Boolean(await is(await status())));
+  const operation = async (name: string) => (await operationOf(env, name))?.status;
+  return {
+    env,
+    clusterID,
+    status,
+    until,
+    operation,
+    names: async () => ((await status()).members ?? []).map(({ name }) => name),
+    settle: () => untilSettled(env, all),
+    async passes(count: number) {
+      let left = count;
+      await until(() => (left -= 1) === 0);
+    },
+    /** Creates the operation `replace`, and reconciles until the operator begins to stop the old members. */
+    async replaceData(changes: Pick<EtcdOperationSpec, 'type' | 'restore'>) {
+      await createOperation(env, 'replace', { clusterID, ...changes });
+      await until((now) => now.clusterID === undefined);
+    },
+    async resultOf(name: string) {
+      await until(async () => (await operation(name))?.result);
+      return operation(name);
+    },
+  };
+}
+
+type Cluster = Awaited<ReturnType<typeof start>>;
+
+const restoreNewest = { type: 'Restore', restore: { ...fromSnapshot, target: 'Newest' } } as const;
+
+/** Two members lose their volumes, and the recovery from the third begins. */
+async function loseQuorumAndRecover(c: Cluster, names: readonly string[]): Promise<void> {
+  for (const name of names.slice(0, 2)) removeObjects(c.env, name);
+  await c.until(({ quorumLoss }) => quorumLoss);
+  await c.replaceData({ type: 'RecoverQuorum' });
+}
+
+test('in the middle of a downgrade, a restored member starts with the version of its data', async () => {
+  const c = await start({ size: 3, version: '3.6.16' });
+  await editSpec(c.env, { version: '3.5.37' });
+  await c.until(({ version }) => version === '3.5.37');
+  await editSpec(c.env, { rollout: { paused: true } });
+  await c.replaceData(restoreNewest);
+  await c.until(({ clusterID }) => clusterID);
+  expect(await c.status()).toMatchObject({ bootstrap: { version: '3.6.16' }, version: '3.6.16' });
+});
+
+test.each([1, 3])(
+  'an upgrade of %i members that was cancelled too late can be applied again without quorum',
+  async (size) => {
+    const c = await start({ size, version: '3.5.37', rollout: { onlyMember: 'Restart' } });
+    const names = await c.names();
+    await editSpec(c.env, { version: '3.6.16' });
+    await c.until(async () => {
+      const pods = (await listAll(c.env, podKind)).filter(({ metadata }) => names.includes(metadata?.name ?? ''));
+      return pods.filter(({ spec }) => spec?.containers[0]?.image?.endsWith('3.6.16')).length === size;
+    });
+    // The upgrade ends while no operator runs.
+    for (let second = 0; second < 5; second += 1) await c.env.moves();
+    await c.env.deletePods();
+    await editSpec(c.env, { version: '3.5.37', size: 0 });
+    await c.env.moves();
+    await c.settle();
+    await editSpec(c.env, { size });
+    await c.until(({ plan }) => plan?.reason === 'QuorumLost');
+    const { members } = await c.status();
+    await editSpec(c.env, { version: '3.6.16' });
+    await c.passes(20);
+    expect(await c.status()).toMatchObject({ version: '3.6.16', readyMembers: size });
+    expect(JSON.stringify(members)).toContain('spec.version to 3.6.16');
+  },
+);
+
+test.each([
+  [1, 'all writes of the old members'],
+  [2, 'up to revision 77'],
+])('if %i of 3 volumes are lost while the newest data is restored, the cluster has %s', async (lost, data) => {
+  const c = await start({ size: 3 });
+  const names = await c.names();
+  await c.replaceData(restoreNewest);
+  for (const name of names.slice(0, lost)) removeObjects(c.env, name);
+  expect(await c.resultOf('replace')).toMatchObject({ result: 'Succeeded', message: expect.stringContaining(data) });
+});
+
+test('after an abandoned recovery, the status advises the snapshot, and no PVC of an earlier scale-down', async () => {
+  const retention = { whenScaled: 'Retain', whenReplaced: 'Delete', whenDeleted: 'Retain' } as const;
+  const c = await start({ size: 5, storage: { retention } });
+  await editSpec(c.env, { size: 3 });
+  await c.settle();
+  const names = await c.names();
+  await loseQuorumAndRecover(c, names);
+  removeObjects(c.env, names[2] ?? '');
+  await c.resultOf('replace');
+  await c.passes(3);
+  expect((await c.status()).plan?.action).toContain('"type":"Restore"');
+});
+
+test.each(['Defragment', 'ReplaceMember'] as const)(
+  'a %s succeeds only when a recovery has members again',
+  async (type) => {
+    const c = await start({ size: 3 });
+    const names = await c.names();
+    const replaced = { clusterID: c.clusterID, member: names[2] ?? '' };
+    await createOperation(c.env, 'task', { type, ...(type === 'ReplaceMember' && replaced) });
+    await c.until(async () => (await c.operation('task'))?.startTime);
+    await loseQuorumAndRecover(c, names);
+    await editSpec(c.env, { size: 0 });
+    await c.passes(15);
+    expect(await c.operation('task')).not.toHaveProperty('result');
+    await editSpec(c.env, { size: 3 });
+    expect(await c.resultOf('task')).toMatchObject({ result: 'Succeeded' });
+  },
+);
+
+async function loseOnlyVolume(c: Cluster): Promise<void> {
+  const [name = ''] = await c.names();
+  const lost = { metadata: {}, status: { phase: 'Lost' } };
+  await c.env.others.patch(claimKind, { ...at, name }, lost, 'status');
+}
+
+test('size 0 spares a member that still runs on a lost volume, so that its data can be saved', async () => {
+  const c = await start({ size: 1 });
+  const before = await c.names();
+  await loseOnlyVolume(c);
+  await editSpec(c.env, { size: 0 });
+  await c.passes(8);
+  expect((await c.status()).plan).toMatchObject({ kind: 'Stalled', reason: 'PVCDeleted' });
+  await editSpec(c.env, { size: 1 });
+  await c.settle();
+  expect(await c.status()).toMatchObject({ clusterID: c.clusterID, readyMembers: 1 });
+  expect(await c.names()).not.toEqual(before);
+});
+
+test('a hibernated cluster says that its only volume is lost', async () => {
+  const c = await start({ size: 1 });
+  await editSpec(c.env, { size: 0 });
+  await c.settle();
+  await loseOnlyVolume(c);
+  await c.passes(3);
+  expect((await c.status()).plan).toMatchObject({ kind: 'Stalled', reason: 'DataLost' });
+});
