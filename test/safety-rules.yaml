@@ -764,6 +764,8 @@ test/unit/controllers/cluster/overlapping-actions.test.ts:
   - a restore of the newest data never copies from a minority of the volumes
   - the PVC of a member that was removed earlier is not advised for a recovery
   - size 0 does not end a member that still runs on a lost volume
+test/contract/history/from-backup.test.ts:
+  - restored data starts above the revision of the replaced cluster, whatever the clock says
 test/unit/controllers/snapshot/status.test.ts:
   - the clock of an agent never dates a snapshot before its start, or into the future
 test/unit/agent/replay/choose.test.ts:

@@ -1777,7 +1777,7 @@ spec:
                         revisionJump:
                           type: integer
                           format: int32
-                          description: "Number of revisions that the restored cluster skips. Clients that watch the old cluster then notice the restore, and read everything again. 0: none. Default: 1000000000, and twice as many after each earlier restore or recovery of the same cluster. With bootstrap.fromBackup, the default follows the clock. Etcd before 3.4.27 skips none. A point-in-time recovery in place always has the default."
+                          description: "Number of revisions that the restored cluster skips. Clients that watch the old cluster then notice the restore, and read everything again. 0: none. Default: 1000000000, and twice as many after each earlier restore or recovery of the same cluster, or more to get above status.highestRevision. With bootstrap.fromBackup, the default follows the clock. Etcd before 3.4.27 skips none. A point-in-time recovery in place always has the default."
                           minimum: 0
                         auth:
                           type: string
@@ -3226,6 +3226,10 @@ spec:
                   type: integer
                   format: int64
                   description: The highest raft index that the operator has seen, rounded down to millions. Restored data starts above it, also if a clock is wrong.
+                highestRevision:
+                  type: integer
+                  format: int64
+                  description: The highest revision that the operator has seen, rounded down to millions. Restored data starts above it, unless the restore sets revisionJump.
                 revisionFromClock:
                   type: boolean
                   description: Restored data continues at a revision that follows the clock. True once the spec has had bootstrap.fromBackup.

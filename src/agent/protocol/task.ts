@@ -128,6 +128,8 @@ export interface FinishRestoreTask extends RestoreVolumePaths {
   readonly auth: 'Keep' | 'TurnOff' | 'Require';
   /** The highest raft index that the operator has seen in the cluster that this data replaces. */
   readonly replacedIndex?: number;
+  /** The same for revisions. Only if etcd's tool has made a revision jump. */
+  readonly replacedRevision?: number;
   /** Replaces the revision jump of etcd's tool by one to the revision of the clock. */
   readonly revisionFromClock?: true;
 }

@@ -9,10 +9,10 @@ import { raiseRaftIndex } from './raft-index.ts';
 import { assertAuthEnabled } from './require-auth.ts';
 import { listFolder, readRestoreSource, answerIfAlreadyRestored } from '../formats/restored-volume.ts';
 import type { AgentAnswer, FinishRestoreTask } from '../protocol/task.ts';
-import { clockRevision, moveRevisionJump } from './clock-revision.ts';
+import { clockRevision, firstRevision, moveRevisionJump } from './revision-jump.ts';
 import { clearBlockingState, clearLeaseCheckpoints } from './edit-database.ts';
 
-/** The last step of a restore: clears alarms, raises the raft index, and atomically renames the data into the member's data directory. */
+/** The last step of a restore: clears alarms, raises raft index and revision, and atomically renames the data into the member's data directory. */
 export async function finishRestore(task: FinishRestoreTask, now: () => number = Date.now): Promise<AgentAnswer> {
   const before = await answerIfAlreadyRestored(task);
   if (before !== undefined) return before;
@@ -28,8 +28,7 @@ export async function finishRestore(task: FinishRestoreTask, now: () => number =
   await clearBlockingState(database, { auth: auth === 'TurnOff' });
   await clearLeaseCheckpoints(database);
   await raiseRaftIndex(task, now());
-  const revision = task.revisionFromClock && clockRevision((await inspectDatabaseFile(snapshot)).revision, now());
-  if (revision !== undefined) await moveRevisionJump(database, revision);
+  await raiseRevision(task, database, now);
   await syncRecursively(data);
   await rm(snapshot, { force: true });
   if (copy !== undefined) await rm(copy, { recursive: true, force: true });
@@ -38,6 +37,15 @@ export async function finishRestore(task: FinishRestoreTask, now: () => number =
   await fsyncPath(folder);
   await fsyncPath(dirname(dataDir));
   return { ok: true, isRestored: true, ...found };
+}
+
+/** Moves the revision jump of etcd's tool, if the task asks for that. */
+async function raiseRevision(task: FinishRestoreTask, database: string, now: () => number): Promise<void> {
+  const { folder, revisionFromClock, replacedRevision } = task;
+  const { snapshot } = restorePaths(folder);
+  const ofClock = revisionFromClock && clockRevision((await inspectDatabaseFile(snapshot)).revision, now());
+  if (ofClock !== undefined || replacedRevision !== undefined)
+    await moveRevisionJump(database, (bumped) => firstRevision(bumped, ofClock, replacedRevision));
 }
 
 /** Calls fsync on a folder and on everything in it. */

@@ -597,6 +597,7 @@ export const fields = {
     'status.recoveries.lastIndex',
     'status.recoveries.givenUp',
     'status.highestRaftIndex',
+    'status.highestRevision',
     'status.revisionFromClock',
     'status.integrity',
     'status.integrity.comparedTime',

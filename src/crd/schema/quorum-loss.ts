@@ -24,13 +24,18 @@ export const quorumLossSpecSchema = object(
 /** Builds the schema of a field that lists names of etcd members. */
 const memberNamesField = (description: string) => list(description, text('Name of a member.', { maxLength: 63 }), 9);
 
-/** The schema of an optional raft index, which does not fit into 32 bits. */
-const logIndexField = (description: string) =>
+/** The schema of an optional raft index or revision, which does not fit into 32 bits. */
+const int64Field = (description: string) =>
   Type.Optional(Type.Unsafe<number>({ type: 'integer', format: 'int64', description }));
 
 /** The schema of the status field with the highest raft index that the operator has seen. Restored data starts above it. */
-export const highestRaftIndexSchema = logIndexField(
+export const highestRaftIndexSchema = int64Field(
   'The highest raft index that the operator has seen, rounded down to millions. Restored data starts above it, also if a clock is wrong.',
+);
+
+/** The schema of the status field with the highest revision that the operator has seen. */
+export const highestRevisionSchema = int64Field(
+  'The highest revision that the operator has seen, rounded down to millions. Restored data starts above it, unless the restore sets revisionJump.',
 );
 
 export const quorumLossStatusSchema = object(
@@ -40,7 +45,7 @@ export const quorumLossStatusSchema = object(
       'Members that still have their data, on nodes that work.',
       object('A member.', {
         name: text('Name of the member.', { maxLength: 63 }),
-        lastIndex: logIndexField(
+        lastIndex: int64Field(
           'The last log entry that the member knows to be committed. Absent if the member did not answer since the loss.',
         ),
       }),
@@ -76,7 +81,7 @@ export const recoveryRecordSchema = object('An earlier etcd cluster, whose data 
   survivor: Type.Optional(
     text('After a loss of quorum: the old member whose data the new cluster has.', { maxLength: 63 }),
   ),
-  lastIndex: logIndexField('The last log entry of the survivor. The new cluster has all data up to this entry.'),
+  lastIndex: int64Field('The last log entry of the survivor. The new cluster has all data up to this entry.'),
   givenUp: Type.Optional(
     memberNamesField('Members that a person gave up, so the operator did not wait for the end of their Pods.'),
   ),

@@ -6,7 +6,12 @@ import { backupStatusSchema, historyIntegrityFields } from './history.ts';
 import { messages } from './messages.ts';
 import { phases, type Phase } from './phases.ts';
 import { progressSchema } from './progress.ts';
-import { highestRaftIndexSchema, quorumLossStatusSchema, recoveryRecordSchema } from './quorum-loss.ts';
+import {
+  highestRaftIndexSchema,
+  highestRevisionSchema,
+  quorumLossStatusSchema,
+  recoveryRecordSchema,
+} from './quorum-loss.ts';
 import { flag, integer, list, object, size, text, time, openEnum, type CELRule } from './schema.ts';
 import { canReseedStandbyCEL, standbyPhaseForwardRule, standbyStatusSchema } from './standby.ts';
 import { switchStatusSchema } from './switch.ts';
@@ -279,6 +284,7 @@ export const clusterStatusSchema = object(
       list('The last 16 times that the data of the cluster was replaced.', recoveryRecordSchema, 16),
     ),
     highestRaftIndex: highestRaftIndexSchema,
+    highestRevision: highestRevisionSchema,
     revisionFromClock: Type.Optional(
       flag(
         'Restored data continues at a revision that follows the clock. True once the spec has had bootstrap.fromBackup.',

@@ -59,6 +59,23 @@ describe.each(['3.4', '3.5', '3.6', '3.7'] as const)('etcd %s', (minor) => {
     },
   );
 
+  test.each([
+    ['a fixed jump', { replacedRevision: 5e9 }],
+    ['a clock that is behind', { replacedRevision: 1e15, revisionFromClock: true }],
+  ] as const)('with %s, a restore continues above the revision of the replaced cluster', async (_, options) => {
+    const source = await recorded(`above-${options.replacedRevision}`, 3);
+    const { place } = await restoreAsPod(env, minor, source.store, {
+      replay: { target: 'Newest' },
+      revisionJump: 1e9,
+      ...options,
+    });
+    expect((await env.etcd.status(place)).header.revision).toBe(BigInt(options.replacedRevision + 1e9));
+    expect(await allKeys(place)).toEqual(await allKeys(source.place));
+    const old = { key: base64('a'), revision: String(options.replacedRevision) };
+    await expect(gateway(place, 'kv/range', old)).rejects.toThrow('compacted');
+    await env.stop(place);
+  });
+
   test('acceptLoss excuses neither damage, nor a store that grows, nor a successor', async () => {
     const { store, place } = await recorded('refused', 1);
     const segment = [...store.objects.keys()].at(-1) ?? '';

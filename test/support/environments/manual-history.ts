@@ -158,6 +158,7 @@ export interface RestoreOptions extends Partial<Omit<FetchTask, 'replay'>> {
   readonly revisionJump?: number;
   readonly identities?: string;
   readonly replacedIndex?: number;
+  readonly replacedRevision?: number;
   readonly revisionFromClock?: true;
   /** The clock of the node. */
   readonly now?: () => number;
@@ -168,7 +169,16 @@ export async function restoreAsPod(
   env: RealTestEnv,
   minor: Minor,
   store: Store,
-  { replay, revisionJump = 0, identities = '', replacedIndex = 0, revisionFromClock, now, ...asked }: RestoreOptions,
+  {
+    replay,
+    revisionJump = 0,
+    identities = '',
+    replacedIndex = 0,
+    replacedRevision,
+    revisionFromClock,
+    now,
+    ...asked
+  }: RestoreOptions,
 ): Promise<{ readonly place: MemberSite; readonly answer: AgentAnswer }> {
   const place = env.place(`restored-${crypto.randomUUID().slice(0, 8)}`);
   const { name, host, peerURL } = place;
@@ -195,6 +205,7 @@ export async function restoreAsPod(
       copy,
       auth: 'Keep',
       replacedIndex,
+      ...(replacedRevision !== undefined && { replacedRevision }),
       ...(revisionFromClock && { revisionFromClock }),
     },
     now,

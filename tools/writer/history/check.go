@@ -72,6 +72,7 @@ func check(record []Operation, claims Claims, folder string, timeout time.Durati
 		found = append(found,
 			l.checkLossIsStated(e),
 			l.checkOneWritable(cluster),
+			l.checkRevisionRises(cluster),
 			l.checkTarget(e, cuts[e.Parent]),
 			checkRevisions(history),
 			checkLinearizable(cluster, withUnanswered(history, l.unanswered), folder, timeout),

@@ -89,6 +89,7 @@ func TestChecks(t *testing.T) {
 		"a recovery loses a stated entry":    {then{status, read("new", 100, a)}, restored(Epoch{RaftIndex: 30}), "linearizable"},
 
 		"a replaced cluster accepts a write": {then{put("new", 100, "c"), put("old", 4, "d")}, restored(Epoch{Revision: 3}), "linearizable"},
+		"a restore repeats a revision":       {then{put("new", 3, "c")}, restored(Epoch{Revision: 2}), "linearizable"},
 		"a recovery states no position":      {then{read("new", 100)}, restored(Epoch{}), "restore"},
 		"a restore states an unknown source": {then{read("new", 100)}, Claims{Epochs: []Epoch{{Cluster: "new", Parent: "other", MayLose: true, Revision: 3}}}, "restore"},
 

@@ -140,6 +140,20 @@ func (l lineage) checkOneWritable(cluster string) *Violation {
 	return nil
 }
 
+// checkRevisionRises finds a cluster whose first write has no higher revision than the writes of the cluster that served before it.
+func (l lineage) checkRevisionRises(cluster string) *Violation {
+	first, at := slices.IndexFunc(l.answered[cluster], Operation.Wrote), slices.Index(l.clusters, cluster)
+	if first < 0 || at == 0 || l.lacksRevisionBump(l.clusters[at-1], cluster) {
+		return nil
+	}
+	for _, o := range l.answered[l.clusters[at-1]] {
+		if o.Wrote() && o.Revision >= l.answered[cluster][first].Revision {
+			return violation("linearizable", "the revision goes back: %s follows %s", describe(l.answered[cluster][first]), describe(o))
+		}
+	}
+	return nil
+}
+
 // checkTarget compares what a restore has reached with what was requested.
 func (l lineage) checkTarget(e Epoch, cut int64) *Violation {
 	if least := l.leastRevision(e); cut < least {

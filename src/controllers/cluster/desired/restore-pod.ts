@@ -79,6 +79,8 @@ interface RestoredMemberInput {
   readonly replaced?: number;
   /** From `status.highestRaftIndex`. */
   readonly replacedIndex?: number | undefined;
+  /** From `status.highestRevision`. */
+  readonly replacedRevision?: number | undefined;
   readonly revisionFromClock?: true | undefined;
   /** Data without authentication is refused, whatever the restore says. */
   readonly needsAuth?: boolean;
@@ -138,10 +140,16 @@ export function buildRestorePod(input: RestoreContainerInput, podHash: string, w
 /**
  * The hash of a restore Pod, without the agent program and the location of the snapshot. A new version of the operator, or a newer snapshot of the
  * schedule, does not start a long restore again. So what a new version adds to all such Pods belongs in `buildAgentPod`, which this hash does not cover. Nor
- * does it cover the raft index, which grows while the old members serve.
+ * does it cover raft index and revision, which grow while the old members serve.
  */
 export function restorePodHash(input: RestorePodInput): string {
-  const stable = { ...input, program: placeholderProgram, replacedIndex: undefined, revisionFromClock: undefined };
+  const stable = {
+    ...input,
+    program: placeholderProgram,
+    replacedIndex: undefined,
+    replacedRevision: undefined,
+    revisionFromClock: undefined,
+  };
   return 'survivor' in stable
     ? hash([restorePodSpec(stable)])
     : hash([stable.restore, restorePodSpec({ ...stable, location: placeholderLocation })]);
@@ -298,6 +306,7 @@ function finishContainer(input: RestorePodInput): Raw<V1Container> {
   const rest = {
     copy: hasSidecarEtcd(input) ? sidecarFolderOf(input) : undefined,
     replacedIndex: input.replacedIndex,
+    replacedRevision: hasDefaultJump ? input.replacedRevision : undefined,
     revisionFromClock: hasDefaultJump ? input.revisionFromClock : undefined,
   };
   return restoreAgentContainer(

@@ -76,14 +76,12 @@ function recoverySourceOf(
   return { ...(survivor && { survivor }), ...(index && { lastIndex: Number(index) }) };
 }
 
-/** The highest raft index is rounded down to a multiple of this, so that writes to etcd rarely change the status. */
-const raftIndexGranularity = 1_000_000;
+/** The highest raft index and revision are rounded down to a multiple of this, so that writes to etcd rarely change the status. */
+const granularity = 1_000_000;
 
-/** The highest raft index ever seen, rounded down. It is kept for a later restore, when possibly no member answers any more. */
-export function highestRaftIndexOf({ cluster, members }: Observed): number | undefined {
-  const seen = members.map(
-    (m) => Math.floor((reachableAnswerOf(m)?.raftIndex ?? 0) / raftIndexGranularity) * raftIndexGranularity,
-  );
-  const highest = Math.max(cluster.status?.highestRaftIndex ?? 0, ...seen);
+/** The highest raft index or revision ever seen, rounded down. It is kept for a later restore, when possibly no member answers any more. */
+export function highestSeen({ members }: Observed, field: 'raftIndex' | 'revision', before = 0): number | undefined {
+  const seen = members.map((m) => Math.floor((reachableAnswerOf(m)?.[field] ?? 0) / granularity) * granularity);
+  const highest = Math.max(before, ...seen);
   return highest === 0 ? undefined : highest;
 }

@@ -33,7 +33,7 @@ import { memberStatuses } from './members.ts';
 import { networkPolicyStatus } from './network-policy.ts';
 import { clusterPhaseOf, rolloutStatus } from './phase.ts';
 import { planHistory, planStatus, withOutageImpact, type ReportedFailure } from './plan.ts';
-import { highestRaftIndexOf, quorumLossStatusOf, recoveriesOf } from './quorum-loss.ts';
+import { highestSeen, quorumLossStatusOf, recoveriesOf } from './quorum-loss.ts';
 import { standbyStatusOf, standbyStatusOverlay } from './standby/standby.ts';
 import { switchStatusOf } from './standby/switch.ts';
 import { warningsOf } from './warnings.ts';
@@ -65,7 +65,8 @@ export function clusterStatusOf(o: Observed, plan: Plan, failure?: ReportedFailu
     history: planHistory(o, plan),
     step: plannedStepStatus(o, plan),
     ...identityStatusOf(o, plan),
-    highestRaftIndex: highestRaftIndexOf(o),
+    highestRaftIndex: highestSeen(o, 'raftIndex', o.cluster.status?.highestRaftIndex),
+    highestRevision: highestSeen(o, 'revision', o.cluster.status?.highestRevision),
     revisionFromClock: takesRevisionFromClock(o.cluster),
     integrity: integrityStatus(o),
     check: checkStatusOf(o, plan),

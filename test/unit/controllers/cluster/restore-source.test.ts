@@ -177,3 +177,10 @@ test('the agent learns the raft index of the old members, and its growth does no
   expect(tasks({ replacedIndex: 2 ** 50 }).at(-1)).toMatchObject({ kind: 'Finish', replacedIndex: 2 ** 50 });
   expect(restorePodHash({ ...input, replacedIndex: 2 ** 50 })).toBe(restorePodHash(input));
 });
+
+test('the restore gets the revision of the replaced cluster, unless it has no default jump', () => {
+  const replacedRevision = 5e9;
+  expect(tasks({ replacedRevision }).at(-1)).toMatchObject({ kind: 'Finish', replacedRevision });
+  expect(tasks({ replacedRevision, version: '3.4.16' }).at(-1)).not.toHaveProperty('replacedRevision');
+  expect(restorePodHash({ ...input, replacedRevision })).toBe(restorePodHash(input));
+});

@@ -266,4 +266,5 @@ test('each new etcd cluster starts above all revisions before, also with the sam
 test('a restore starts above the highest raft index in the status', () => {
   const highestRaftIndex = 2 ** 50;
   expect(inputOf(withStatus({ highestRaftIndex })(born(waiting)), waiting).replacedIndex).toBe(highestRaftIndex);
+  expect(inputOf(withStatus({ highestRevision: 5e9 })(born(waiting)), waiting).replacedRevision).toBe(5e9);
 });

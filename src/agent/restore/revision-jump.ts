@@ -1,6 +1,7 @@
-// Lets restored data continue at a revision that follows the clock. A fixed jump gives the same revisions each time that a backup is restored.
-// Danger avoided: a client has watched a cluster that nobody remembers, and silently waits for a revision that the next one has not reached.
+// Lets restored data continue above the revisions of the replaced cluster, or at one that follows the clock. A fixed jump gives the same revisions each time that a backup is restored.
+// Danger avoided: a client has watched an earlier cluster, and silently waits for a revision that the next one has not reached.
 import { open } from 'node:fs/promises';
+import { defaultRevisionJump } from '../../crd/helpers/recovery.ts';
 import {
   childPageOf,
   elementOffset,
@@ -32,19 +33,29 @@ export function clockRevision(ofData: bigint, nowMs: number): bigint | undefined
 }
 
 /**
- * Rewrites a restored database file so that the revision bump of `--bump-revision --mark-compacted` ends at `revision`. Changes both parts of the bump: the
- * empty last key, and the compaction at its revision.
+ * The revision at which restored data continues. `bumped`: by the fixed jump. `replaced`: the highest that the operator has seen. The old members can
+ * have gone on since, so a whole jump is added to it. The clock needs no such margin, because it is faster than they are. Pure.
  */
-export async function moveRevisionJump(path: string, revision: bigint): Promise<void> {
+export function firstRevision(bumped: bigint, ofClock: bigint | undefined, replaced = 0): bigint {
+  if (ofClock !== undefined && ofClock > replaced) return ofClock;
+  const least = BigInt(replaced) + BigInt(defaultRevisionJump);
+  return bumped > least ? bumped : least;
+}
+
+/**
+ * Rewrites a restored database file so that the revision bump of `--bump-revision --mark-compacted` ends where `choose` says. Changes both parts of the bump:
+ * the empty last key, and the compaction at its revision.
+ */
+export async function moveRevisionJump(path: string, choose: (bumped: bigint) => bigint): Promise<void> {
   let jump: Buffer | undefined;
   await editBuckets(path, {
     meta(page) {
       const compaction = pageValue(page, 'scheduledCompactRev');
       jump = compaction && Buffer.from(compaction);
-      compaction?.writeBigInt64BE(revision);
+      compaction?.writeBigInt64BE(choose(compaction.readBigInt64BE()));
     },
   });
-  if (jump === undefined || !(await renameLastKey(path, jump, revision)))
+  if (jump === undefined || !(await renameLastKey(path, jump, choose(jump.readBigInt64BE()))))
     throw new Error('the restored data has no revision jump');
 }
 
