@@ -50,11 +50,12 @@ function isSameStatus({ members }: Observed, { name }: MemberTarget, found: Etcd
   return hasSameSize && deepEqual(withoutCounters(before), withoutCounters(now));
 }
 
-/** Zeroes the raft indexes and sizes, which each write of a client changes. */
+/** Zeroes the raft indexes, revision and sizes, which each write of a client changes. */
 const withoutCounters = (answer: ReachableMemberAnswer): ReachableMemberAnswer => ({
   ...answer,
   raftIndex: 0,
   raftAppliedIndex: 0,
+  headerRevision: 0,
   dbSize: 0,
   dbSizeInUse: 0,
 });

@@ -79,6 +79,8 @@ export type MemberAnswer =
       readonly clusterVersion?: string;
       /** Number of raft snapshots that this process has written. Read with `activePeers`. */
       readonly raftSnapshots?: number;
+      /** The revision in the header of the answer. Unlike `revision`, it is read each time. Absent in the dumps of earlier releases. */
+      readonly headerRevision?: number;
       /** The latest revision. Read with `activePeers`. */
       readonly revision?: number;
       /** The member has deleted older values up to this revision. Read with `activePeers`. */
@@ -119,6 +121,7 @@ export const answerOfStatus = (s: EtcdStatus): StatusFields => ({
   raftIndex: Number(s.raftIndex),
   raftAppliedIndex: Number(s.raftAppliedIndex),
   raftTerm: Number(s.header.raftTerm),
+  headerRevision: Number(s.header.revision),
   dbSize: Number(s.dbSize),
   dbSizeInUse: Number(s.dbSizeInUse),
   alarms: s.alarms.map(alarmFacts),

@@ -80,7 +80,11 @@ function recoverySourceOf(
 const granularity = 1_000_000;
 
 /** The highest raft index or revision ever seen, rounded down. It is kept for a later restore, when possibly no member answers any more. */
-export function highestSeen({ members }: Observed, field: 'raftIndex' | 'revision', before = 0): number | undefined {
+export function highestSeen(
+  { members }: Observed,
+  field: 'raftIndex' | 'headerRevision',
+  before = 0,
+): number | undefined {
   const seen = members.map((m) => Math.floor((reachableAnswerOf(m)?.[field] ?? 0) / granularity) * granularity);
   const highest = Math.max(before, ...seen);
   return highest === 0 ? undefined : highest;

@@ -66,7 +66,7 @@ export function clusterStatusOf(o: Observed, plan: Plan, failure?: ReportedFailu
     step: plannedStepStatus(o, plan),
     ...identityStatusOf(o, plan),
     highestRaftIndex: highestSeen(o, 'raftIndex', o.cluster.status?.highestRaftIndex),
-    highestRevision: highestSeen(o, 'revision', o.cluster.status?.highestRevision),
+    highestRevision: highestSeen(o, 'headerRevision', o.cluster.status?.highestRevision),
     revisionFromClock: takesRevisionFromClock(o.cluster),
     integrity: integrityStatus(o),
     check: checkStatusOf(o, plan),

@@ -29,9 +29,11 @@ test.each([
 });
 
 test('the status keeps the highest revision in the same way', () => {
-  const kept = [running({ revision: 2_000_000_007 }), running({ revision: 7 }), unreachable()].map((answer) => {
-    const o = observed(withStatus({ highestRevision: 1e9 }), members(member('a', voter(), answer)));
-    return clusterStatusOf(o, planCluster(o)).highestRevision;
-  });
+  const kept = [running({ headerRevision: 2_000_000_007 }), running({ headerRevision: 7 }), unreachable()].map(
+    (answer) => {
+      const o = observed(withStatus({ highestRevision: 1e9 }), members(member('a', voter(), answer)));
+      return clusterStatusOf(o, planCluster(o)).highestRevision;
+    },
+  );
   expect(kept).toEqual([2e9, 1e9, 1e9]);
 });
