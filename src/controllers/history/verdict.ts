@@ -4,6 +4,7 @@ import type { HistoryState, RecorderErrorReason } from '../../agent/protocol/rec
 import { agentContainer } from '../../agent/protocol/task.ts';
 import type { ConditionState } from '../../crd/conditions.ts';
 import { parseHistoryNote } from '../../crd/helpers/history-note.ts';
+import { availableConditionOf } from '../../crd/helpers/recovery.ts';
 import { parseSuccessor } from '../../crd/helpers/replacement.ts';
 import { isStandbyBeforeTakeover } from '../../crd/helpers/standby-takeover.ts';
 import type { Pod } from '../../kube/objects.ts';
@@ -100,8 +101,11 @@ const claimDeletedMessage =
   'The PVC in backup.destination is being deleted: no restore can mount it, and it goes when the recorder ends. To keep the data, set the reclaim policy of its volume to Retain.';
 
 /** Whether the backup lag exceeds the interval plus the tolerance, or is unknown. */
-const isLate = (o: ObservedHistory): boolean =>
-  !((historyLagMs(o) ?? Number.NaN) <= durationMs(o.cluster.spec.backup?.history?.interval ?? '') + lagToleranceMs);
+const isLate = (o: ObservedHistory): boolean => !((historyLagMs(o) ?? Number.NaN) <= maxLagMs(o));
+
+/** The largest lag that is still on time. */
+const maxLagMs = ({ cluster }: ObservedHistory): number =>
+  durationMs(cluster.spec.backup?.history?.interval ?? '') + lagToleranceMs;
 
 /** A condition state with the status False. */
 const falseVerdict = (reason: string, message: string): ConditionState => ({ status: 'False', reason, message });
@@ -113,14 +117,23 @@ const onTimeVerdict = ({ trouble }: HistoryState): ConditionState => ({
   message: `The store has the newest writes. ${trouble?.reason === 'StoreRefused' ? trouble.message : ''}`.trim(),
 });
 
+/** Whether the recorder runs, has a base snapshot, and was on time when the cluster stopped serving. */
+function hasLastWrites(o: ObservedHistory): boolean {
+  const pod = currentRecorderOf(o);
+  if (pod === undefined || whyNotRunning(o, pod) !== undefined || clockSkewMs(o) !== undefined) return false;
+  const { completeTime = '', needsBaseSince } = stateForCurrentCluster(o) ?? {};
+  const stoppedAt = parseTimeMs(availableConditionOf(o.cluster.status)?.lastTransitionTime ?? '');
+  return needsBaseSince === undefined && stoppedAt - parseTimeMs(completeTime) <= maxLagMs(o);
+}
+
 /**
- * The continuous backup's condition while the cluster is hibernated: True only if a recovery window exists and the backup was on time before.
+ * The continuous backup's condition while the cluster is hibernated. It is decided once, because the recorder then ends.
  * Being late only because the members were stopping (NoHealthyMember) counts as on time.
  */
 function hibernatedVerdict(o: ObservedHistory): ConditionState {
-  const before = parseHistoryNote(o.published)?.verdict;
-  const wasWell = before?.status === 'True' || before?.reason === 'NoHealthyMember';
-  return wasWell && o.cluster.status?.backup?.from !== undefined
+  const { status, reason } = parseHistoryNote(o.published)?.verdict ?? {};
+  const wasWell = status === 'True' || reason === 'NoHealthyMember';
+  return wasWell && (reason === 'Hibernated' || hasLastWrites(o)) && o.cluster.status?.backup?.from !== undefined
     ? { status: 'True', reason: 'Hibernated', message: 'No member runs, so there are no new writes to store.' }
     : falseVerdict(
         'Hibernated',
@@ -216,7 +229,7 @@ function causeFromError(o: ObservedHistory, { reason, message }: NonNullable<His
   // After a restore, the old recorder rightly refuses the new cluster.
   if (reason.startsWith('Source') && stateForCurrentCluster(o) === undefined)
     return notStarted('The operator starts a recorder for the restored data');
-  const available = o.cluster.status?.conditions?.find(({ type }) => type === 'Available');
+  const available = availableConditionOf(o.cluster.status);
   return reason === 'SourceUnreachable' && available?.status === 'False'
     ? { reason: 'NoHealthyMember', message: available.message }
     : { reason, message: `${adviceByError[reason] ?? ''}${message}` };

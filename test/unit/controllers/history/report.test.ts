@@ -182,6 +182,35 @@ test('an interruption is named at once, with one Event', async () => {
   expect(histories.events).toMatchObject([{ type: 'Warning', reason: 'HistoryInterrupted' }]);
 });
 
+test.each([
+  ['was late for an hour', 60 * minute, {}],
+  ['lacks a base', 0, { needsBaseSince: rfc3339(0) }],
+])('an outage before a hibernation does not hide that the history %s', async (_, lagMs, state) => {
+  const { env, histories } = await historyRecording();
+  const completeTime = rfc3339(env.now);
+  env.now += lagMs;
+  const down = { ...condition('Available', 'False', 'QuorumLost'), lastTransitionTime: rfc3339(env.now) };
+  await env.patchClusterStatus({ conditions: [down] });
+  env.now += minute;
+  await env.recorderReports({ completeTime, trouble: { reason: 'SourceUnreachable', message: 'No.' }, ...state });
+  await histories.pass();
+  expect(await env.verdict()).toBe('False NoHealthyMember');
+  await env.edit({ size: 0 });
+  await env.patchClusterStatus({ conditions: [{ ...down, reason: 'Hibernated' }] });
+  await histories.pass();
+  await histories.pass();
+  expect(await env.verdict()).toBe('False Hibernated');
+});
+
+test('a history whose recorder has ended just before the hibernation is not good', async () => {
+  const { env, histories } = await historyRecording();
+  await env.setRecorderStatus({ phase: 'Pending', containerStatuses: [] });
+  await env.edit({ size: 0 });
+  await env.patchClusterStatus({ conditions: [condition('Available', 'False', 'Hibernated')] });
+  await histories.pass();
+  expect(await env.verdict()).toBe('False Hibernated');
+});
+
 test('a hibernation does not make a late history good', async () => {
   const { env, histories } = await historyRecording();
   env.now += minute;
