@@ -111,8 +111,9 @@ async function readAll(
 ): Promise<ObservedWithKeys> {
   const { kube, now, domain } = sources;
   const [all, request, rotation, podList, claimList] = await readObjects(sources, cluster, at);
+  const pods = podList.items.filter((pod) => !hasLeft(pod, claimList.items));
   const { trust, authorities } = all.stored;
-  const trial = await readTrial(kube, at.name, podsWithClientTls(podList.items));
+  const trial = await readTrial(kube, at.name, podsWithClientTls(pods));
   const leaves = leavesBeforeTrial(all.stored.leaves, trial);
   const lost = deletedLeaves(cluster, sources.last.get(objectKeyOf(cluster)), leaves);
   sources.last.set(objectKeyOf(cluster), { ...lost, ...leaves });
@@ -123,23 +124,23 @@ async function readAll(
     cluster,
     now: now(),
     domain,
-    pods: podList.items,
+    pods,
     request,
     ...before,
   });
-  const rest = { leaves, lost, issued: given.issued, request, trial, members: podsWithClientTls(podList.items) };
+  const rest = { leaves, lost, issued: given.issued, request, trial, members: podsWithClientTls(pods) };
   const stored = withoutUndefined<StoredCertificates>({ ...all.stored, ...rest });
   const leavesSeen = observeLeaves(cluster, leaves);
-  const seen = observeAuthorities(authorities, { published, pods: podList.items, leaves: leavesSeen, given });
-  const names = { cluster, domain, namesInUse: stillAdvertised(podList.items, leavesSeen.server?.certificate?.names) };
+  const seen = observeAuthorities(authorities, { published, pods, leaves: leavesSeen, given });
+  const names = { cluster, domain, namesInUse: stillAdvertised(pods, leavesSeen.server?.certificate?.names) };
   const observed: ObservedCertificates = {
     now: now(),
     ...names,
     authorities: seen,
     leaves: leavesSeen,
     lost: Object.keys(lost),
-    trusted: trustedDigestsBySide(podList.items, published === undefined ? [] : claimList.items),
-    shown: await probeServedIssuers(sources, podList.items, seen),
+    trusted: trustedDigestsBySide(pods, published === undefined ? [] : claimList.items),
+    shown: await probeServedIssuers(sources, pods, seen),
     ...userProvidedFields(given),
     ...rotation,
     ...observeCertificateTrial(stored),
@@ -274,10 +275,17 @@ const uidOf = ({ metadata }: KubeObject): string => metadata?.uid ?? '';
 /** The PVCs of members that are about to get a Pod, possibly one with earlier CAs. A member that was removed gets none. */
 const claimsWithoutPod = (all: readonly KubeObject[], running: readonly KubeObject[]): readonly KubeObject[] =>
   all.filter(
-    ({ metadata }) =>
-      metadata?.annotations?.[annotations.removed] === undefined &&
-      !running.some((pod) => pod.metadata?.name === metadata?.name),
+    (claim) => !isOfRemovedMember(claim) && !running.some((pod) => pod.metadata?.name === claim.metadata?.name),
   );
+
+/** Whether the Pod is terminating, and its member gets no other. On a lost node, such a Pod can stay for ever. */
+const hasLeft = ({ metadata }: Pod, claims: readonly KubeObject[]): boolean =>
+  metadata?.deletionTimestamp !== undefined &&
+  !claims.some((claim) => claim.metadata?.name === metadata.name && !isOfRemovedMember(claim));
+
+/** Whether the PVC has the note that its member is removed. */
+const isOfRemovedMember = ({ metadata }: KubeObject): boolean =>
+  metadata?.annotations?.[annotations.removed] !== undefined;
 
 /** For peer and for client TLS: the annotations with a member's TLS mode and trusted CAs. */
 const tlsAnnotationsBySide = {

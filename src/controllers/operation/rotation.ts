@@ -31,6 +31,8 @@ export function rotateCertificatesProgress(
  * Between the rolling restarts, that plan is about other work.
  */
 function openRotationProgress(cluster: EtcdCluster): OperationProgress {
+  if (cluster.spec.size === 0)
+    return inProgress('ClusterHibernated', 'The cluster has size 0. The rotation goes on when you set spec.size.');
   const own = noticeProgress(cluster);
   const withPlan = progressWithClusterPlan(cluster, own.reason, own.message);
   if (withPlan.kind === 'stalled' || natureOf(withPlan.reason) === 'purpose') return withPlan;
