@@ -16,8 +16,9 @@ export const replacedRule: Rule = {
   avoids: 'The old cluster starts again, or accepts writes again, beside the new one.',
   decide(o) {
     const by = replacementOf(o);
-    // A person can still stop the members, or give them other data.
-    if (by === undefined || isHibernated(o) || o.restoreAsked !== undefined) return undefined;
+    // A person can still stop the members, or give them other data. A cancelled restore is cleaned up first.
+    if (by === undefined || isHibernated(o) || (o.restoreAsked ?? o.cluster.status?.restore) !== undefined)
+      return undefined;
     const who =
       by.name === undefined
         ? `the etcd cluster ${by.clusterID} takes over, or has taken over`

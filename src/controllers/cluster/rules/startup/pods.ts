@@ -24,6 +24,7 @@ import { explainStuckPods } from '../../gates/terminating.ts';
 import { versionAllowedNow } from '../../gates/version-gate.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
+import { replacementOf } from '../../observed/standby/fence.ts';
 import { latchStep } from '../../steps/claim.ts';
 import { createPodStep, stepsToUpdate } from '../../steps/member.ts';
 import { deletePod } from '../../steps/pod.ts';
@@ -35,8 +36,9 @@ export const podsRule: Rule = {
   name: 'pods',
   does: 'Creates missing Pods, and replaces Pods that have ended or cannot run, also without quorum.',
   avoids: 'A cluster stays down because it is down, or a member runs on the disk of another one.',
+  // The rule `replaced` lets a restore go on, which must not start the old members.
   decide: (o) =>
-    isHibernated(o)
+    isHibernated(o) || replacementOf(o) !== undefined
       ? undefined
       : (deleteFinishedPod(o) ??
         preemptNewMembers(o) ??
