@@ -763,6 +763,8 @@ test/unit/controllers/cluster/overlapping-actions.test.ts:
   - a restored member is never rolled back to the version of the old members
   - a restore of the newest data never copies from a minority of the volumes
   - the PVC of a member that was removed earlier is not advised for a recovery
+  - a restore of the newest data keeps the writes since a recovery, also if the store has none of them
+  - a restore starts no old member of a replaced source
   - size 0 does not end a member that still runs on a lost volume
 test/contract/history/from-backup.test.ts:
   - restored data starts above the revision of the replaced cluster, whatever the clock says

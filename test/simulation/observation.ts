@@ -7,7 +7,7 @@ import type { ListedMember, ObservedMembership } from '../../src/controllers/clu
 import type { NodeFacts } from '../../src/controllers/cluster/observed/node.ts';
 import type { RestorePodFacts } from '../../src/controllers/cluster/observed/restore/restore.ts';
 import { restorePodHash } from '../../src/controllers/cluster/desired/restore-pod.ts';
-import { restorePodInput } from '../../src/controllers/cluster/gates/restore/restore.ts';
+import { restorePodInput } from '../../src/controllers/cluster/gates/restore/pod-input.ts';
 import type { EarlierObservation, Observed } from '../../src/controllers/cluster/observed/observed.ts';
 import { withoutUndefined } from '../../src/values/without-undefined.ts';
 import { bootstrapStatus, imagePodOf } from '../support/builders/observed.ts';

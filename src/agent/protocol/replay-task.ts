@@ -17,6 +17,8 @@ export type ReplayOptions = ReplayTarget & {
   readonly copy: string;
   /** The manifest only shows the folder. Otherwise the history must be that of the etcd cluster in the manifest. */
   readonly ofAnyCluster?: true;
+  /** With the target Newest: cluster IDs of which each has replaced the one before, whatever their times and revisions say. */
+  readonly lineage?: readonly string[];
   /** For an unattended restore: it brings what it can, at least a snapshot, and the answer has a warning. */
   readonly orLess?: true;
   /** With the target Newest: the restore stops before the first missing object, and the answer has a warning. */

@@ -56,7 +56,8 @@ function chooseForRestore(
   named: ListedSnapshot | undefined,
 ): RestoreChoice {
   const own = replay.ofAnyCluster === true ? undefined : named;
-  const listing = own === undefined ? all : filterByClusterID(all, own.manifest.cluster.id);
+  const listing =
+    own === undefined ? withoutReplacedClusters(all, replay) : filterByClusterID(all, own.manifest.cluster.id);
   const ofCluster = continuousRangesOf(listing);
   const ranges = replay.orLess === true && replay.target === 'Newest' ? ofCluster : rangesInTimelineOf(ofCluster, own);
   const restorePlan = planRestore(ranges, parseRecoveryTarget(replay));
@@ -71,11 +72,24 @@ function chooseForRestore(
 }
 
 /** Narrows a listing of the continuous backup to the segments and snapshots of one etcd cluster ID. */
-export const filterByClusterID = (listing: HistoryListing, id: string): HistoryListing => ({
+export const filterByClusterID = (listing: HistoryListing, id: string): HistoryListing =>
+  filterClusters(listing, (each) => each === id);
+
+/** Narrows a listing to the segments and snapshots of the cluster IDs that pass the test. */
+const filterClusters = (listing: HistoryListing, isKept: (id: string) => boolean): HistoryListing => ({
   ...listing,
-  runs: listing.runs.filter(({ part }) => part.clusterID === id),
-  snapshots: listing.snapshots.filter(({ manifest }) => manifest.cluster.id === id),
+  runs: listing.runs.filter(({ part }) => isKept(part.clusterID)),
+  snapshots: listing.snapshots.filter(({ manifest }) => isKept(manifest.cluster.id)),
 });
+
+/** Leaves out the clusters of the lineage that have a restorable successor. After a wrong clock, they would look as if they had run beside it. */
+function withoutReplacedClusters(listing: HistoryListing, { lineage }: ReplayOptions): HistoryListing {
+  if (lineage === undefined) return listing;
+  const restorable = continuousRangesOf(listing).filter(({ bases }) => bases.length > 0);
+  const newest = lineage.findLastIndex((id) => restorable.some(({ part }) => part.clusterID === id));
+  const replaced = lineage.slice(0, Math.max(0, newest));
+  return filterClusters(listing, (id) => !replaced.includes(id));
+}
 
 /** Parses the time or revision that a point-in-time recovery asks for. Throws MomentNotCovered for a malformed time. */
 function parseRecoveryTarget(asked: ReplayTarget): RecoveryTarget {

@@ -18,7 +18,7 @@ import {
 import { at, type TestEnv, type TestOperator } from './loop.ts';
 
 /** What a test loop needs of an operator: running one reconcile, and telling whether it was stopped. */
-type Reconciler = Pick<TestOperator, 'pass' | 'isStopped'>;
+export type Reconciler = Pick<TestOperator, 'pass' | 'isStopped'>;
 
 /** Reconciles until the test cluster is settled for the current generation of its spec, or the operator is stopped. */
 export function untilSettled(env: TestEnv, operator: Reconciler): Promise<void> {

@@ -7,8 +7,9 @@ import { KubeError } from '../../../src/errors.ts';
 import { operationController } from '../../../src/controllers/operation/controller.ts';
 import type { OperationPlan } from '../../../src/controllers/operation/plan.ts';
 import { agentSource } from '../builders/agents.ts';
-import { at, type WriteInterceptor, type TestEnv, type TestOperator } from './loop.ts';
+import { at, type WriteInterceptor, type TestEnv } from './loop.ts';
 import { ControllerHarness } from './controller-harness.ts';
+import type { Reconciler } from './loop-end.ts';
 
 /** Builds an EtcdOperation spec for the test cluster, of type Restart unless `changes` names another. */
 export const restartSpec = (changes: Partial<EtcdOperationSpec> = {}): EtcdOperationSpec => ({
@@ -65,7 +66,7 @@ export class OperationControllerHarness extends ControllerHarness {
 }
 
 /** Combines the cluster controller and the EtcdOperation controller into one reconciler. They stop together, as in one process. */
-export const withOperations = (operator: TestOperator, operations: OperationControllerHarness) => ({
+export const withOperations = (operator: Reconciler, operations: OperationControllerHarness) => ({
   get isStopped(): boolean {
     return operator.isStopped;
   },

@@ -58,6 +58,7 @@ interface SnapshotRestoreInput {
   readonly restore: Restore;
   readonly location: SnapshotLocation;
   readonly terms?: RestoreTerms;
+  readonly lineage?: ReplayOptions['lineage'];
 }
 
 /** The replay options that depend on what triggered a restore, not on its spec: whether less data is accepted, the request time, and `fromBackup`. */
@@ -152,7 +153,7 @@ export function restorePodHash(input: RestorePodInput): string {
   };
   return 'survivor' in stable
     ? hash([restorePodSpec(stable)])
-    : hash([stable.restore, restorePodSpec({ ...stable, location: placeholderLocation })]);
+    : hash([stable.restore, restorePodSpec({ ...stable, location: placeholderLocation, lineage: undefined })]);
 }
 
 /** Replaces the agent program in hashes, so that a new version of the operator does not change them. */
@@ -224,12 +225,14 @@ function recoveryTargetOf({ target, time = '', revision }: Restore): ReplayTarge
 
 /** The options with which a restore Pod replays the history (continuous backup) up to the recovery target. Undefined without a target. */
 function replayOf(input: RestoreContainerInput & SnapshotRestoreInput): ReplayOptions | undefined {
-  const { restore, terms } = input;
+  const { restore, terms, lineage } = input;
   const target = recoveryTargetOf(restore);
   // The newest snapshot of a schedule can be of a later etcd cluster than the recovery target.
   const scope = restore.source === 'Schedule' ? ({ ofAnyCluster: true } as const) : {};
   const loss = restore.acceptLoss === true && restore.target === 'Newest' ? ({ acceptLoss: true } as const) : {};
-  return target && { ...target, copy: sidecarFolderOf(input), ...scope, ...loss, ...terms };
+  return (
+    target && { ...target, copy: sidecarFolderOf(input), ...scope, ...loss, ...terms, ...(lineage && { lineage }) }
+  );
 }
 
 /**

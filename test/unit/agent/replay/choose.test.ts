@@ -13,7 +13,7 @@ const time = (second: number): ReplayTarget => ({ target: 'Time', time: rfc3339(
 const revision = (number: number): ReplayTarget => ({ target: 'Revision', revision: String(number) });
 const ofOther = { cluster: { ...task.cluster, id: 'beef' } };
 
-type More = Pick<ReplayOptions, 'orLess' | 'askedTime' | 'ofAnyCluster'>;
+type More = Pick<ReplayOptions, 'orLess' | 'askedTime' | 'ofAnyCluster' | 'lineage'>;
 
 /** The revision of the snapshot and the last one of the stretch, or the refusal. */
 async function chosen(history: HistoryBuilder, target: ReplayTarget, named?: string, more: More = {}) {
@@ -237,6 +237,22 @@ describe('with recorders that overlap, the newest moment', () => {
     history.snapshot(32, 1000, ofOther);
     await restored.appendUpTo(60, 1010);
     expect(await chosen(history, newest)).toEqual({ base: 1000, last: 1010 });
+  });
+
+  test.each([
+    ['a clock was ahead before the restore', 620, 1000],
+    ['the restore has skipped no revisions', 25, 12],
+  ])('is that of the cluster which the operator names last, also if %s', async (_, end, first) => {
+    const { history, part } = await begun();
+    await part.appendUpTo(end, 31);
+    const restored = await history.beginTimeline(30, first, { clusterID: 'beef' });
+    history.snapshot(32, first, ofOther);
+    await restored.appendUpTo(60, first + 1);
+    expect(await chosen(history, newest, '', { lineage: ['other', 'beef'] })).toMatchObject({
+      reason: 'SnapshotUnclear',
+    });
+    const lineage = [task.cluster.id, 'beef', 'unrecorded'];
+    expect(await chosen(history, newest, '', { lineage })).toEqual({ base: first, last: first + 1 });
   });
 
   test('is unclear if volumes went back in time, and the clock too', async () => {

@@ -1,11 +1,14 @@
 // A restore, a recovery or a hibernation overlaps with another action, or with lost volumes. Through the whole loop.
 import { expect, test } from '@jest/globals';
-import { etcdSnapshots } from '../../../../src/crd/kinds.ts';
+import { replacementNote } from '../../../../src/crd/helpers/replacement.ts';
+import { etcdClusters, etcdOperations, etcdSnapshots } from '../../../../src/crd/kinds.ts';
+import { annotations } from '../../../../src/crd/labels.ts';
 import type { EtcdOperationSpec } from '../../../../src/crd/schema/etcdoperation.ts';
 import type { EtcdClusterStatus } from '../../../../src/crd/schema/status.ts';
 import { claimKind, podKind } from '../../../../src/kube/objects.ts';
 import { fromSnapshot } from '../../../support/builders/from-snapshot.ts';
-import { createSettled, editSpec, listAll } from '../../../support/loop/lifecycle.ts';
+import { CertificateControllerHarness, tlsSpec, withCertificates } from '../../../support/loop/certificates.ts';
+import { createCluster, editSpec, listAll } from '../../../support/loop/lifecycle.ts';
 import { reconcileUntil, untilSettled } from '../../../support/loop/loop-end.ts';
 import { at, TestEnv, TestOperator } from '../../../support/loop/loop.ts';
 import {
@@ -16,20 +19,23 @@ import {
 } from '../../../support/loop/operations.ts';
 import { removeObjects } from '../../../support/loop/quorum-lost.ts';
 import { addOperatorPod, addSnapshot } from '../../../support/loop/restored.ts';
+import { destination } from '../../../support/loop/snapshots.ts';
 
 /** A settled cluster with a snapshot and a history of its own. */
-async function start(spec: Parameters<typeof createSettled>[1]) {
+async function start(spec: Parameters<typeof createCluster>[1]) {
   const env = new TestEnv();
   env.kubelet.nodes = 6;
   await addOperatorPod(env);
   await addSnapshot(env);
-  await createSettled(env, spec);
+  await createCluster(env, spec);
+  const operator = withCertificates(new TestOperator(env), new CertificateControllerHarness(env));
+  const all = withOperations(operator, new OperationControllerHarness(env));
+  await untilSettled(env, all);
   const status = async (): Promise<Partial<EtcdClusterStatus>> => (await env.cluster()).status ?? {};
   const { clusterID = '' } = await status();
   const ofCluster = { metadata: {}, status: { clusterID } };
   await env.others.patch(etcdSnapshots, { ...at, name: 'nightly' }, ofCluster, 'status');
   env.kubelet.reached = { revision: '77', time: '2025-12-31T10:14:59Z', clusterID };
-  const all = withOperations(new TestOperator(env), new OperationControllerHarness(env));
   const until = (is: (now: Partial<EtcdClusterStatus>) => unknown) =>
     reconcileUntil(env, all, async () => Boolean(await is(await status())));
   const operation = async (name: string) => (await operationOf(env, name))?.status;
@@ -47,7 +53,7 @@ async function start(spec: Parameters<typeof createSettled>[1]) {
     },
     /** Creates the operation `replace`, and reconciles until the operator begins to stop the old members. */
     async replaceData(changes: Pick<EtcdOperationSpec, 'type' | 'restore'>) {
-      await createOperation(env, 'replace', { clusterID, ...changes });
+      await createOperation(env, 'replace', { clusterID: (await status()).clusterID ?? '', ...changes });
       await until((now) => now.clusterID === undefined);
     },
     async resultOf(name: string) {
@@ -171,4 +177,60 @@ test('a hibernated cluster says that its only volume is lost', async () => {
   await loseOnlyVolume(c);
   await c.passes(3);
   expect((await c.status()).plan).toMatchObject({ kind: 'Stalled', reason: 'DataLost' });
+});
+
+test.each([
+  ['its folder', { cluster: at }, 'all writes of the old members'],
+  ['a snapshot of the replaced cluster', { manifest: 'prod/shop/old.json' }, 'up to revision 77'],
+])('while the store ends before a recovery, a cluster restores the newest data of %s', async (_, place, data) => {
+  const c = await start({ size: 3, backup: { destination } });
+  await loseQuorumAndRecover(c, await c.names());
+  await c.resultOf('replace');
+  c.env.others.remove(etcdOperations, { ...at, name: 'replace' });
+  const restore = { source: 'Location', location: { destination, ...place }, target: 'Newest' } as const;
+  await c.replaceData({ type: 'Restore', restore });
+  expect((await c.resultOf('replace'))?.message).toContain(data);
+});
+
+test('a restore starts no old member of a replaced source, and can be cancelled and repeated', async () => {
+  const c = await start({ size: 3 });
+  const note = { [annotations.replacedBy]: replacementNote(c.clusterID, { clusterID: 'abcd', name: 'new' }) };
+  await c.env.others.patch(etcdClusters, at, { metadata: { annotations: note } });
+  await c.env.deletePods();
+  c.env.kubelet.brokenRestore = { phase: 'Pending' };
+  await createOperation(c.env, 'slow', { type: 'Restore', clusterID: c.clusterID, restore: fromSnapshot });
+  await c.passes(15);
+  const pods = async () => (await listAll(c.env, podKind)).map(({ metadata }) => metadata?.name);
+  expect(await pods()).toEqual([expect.stringMatching(/-restore$/)]);
+  c.env.others.remove(etcdOperations, { ...at, name: 'slow' });
+  await c.passes(10);
+  expect([await pods(), (await c.status()).plan?.reason]).toEqual([[], 'Replaced']);
+  c.env.kubelet.brokenRestore = undefined;
+  await c.replaceData({ type: 'Restore', restore: fromSnapshot });
+  expect(await c.resultOf('replace')).toMatchObject({ result: 'Succeeded' });
+});
+
+const tls = tlsSpec('Require', 'Require');
+
+test('a CA rotation does not wait for the Pod of a removed member on a lost node', async () => {
+  const c = await start({ size: 3, tls });
+  await c.env.kubelet.loseNode(c.env.kubelet.nodeOf((await c.names())[2] ?? ''));
+  await c.until(({ plan, readyMembers }) => {
+    c.env.now += 5000;
+    return plan?.reason === 'WaitingForRemovedPod' && readyMembers === 3;
+  });
+  await createOperation(c.env, 'rotate', { type: 'RotateCertificates' });
+  for (let hour = 0; hour < 5; hour += 1) {
+    await c.passes(25);
+    c.env.now += 3_600_000;
+  }
+  expect(await c.operation('rotate')).toMatchObject({ result: 'Succeeded' });
+});
+
+test('a CA rotation says that it waits for the end of a hibernation', async () => {
+  const c = await start({ size: 1, tls });
+  await editSpec(c.env, { size: 0 });
+  await createOperation(c.env, 'rotate', { type: 'RotateCertificates' });
+  await c.passes(8);
+  expect((await c.operation('rotate'))?.message).toContain('spec.size');
 });

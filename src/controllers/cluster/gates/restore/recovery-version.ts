@@ -11,7 +11,7 @@ import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { latchStep } from '../../steps/claim.ts';
 import type { Bootstrap } from '../../steps/cluster.ts';
-import { restorePodInput } from './restore.ts';
+import { restorePodInput } from './pod-input.ts';
 import { act, actIfAny, wait, type RuleVerdict } from '../rule.ts';
 
 /**

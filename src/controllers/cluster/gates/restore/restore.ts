@@ -1,10 +1,8 @@
 // How a PVC gets its first data: of a snapshot, or of an old member after a loss of quorum. Old members can still serve meanwhile. The PVC has a note from its
 // creation on, so no member starts there before the data is complete.
-import { takesRevisionFromClock } from '../../../../crd/helpers/from-backup.ts';
 import { annotations } from '../../../../crd/labels.ts';
 import { natureOf, type Reason } from '../../../../crd/reasons.ts';
 import { describeRequestedData } from '../../../../crd/helpers/restored-data.ts';
-import { needsAuthInData } from '../../../../crd/helpers/tenants.ts';
 import { withJumpWarning } from '../../../../etcd/restore.ts';
 import type { MemberTLS } from '../../../../etcd/tls-arguments.ts';
 import type { Pod } from '../../../../kube/objects.ts';
@@ -12,14 +10,11 @@ import { retryingMessage, withFullStop } from '../../../../values/sentence.ts';
 import { isCreatedAfter, parseTimeMs, rfc3339, creationGraceMs } from '../../../../values/time.ts';
 import { outOfMemoryBackOffMs } from '../../../agent-pod/memory.ts';
 import { shouldReplaceWaitingPod, isStartOverdue, describeWaitProblem } from '../../../agent-pod/state.ts';
-import { durationMs } from '../../../../values/duration.ts';
-import { backupSizeThatGrows } from '../../assess/growth.ts';
 import { clusterName, latchedClusterID } from '../../assess/identity.ts';
-import { deletedSourceClaim, survivorOf } from '../../assess/survivor.ts';
+import { deletedSourceClaim } from '../../assess/survivor.ts';
 import { hasCertificates } from '../../assess/tls.ts';
-import { specForMember } from '../../assess/volumes.ts';
 import { restorePodName } from '../../desired/names.ts';
-import { desiredRestorePod, type RestorePodInput, type RestoreTerms } from '../../desired/restore-pod.ts';
+import { desiredRestorePod } from '../../desired/restore-pod.ts';
 import type { Latch } from '../../observed/latch.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
@@ -32,7 +27,7 @@ import { kubectl } from '../commands.ts';
 import { act, actIfAny, stalled, wait, waitUntil, type Held, type UnmetNeeds, type RuleVerdict } from '../rule.ts';
 import { explainStuckPods } from '../terminating.ts';
 import { restoreFailureAdvice } from './advice.ts';
-import { isRestoringFromBackup } from './from-backup.ts';
+import { restorePodInput } from './pod-input.ts';
 import { withRestoreProgress } from './progress.ts';
 
 /** What differs between the kinds of restore: how the restored member bootstraps, the status texts, and what other rules must wait for. */
@@ -175,53 +170,6 @@ function deleteFinishedRestorePod(o: Observed, context: RestoreContext, m: Obser
       ...explainStuckPods(o, [{ pod: m.restorePod }]),
     }
   );
-}
-
-/** All that the restore Pod of the member is built from. Undefined while the operator does not know where the data is, or its own image. */
-export function restorePodInput(o: Observed, record: Bootstrap, m: ObservedMember): RestorePodInput | undefined {
-  const { location, program } = o.restore ?? {};
-  const { restore, token, version } = record;
-  if (program === undefined) return undefined;
-  const cluster = clusterName(o);
-  const spec = specForMember(o, m);
-  const {
-    recoveries = [],
-    highestRaftIndex: replacedIndex,
-    highestRevision: replacedRevision,
-  } = o.cluster.status ?? {};
-  const replaced = recoveries.length;
-  const place = { member: m.name, peerURL: m.peerURL, replaced, replacedIndex, needsAuth: needsAuthInData(o.cluster) };
-  const input = {
-    cluster,
-    spec,
-    settings: o.settings,
-    version,
-    token,
-    program,
-    replacedRevision,
-    revisionFromClock: takesRevisionFromClock(o.cluster),
-    maxDatabaseBytes: backupSizeThatGrows(o),
-    ...place,
-  };
-  const survivor = survivorOf(o, record);
-  // After a loss of quorum, the list already has this recovery.
-  if (survivor !== undefined)
-    return { ...input, survivor, ...(restore && { restore }), replaced: Math.max(0, replaced - 1) };
-  return location && restore && { ...input, restore, location, terms: restoreTermsOf(o) };
-}
-
-/**
- * The replay options that depend on what triggered a restore: the backup interval for `fromBackup`, the creation time of its EtcdOperation, or `orLess`
- * (less data is accepted) for an automatic restore, which happens only where no member has data.
- */
-function restoreTermsOf(o: Observed): RestoreTerms {
-  const { cluster, restoreAsked } = o;
-  if (isRestoringFromBackup(o))
-    return { fromBackup: { intervalMs: durationMs(cluster.spec.backup?.history?.interval ?? '2s') } };
-  const { restore } = cluster.status ?? {};
-  if (restore === undefined) return {};
-  if (restore.operation === undefined) return { orLess: true };
-  return restoreAsked === undefined ? {} : { askedTime: rfc3339(restoreAsked.createdAt) };
 }
 
 /** A wait while the restore is in progress. */

@@ -5,7 +5,7 @@ import {
   restorePodHash,
   type RestorePodInput,
 } from '../../../../../src/controllers/cluster/desired/restore-pod.ts';
-import { restorePodInput } from '../../../../../src/controllers/cluster/gates/restore/restore.ts';
+import { restorePodInput } from '../../../../../src/controllers/cluster/gates/restore/pod-input.ts';
 import type { RestorePodFacts } from '../../../../../src/controllers/cluster/observed/restore/restore.ts';
 import type { ObservedMember } from '../../../../../src/controllers/cluster/observed/member.ts';
 import type { Observed } from '../../../../../src/controllers/cluster/observed/observed.ts';
