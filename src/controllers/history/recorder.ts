@@ -2,6 +2,7 @@
 import type { V1ContainerState } from '@kubernetes/client-node';
 import type { HistoryState } from '../../agent/protocol/record-task.ts';
 import { agentContainer } from '../../agent/protocol/task.ts';
+import { parseHistoryNote } from '../../crd/helpers/history-note.ts';
 import { annotations, labels } from '../../crd/labels.ts';
 import { findPodCondition, type Pod, type Raw } from '../../kube/objects.ts';
 import { parseTimeMs, rfc3339 } from '../../values/time.ts';
@@ -28,7 +29,7 @@ export function recorderSteps(o: ObservedHistory): readonly RecorderStep[] {
 /** Plans to create a missing recorder Pod, or to delete those that are unwanted, outdated, evicted or surplus. */
 function recorderPodSteps(o: ObservedHistory): readonly RecorderStep[] {
   const living = o.recorders.filter((pod) => !isTerminating(pod));
-  if (!isWanted(o)) return living.map(deleteRecorderStep);
+  if (!isWanted(o)) return awaitsHibernatedVerdict(o) ? [] : living.map(deleteRecorderStep);
   const wanted = wantedRecorder(o);
   // During a restore, the recorder of the old cluster stores the last writes.
   if (wanted === undefined) return [];
@@ -70,6 +71,12 @@ const isWanted = (o: ObservedHistory): boolean =>
   !isRecorderIdle(o) &&
   !yieldsToRestore(o) &&
   o.volume?.isFor !== 'OnePod';
+
+/** Whether the condition of a hibernated cluster has yet to say if the store has the last writes. Only the recorder knows that. */
+const awaitsHibernatedVerdict = (o: ObservedHistory): boolean =>
+  o.cluster.spec.backup?.history !== undefined &&
+  isRecorderIdle(o) &&
+  ['HistoryOnTime', 'NoHealthyMember'].includes(parseHistoryNote(o.published)?.verdict.reason ?? '');
 
 /** Whether no recorder is needed: no member runs, and it has no writes that wait for the store. */
 export const isRecorderIdle = (o: ObservedHistory): boolean =>

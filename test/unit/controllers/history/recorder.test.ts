@@ -204,6 +204,7 @@ test('a hibernation ends the recorder only after the members, and after the stor
   await histories.pass();
   expect(await env.recorder()).toBeDefined();
   await env.recorderReports({ trouble: { reason: 'SourceUnreachable', message: 'No answer.' } });
+  await histories.pass();
   await settle(env, histories);
   expect([await env.recorders(), await env.verdict()]).toEqual([[], 'True Hibernated']);
   await env.edit({ size: 3 });

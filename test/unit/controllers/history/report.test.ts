@@ -211,6 +211,15 @@ test('a history whose recorder has ended just before the hibernation is not good
   expect(await env.verdict()).toBe('False Hibernated');
 });
 
+test('a failed write of the verdict does not make a hibernated history bad', async () => {
+  const { env, histories } = await historyRecording();
+  await env.edit({ size: 0 });
+  await env.patchClusterStatus({ conditions: [condition('Available', 'False', 'Hibernated')] });
+  env.kube.fail({ kind: 'ConfigMap', verb: 'patch', error: new KubeError('Conflict', 'Changed.') });
+  for (const _ of [1, 2, 3]) await histories.pass();
+  expect(await env.verdict()).toBe('True Hibernated');
+});
+
 test('a hibernation does not make a late history good', async () => {
   const { env, histories } = await historyRecording();
   env.now += minute;
