@@ -761,7 +761,7 @@ test/contract/history/etcd-recovery-targets.contract.ts:
   - an alarm in the snapshot drops no write of the history
 test/unit/controllers/cluster/overlapping-actions.test.ts:
   - a restored member is never rolled back to the version of the old members
-  - a restore of the newest data never copies from a minority of the volumes
+  - a restore of the newest data never claims all writes from a minority of the volumes
   - the PVC of a member that was removed earlier is not advised for a recovery
   - a restore of the newest data keeps the writes since a recovery, also if the store has none of them
   - a restore starts no old member of a replaced source

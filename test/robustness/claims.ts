@@ -57,7 +57,7 @@ export function replacedEpoch(status: EtcdClusterStatus, recovery: RecoveryStatu
   const survived = {
     cluster: status.clusterID,
     parent: recovery.clusterID,
-    mayLose: restore === undefined,
+    mayLose: restore === undefined || recovery.possiblyIncomplete === true,
     raftIndex: recovery.lastIndex,
   };
   // etcd before 3.4.27 has no `--bump-revision` (CHANGELOG-3.4.md of etcd).

@@ -2741,7 +2741,7 @@ spec:
                     minSurvivors:
                       type: integer
                       format: int32
-                      description: "In a restore of the newest data: so many survivors together have all writes. With fewer, the operator restores the history."
+                      description: "In a restore of the newest data: so many survivors together have all writes."
                     restoredSnapshot:
                       type: string
                       maxLength: 1024
@@ -2866,7 +2866,7 @@ spec:
                         minSurvivors:
                           type: integer
                           format: int32
-                          description: "In a restore of the newest data: so many survivors together have all writes. With fewer, the operator restores the history."
+                          description: "In a restore of the newest data: so many survivors together have all writes."
                         restoredSnapshot:
                           type: string
                           maxLength: 1024
@@ -3210,6 +3210,9 @@ spec:
                         type: integer
                         format: int64
                         description: The last log entry of the survivor. The new cluster has all data up to this entry.
+                      possiblyIncomplete:
+                        type: boolean
+                        description: Most volumes were lost or damaged during a restore of the newest data, so the survivor can lack writes.
                       givenUp:
                         type: array
                         maxItems: 9

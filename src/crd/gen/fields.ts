@@ -595,6 +595,7 @@ export const fields = {
     'status.recoveries.time',
     'status.recoveries.survivor',
     'status.recoveries.lastIndex',
+    'status.recoveries.possiblyIncomplete',
     'status.recoveries.givenUp',
     'status.highestRaftIndex',
     'status.highestRevision',

@@ -16,10 +16,13 @@ export function describeRequestedData(restore: Restore | undefined): string {
 /** Describes the data that a restore or a recovery has brought. The status knows the point in time only until the next restore. */
 export function describeRecoveredData(
   restore: Restore | undefined,
-  { survivor, newClusterID }: RecoveryStatus,
+  { survivor, newClusterID, possiblyIncomplete }: RecoveryStatus,
   status: EtcdClusterStatus | undefined,
 ): string {
-  if (survivor !== undefined) return `all writes of the old members, from ${survivor}`;
+  if (survivor !== undefined)
+    return possiblyIncomplete === true
+      ? `the data of ${survivor}, possibly without the last writes (most volumes were lost or damaged meanwhile)`
+      : `all writes of the old members, from ${survivor}`;
   const reached = status?.clusterID === newClusterID ? status?.bootstrap?.reached : undefined;
   if (reached === undefined) return describeRequestedData(restore);
   return `the data of ${reached.time ?? 'the file'} up to revision ${reached.revision}`;

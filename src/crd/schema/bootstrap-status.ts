@@ -34,9 +34,7 @@ export const bootstrapStatusSchema = object(
       ),
     ),
     minSurvivors: Type.Optional(
-      integer(
-        'In a restore of the newest data: so many survivors together have all writes. With fewer, the operator restores the history.',
-      ),
+      integer('In a restore of the newest data: so many survivors together have all writes.'),
     ),
     restoredSnapshot: Type.Optional(
       text('The snapshot that the cluster started with: the name of its manifest in the store, or of the plain file.', {

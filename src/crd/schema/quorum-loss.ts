@@ -82,6 +82,9 @@ export const recoveryRecordSchema = object('An earlier etcd cluster, whose data 
     text('After a loss of quorum: the old member whose data the new cluster has.', { maxLength: 63 }),
   ),
   lastIndex: int64Field('The last log entry of the survivor. The new cluster has all data up to this entry.'),
+  possiblyIncomplete: Type.Optional(
+    flag('Most volumes were lost or damaged during a restore of the newest data, so the survivor can lack writes.'),
+  ),
   givenUp: Type.Optional(
     memberNamesField('Members that a person gave up, so the operator did not wait for the end of their Pods.'),
   ),

@@ -144,6 +144,15 @@ const compareLogPositions = (
 export const areAllSurvivorsUsable = (o: Observed, record: BootstrapStatus): boolean =>
   usableSurvivors(o, record).length === (record.survivors ?? []).length;
 
+/** Whether a restore of the newest data could read too few logs to be sure of all writes. */
+export function hasTooFewSurvivors(
+  { retained }: Observed,
+  { survivors = [], minSurvivors = 0 }: Partial<BootstrapStatus>,
+): boolean {
+  const unreadable = retained.filter(({ latch }) => latch.lastEntry === noLogEntry).map(({ name }) => name);
+  return survivors.filter((name) => !unreadable.includes(name)).length < minSurvivors;
+}
+
 /** The PVC that a recovery copies from, if somebody has deleted it. It lasts only as long as the Pod that has it, and no other Pod can mount it. */
 export const deletedSourceClaim = (o: Observed, record: BootstrapStatus): string | undefined =>
   o.retained.find(({ kind, name, deleting }) => kind === 'Claim' && deleting && name === survivorOf(o, record))?.name;

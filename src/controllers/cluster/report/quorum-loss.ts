@@ -11,7 +11,7 @@ import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { latchedClusterID } from '../assess/identity.ts';
 import { isInMemory } from '../assess/medium.ts';
 import { reachableAnswerOf, presumedVoters } from '../assess/members.ts';
-import { dataLeft, hasNewWrites, survivorOf } from '../assess/survivor.ts';
+import { dataLeft, hasNewWrites, hasTooFewSurvivors, survivorOf } from '../assess/survivor.ts';
 import { isHibernated } from '../assess/wanted.ts';
 import type { Observed } from '../observed/observed.ts';
 import { quorumRule } from '../rules/quorum/quorum.ts';
@@ -69,11 +69,15 @@ export function recoveriesOf(o: Observed): EtcdClusterStatus['recoveries'] {
 function recoverySourceOf(
   o: Observed,
   bootstrap: BootstrapStatus | undefined,
-): Pick<RecoveryStatus, 'survivor' | 'lastIndex'> {
+): Pick<RecoveryStatus, 'survivor' | 'lastIndex' | 'possiblyIncomplete'> {
   const survivor = bootstrap && survivorOf(o, bootstrap);
   const first = o.members.find(({ name }) => name === bootstrap?.members[0]);
   const [, index] = first?.latch.copiedEntry?.split('/') ?? [];
-  return { ...(survivor && { survivor }), ...(index && { lastIndex: Number(index) }) };
+  return {
+    ...(survivor && { survivor }),
+    ...(index && { lastIndex: Number(index) }),
+    ...(hasTooFewSurvivors(o, { ...bootstrap }) && { possiblyIncomplete: true }),
+  };
 }
 
 /** The highest raft index and revision are rounded down to a multiple of this, so that writes to etcd rarely change the status. */

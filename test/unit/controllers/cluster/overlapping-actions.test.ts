@@ -7,6 +7,7 @@ import type { EtcdOperationSpec } from '../../../../src/crd/schema/etcdoperation
 import type { EtcdClusterStatus } from '../../../../src/crd/schema/status.ts';
 import { claimKind, podKind } from '../../../../src/kube/objects.ts';
 import { fromSnapshot } from '../../../support/builders/from-snapshot.ts';
+import { agentExitStatus } from '../../../support/fakes/restore.ts';
 import { CertificateControllerHarness, tlsSpec, withCertificates } from '../../../support/loop/certificates.ts';
 import { createCluster, editSpec, listAll } from '../../../support/loop/lifecycle.ts';
 import { reconcileUntil, untilSettled } from '../../../support/loop/loop-end.ts';
@@ -112,13 +113,25 @@ test.each([1, 3])(
 
 test.each([
   [1, 'all writes of the old members'],
-  [2, 'up to revision 77'],
+  [2, 'possibly without the last writes'],
 ])('if %i of 3 volumes are lost while the newest data is restored, the cluster has %s', async (lost, data) => {
   const c = await start({ size: 3 });
   const names = await c.names();
   await c.replaceData(restoreNewest);
   for (const name of names.slice(0, lost)) removeObjects(c.env, name);
   expect(await c.resultOf('replace')).toMatchObject({ result: 'Succeeded', message: expect.stringContaining(data) });
+});
+
+test('a restore of the newest data does not claim all writes if most logs are damaged', async () => {
+  const c = await start({ size: 3 });
+  await c.replaceData(restoreNewest);
+  c.env.kubelet.brokenRestore = agentExitStatus('read', { ok: false, reason: 'DataDamaged', message: 'No.' }, 'Failed');
+  await c.until(async () => {
+    const claims = await listAll(c.env, claimKind);
+    return claims.filter(({ metadata }) => metadata?.annotations?.[annotations.lastEntry] !== undefined).length === 2;
+  });
+  c.env.kubelet.brokenRestore = undefined;
+  expect((await c.resultOf('replace'))?.message).toContain('possibly without the last writes');
 });
 
 test('after an abandoned recovery, the status advises the snapshot, and no PVC of an earlier scale-down', async () => {
@@ -168,6 +181,15 @@ test('size 0 spares a member that still runs on a lost volume, so that its data 
   await c.settle();
   expect(await c.status()).toMatchObject({ clusterID: c.clusterID, readyMembers: 1 });
   expect(await c.names()).not.toEqual(before);
+});
+
+test('size 0 spares that member also while it does not answer', async () => {
+  const c = await start({ size: 1 });
+  await loseOnlyVolume(c);
+  c.env.etcd.cutOff(c.env.kubelet.addressOf((await c.names())[0] ?? ''));
+  await editSpec(c.env, { size: 0 });
+  await c.passes(4);
+  expect(await listAll(c.env, podKind)).toHaveLength(1);
 });
 
 test('a hibernated cluster says that its only volume is lost', async () => {

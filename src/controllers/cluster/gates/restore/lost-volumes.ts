@@ -49,7 +49,7 @@ function handleLostSource(o: Observed, record: Bootstrap, first: ObservedMember 
   if (lost.length === 0 || !needsSource(first)) return undefined;
   const cause = `The operator can no longer read the data that was left on ${formatShortList(lost)}.`;
   if (first !== undefined) return discardFirstMember(o, record, first, cause);
-  return survivors.length < (record.minSurvivors ?? 1)
+  return survivors.length === 0
     ? abandon(cause)
     : act('RecoveringQuorum', cause, [{ kind: 'RecordBootstrap', bootstrap: { ...record, survivors } }]);
 }

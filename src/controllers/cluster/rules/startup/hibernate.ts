@@ -33,7 +33,8 @@ const lacksRunningMembers = { lacks: ['running members'] } as const;
 
 /** Whether the data lasts only as long as the Pod: the PVC is being deleted, or the member still runs on a volume that no new Pod can get. */
 const losesDataWithPod = (m: ObservedMember): boolean =>
-  m.claim !== undefined && (m.claim.deleting || (m.answer.reachable && diskLossReason(m) !== undefined));
+  m.claim !== undefined &&
+  (m.claim.deleting || (m.pod?.container.state === 'running' && diskLossReason(m) !== undefined));
 
 /** Deletes all member Pods, except for those whose data would end with them. */
 function deletePods(o: Observed): RuleVerdict | undefined {
