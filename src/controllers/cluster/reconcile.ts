@@ -29,6 +29,7 @@ import type { ObservationContext, Sources } from './observe/sources.ts';
 import type { Observed } from './observed/observed.ts';
 import type { Plan } from './plan.ts';
 import { statusChangeEvents } from './report/plan.ts';
+import { withoutNewerFields } from './report/older-crd.ts';
 import { clusterStatusOf } from './report/status.ts';
 import { reportMissingPermission, reportTooManyObjects } from './report/unobserved.ts';
 import { healthProbeIntervalMs, idleUntil } from './scheduling/idle.ts';
@@ -293,19 +294,6 @@ async function writeStatusRecordingAccess(
     recordIfForbidden(ports, key, error);
     throw error;
   }
-}
-
-/** The status as the CRD of an earlier release accepts it. No safety rule depends on the missing fields. */
-function withoutNewerFields(status: EtcdClusterStatus): EtcdClusterStatus {
-  const older = structuredClone(status);
-  delete older.externalEndpoints;
-  delete older.nodePort;
-  delete older.grownSize;
-  delete older.rollout?.hop;
-  delete older.standby?.leaderCheck;
-  delete older.switch?.services;
-  for (const each of [older.plan, ...(older.plan?.also ?? [])]) delete each?.progress;
-  return older;
 }
 
 /** Marks the cluster as inaccessible after a Forbidden error. Other errors are transient: then the status is only late. */

@@ -1,0 +1,25 @@
+// The status for an operator that runs on the CRD of the previous release. Pure.
+// Danger avoided: the API server refuses each status, and so the operator repairs nothing.
+import type { EtcdClusterStatus } from '../../../crd/schema/status.ts';
+
+/** The status without the fields that the older CRD lacks. The operator then decides as it does with a status of that release. */
+export function withoutNewerFields(status: EtcdClusterStatus): EtcdClusterStatus {
+  const older = structuredClone(status);
+  const { plan, bootstrap, restore, recoveries = [] } = older;
+  deleteFields([older], 'externalEndpoints', 'nodePort', 'grownSize', 'networkPolicy');
+  deleteFields([older], 'highestRaftIndex', 'highestRevision', 'revisionFromClock');
+  deleteFields([older.rollout], 'hop');
+  deleteFields([older.standby], 'leaderCheck');
+  deleteFields([older.switch], 'services', 'operationUID');
+  deleteFields([older.backup], 'newerVersions');
+  deleteFields([restore], 'operationUID');
+  deleteFields(recoveries, 'operationUID', 'possiblyIncomplete');
+  deleteFields([bootstrap, restore?.bootstrap], 'noBackupIn', 'minSurvivors');
+  deleteFields([plan, ...(plan?.also ?? [])], 'progress');
+  return older;
+}
+
+/** Deletes these fields from each object that exists. */
+function deleteFields<T extends object>(objects: readonly (T | undefined)[], ...fields: readonly (keyof T)[]): void {
+  for (const object of objects) for (const field of fields) Reflect.deleteProperty(object ?? {}, field);
+}
