@@ -7,7 +7,7 @@ import { isAuthOn } from './auth/auth.ts';
 import { notedTLS, noTLS, trustHash, usesTLS, wantedTLS, type Authorities, type PodTLS } from '../desired/tls.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
-import { isFormerMember } from './identity.ts';
+import { areFirstMembersFinal, isFormerMember } from './identity.ts';
 
 /** The fields of an observation that decide the next TLS modes of a member. */
 type TLSInputs = Pick<Observed, 'cluster' | 'members' | 'membership' | 'certificates' | 'auth'>;
@@ -38,6 +38,16 @@ const hasAuthority = (certificates: TLSInputs['certificates'], side: keyof Autho
 export const currentTLS = ({ pod, latch }: ObservedMember): MemberTLS =>
   pod === undefined ? notedTLS(latch) : (pod.tls ?? noTLS);
 
+/** How these members use TLS. One that has lost both Pod and PVC is left out: it has no notes, and would look like a member without TLS. */
+const knownTLSOf = (members: readonly ObservedMember[]): readonly MemberTLS[] =>
+  members.filter(({ pod, claim }) => (pod ?? claim) !== undefined).map(currentTLS);
+
+/** The TLS modes of the members, for the status. After the loss of all members: the target, which the restored one gets. */
+export function tlsInEffect(o: TLSInputs): readonly MemberTLS[] {
+  const known = knownTLSOf(o.members.filter((m) => !isFormerMember(o, m)));
+  return known.length === 0 && areFirstMembersFinal(o) ? [targetTLS(o)] : known;
+}
+
 /** How a new member uses TLS. Without a membership list, it must fit to all members that etcd has known. */
 export const tlsOfNewMember = (o: TLSInputs): MemberTLS =>
   nextCompatibleTLS(
@@ -64,7 +74,7 @@ const isVoter = (m: ObservedMember): boolean => m.listed?.isLearner === false;
 
 /** The TLS modes nearest to the target that are compatible with these other members. */
 function nextCompatibleTLS(o: TLSInputs, others: readonly ObservedMember[], m?: ObservedMember): MemberTLS {
-  const all = others.map(currentTLS);
+  const all = knownTLSOf(others);
   const wanted = targetTLS(o);
   // Until the certificates exist, nothing changes.
   const now = (m === undefined ? all[0] : notedTLS(m.latch)) ?? wanted;

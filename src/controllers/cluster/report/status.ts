@@ -10,11 +10,11 @@ import { parseTimeMs, rfc3339 } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { formatAlarms } from '../assess/alarms.ts';
 import { awaitsAuth, isAuthOn } from '../assess/auth/auth.ts';
-import { clusterName, isFormerMember, latchedClusterID, latchedVersion } from '../assess/identity.ts';
+import { clusterName, latchedClusterID, latchedVersion } from '../assess/identity.ts';
 import { reachableAnswerOf, healthyVoters, leaderOf, presumedVoters, voterCount } from '../assess/members.ts';
 import { neededSpace, throttledSize } from '../assess/space.ts';
 import { tenantsStatus } from '../assess/auth/tenants.ts';
-import { currentTLS, targetTLS } from '../assess/tls.ts';
+import { tlsInEffect, targetTLS } from '../assess/tls.ts';
 import { serializeLastGoodSpec, nextTrial } from '../assess/trial.ts';
 import { upgradePath } from '../assess/upgrade-path.ts';
 import { windowClosedNow, effectiveSize, wantedSize } from '../assess/wanted.ts';
@@ -224,7 +224,7 @@ function authStatus(o: Observed): EtcdClusterStatus['auth'] {
   if (o.auth !== undefined) return { enabled: isAuthOn(o) };
   if (o.members.some(({ answer }) => answer.asksForUser === true)) return { enabled: true };
   // Without https, nothing would correct a stale value.
-  return o.members.some((m) => currentTLS(m).client !== 'Off') ? o.cluster.status?.auth : undefined;
+  return tlsInEffect(o).some(({ client }) => client !== 'Off') ? o.cluster.status?.auth : undefined;
 }
 
 // `status.integrity`: the hashes of the last comparison, and the PVCs with other data.
@@ -263,7 +263,7 @@ type TLSStatus = NonNullable<EtcdClusterStatus['tls']>;
 function tlsStatus(
   o: Observed,
 ): Pick<EtcdClusterStatus, 'endpoint' | 'externalEndpoints' | 'nodePort' | 'tls' | 'certificateExpiryTime'> {
-  const members = o.members.filter((m) => !isFormerMember(o, m)).map(currentTLS);
+  const members = tlsInEffect(o);
   const wanted = targetTLS(o);
   const scheme = clientSchemeOf(members, wanted.client);
   const addresses = { endpoint: clientURLOfService(clusterName(o), scheme), ...externalAddressStatus(o, scheme) };
