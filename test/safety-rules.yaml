@@ -765,6 +765,7 @@ test/unit/controllers/cluster/overlapping-actions.test.ts:
   - the PVC of a member that was removed earlier is not advised for a recovery
   - a restore of the newest data keeps the writes since a recovery, also if the store has none of them
   - a restore starts no old member of a replaced source
+  - a lost member never lowers the TLS mode of its replacement
   - size 0 does not end a member that still runs on a lost volume
 test/contract/history/from-backup.test.ts:
   - restored data starts above the revision of the replaced cluster, whatever the clock says

@@ -63,7 +63,7 @@ function chooseForRestore(
   const restorePlan = planRestore(ranges, parseRecoveryTarget(replay));
   if (restorePlan.kind !== 'Restorable')
     return (
-      newestSnapshotIfLossAccepted(restorePlan, listing, replay) ??
+      newestSnapshotAlone(restorePlan, listing, replay, all.runs.length > 0) ??
       fallBackToSnapshot(unrestorableError(restorePlan, ranges), replay, named)
     );
   if (isTargetAfterRequest(replay)) throw futureTargetError(ranges);
@@ -110,18 +110,22 @@ function rangesInTimelineOf(
 }
 
 /**
- * Falls back to restoring only the newest snapshot, if `acceptLoss` is set and no snapshot has backup segments to replay. Throws if an earlier cluster's backup
- * possibly has more data.
+ * Falls back to restoring only the newest snapshot, if no snapshot has backup segments to replay. That needs `acceptLoss` if the store has later writes, or
+ * no history at all. Throws if an earlier cluster's backup possibly has more data.
  */
-function newestSnapshotIfLossAccepted(
+function newestSnapshotAlone(
   { kind }: Unrestorable,
   listing: HistoryListing,
-  { acceptLoss }: ReplayOptions,
+  { target, acceptLoss }: ReplayOptions,
+  hasHistory: boolean,
 ): RestoreChoice | undefined {
-  const clusters = acceptLoss === true && kind === 'Outside' ? backupsByCluster(listing) : [];
+  const clusters = target === 'Newest' && kind === 'Outside' ? backupsByCluster(listing) : [];
   const chosen = clusters.findLast(({ snapshots }) => snapshots.length > 0);
   const snapshot = chosen?.snapshots[0];
   if (chosen === undefined || snapshot === undefined) return undefined;
+  const hasAllWrites =
+    hasHistory && chosen === clusters.at(-1) && chosen.revision === BigInt(snapshot.manifest.revision);
+  if (acceptLoss !== true && !hasAllWrites) return undefined;
   assertContinuesOthers(chosen, clusters);
   return { snapshot, warning: 'Only the snapshot was restored: no writes in the store continue it.' };
 }

@@ -95,6 +95,14 @@ test.each([
   expect(await chosen(history, newest)).toMatchObject({ base: 1000, last: undefined });
 });
 
+test('the newest data of a restored cluster is its snapshot, unless the store has later writes without a base', async () => {
+  const { history } = await begun();
+  const named = history.snapshot(60, 1000, ofOther);
+  expect(await chosen(history, newest, named)).toEqual({ base: 1000, warning: expect.any(String) });
+  await history.beginTimeline(70, 1005, { clusterID: 'beef' });
+  expect(await chosen(history, newest, named)).toMatchObject({ reason: 'MomentNotCovered' });
+});
+
 test('a time with a comma is restored, and a text that only Kubernetes takes for a time is refused', async () => {
   const { history } = await begun();
   const written = (text: string) => chosen(history, { target: 'Time', time: text });

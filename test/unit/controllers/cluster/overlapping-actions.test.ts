@@ -256,3 +256,41 @@ test('a CA rotation says that it waits for the end of a hibernation', async () =
   await c.passes(8);
   expect((await c.operation('rotate'))?.message).toContain('spec.size');
 });
+
+test.each([2, 3])('the status keeps https after %i of 3 volumes are lost, and during the restore', async (lost) => {
+  const c = await start({ size: 3, tls });
+  const seen = new Set<string>();
+  const note = ({ endpoint = '', tls: modes }: Partial<EtcdClusterStatus>) =>
+    seen.add(`${new URL(endpoint).protocol} ${modes?.clientMode} ${modes?.peerMode}`);
+  for (const name of (await c.names()).slice(0, lost)) removeObjects(c.env, name);
+  await c.until((now) => (note(now), now.quorumLoss));
+  await createOperation(c.env, 'back', { type: 'Restore', clusterID: c.clusterID, restore: fromSnapshot });
+  await c.until((now) => (note(now), now.readyMembers === 3));
+  expect([...seen]).toEqual(['https: Require Require']);
+});
+
+test('the replacement of a member without PVC never allows http', async () => {
+  const c = await start({ size: 3, tls });
+  const [lost = ''] = await c.names();
+  removeObjects(c.env, lost);
+  const seen = new Set<string | undefined>();
+  await c.until(async ({ readyMembers }) => {
+    for (const { metadata } of await listAll(c.env, podKind)) seen.add(metadata?.annotations?.[annotations.clientTLS]);
+    return readyMembers === 3 && !(await c.names()).includes(lost);
+  });
+  expect([...seen]).toEqual(['Require']);
+});
+
+test('a restore of the newest data that finds a gap names the command that accepts the loss', async () => {
+  const c = await start({ size: 1 });
+  c.env.kubelet.brokenRestore = agentExitStatus(
+    'fetch',
+    { ok: false, reason: 'MomentNotCovered', message: 'No.' },
+    'Failed',
+  );
+  await createOperation(c.env, 'back', { ...restoreNewest, clusterID: c.clusterID });
+  await c.until(({ plan }) => plan?.reason === 'MomentNotCovered');
+  expect((await c.status()).plan?.action).toMatch(
+    /`kubectl -n prod delete \S+\/back && echo '[^`]*"target":"Newest","acceptLoss":true}}}' \| kubectl -n prod create -f -`/,
+  );
+});

@@ -5,6 +5,7 @@ import { clusterName } from '../../assess/identity.ts';
 import type { Observed } from '../../observed/observed.ts';
 import type { Bootstrap } from '../../steps/cluster.ts';
 import { isRestoringFromBackup } from './from-backup.ts';
+import { createOperationCommand } from './quorum-loss.ts';
 
 /** Tells the user how to fix a failed restore, whether requested or of `fromBackup`. `correct`: the advice on how to name another snapshot. */
 export const restoreFailureAdvice = (
@@ -19,11 +20,21 @@ export const restoreFailureAdvice = (
 /** Tells the user how to fix a failed restore, by the reason of the failure. */
 function requestedRestoreAdvice(o: Observed, reason: Reason | undefined, { restore }: Bootstrap): string {
   if (reason === 'SnapshotUnclear') return 'Name the snapshot that you want: set `location.manifest`.';
-  if (reason === 'MomentNotCovered') return 'Set `time` or `revision` to a point in time that the history has.';
+  if (reason === 'MomentNotCovered') return uncoveredTargetAdvice(o, restore);
   if (reason === 'SnapshotLacksAuth')
     return 'Use a later snapshot, or restore into a new cluster without `auth.delegations`.';
   const isOfStore = reason === 'StoreRefused' || reason === 'StoreUnreachable';
   return `Fix what the message names. ${isOfStore && restore?.source !== 'Location' ? destinationEditAdvice(o) : ''}`.trim();
+}
+
+/** Tells how to go on if the history lacks the target. For the newest data in place, that is a command: the status can have advised this restore. */
+function uncoveredTargetAdvice(o: Observed, restore: Bootstrap['restore']): string {
+  const clusterID = o.cluster.status?.clusterID;
+  const canAcceptLoss = restore?.target === 'Newest' && restore.acceptLoss !== true;
+  if (!canAcceptLoss || clusterID === undefined || o.restoreAsked === undefined)
+    return 'Set `time` or `revision` to a point in time that the history has.';
+  const spec = { type: 'Restore', clusterID, restore: { ...restore, acceptLoss: true } } as const;
+  return `To restore what the store has, without later writes, run ${createOperationCommand(o, spec, o.restoreAsked.operation)}.`;
 }
 
 /** Tells whether editing `destination` in the EtcdSnapshot can fix a store error. */

@@ -1,6 +1,6 @@
 // After a loss of quorum: who decides that the cluster continues without members that are lost, and the command for that. Pure.
 import type { EtcdOperationSpec } from '../../../../crd/schema/etcdoperation.ts';
-import { apiVersion, etcdOperations } from '../../../../crd/kinds.ts';
+import { apiVersion, etcdOperations, group } from '../../../../crd/kinds.ts';
 import { operationNoteFor, type OperationNote } from '../../../../crd/helpers/operation-note.ts';
 import {
   isLaterOutage,
@@ -135,8 +135,8 @@ export function recoverQuorumCommand(
   return createOperationCommand(o, { type: 'RecoverQuorum', clusterID, ...named });
 }
 
-/** Formats a shell command that creates an EtcdOperation for this cluster. */
-function createOperationCommand(o: Observed, spec: Partial<EtcdOperationSpec>): string {
+/** Formats a shell command that creates an EtcdOperation for this cluster. It first deletes the one named `replaced`. */
+export function createOperationCommand(o: Observed, spec: Partial<EtcdOperationSpec>, replaced?: string): string {
   const { name, namespace } = clusterName(o);
   const operation = {
     apiVersion,
@@ -147,5 +147,7 @@ function createOperationCommand(o: Observed, spec: Partial<EtcdOperationSpec>): 
   const json = JSON.stringify(operation);
   // The `echo` of zsh and dash interprets backslashes.
   const print = json.includes('\\') ? 'printf %s' : 'echo';
-  return `\`${print} ${shellQuote(json)} | kubectl -n ${namespace} create -f -\``;
+  const first =
+    replaced === undefined ? '' : `kubectl -n ${namespace} delete ${etcdOperations.plural}.${group}/${replaced} && `;
+  return `\`${first}${print} ${shellQuote(json)} | kubectl -n ${namespace} create -f -\``;
 }
