@@ -1,14 +1,15 @@
 // A restore in place to the newest point in time of the cluster's own history. The history was read while the old members could still accept writes.
 // Danger avoided: the writes between that read and the end of the old members are lost. Pure.
 import { clusterPrefix } from '../../../../agent/protocol/names.ts';
-import type { EtcdCluster, RestoreStatus } from '../../../../crd/schema/etcdcluster.ts';
+import type { RestoreStatus } from '../../../../crd/schema/etcdcluster.ts';
 import { availableConditionOf, lossDetectionDelayMs } from '../../../../crd/helpers/recovery.ts';
+import { isSameStore } from '../../../../crd/helpers/same-store.ts';
 import type { ReachedStatus, Restore } from '../../../../crd/schema/restore.ts';
 import { quorumSize } from '../../../../etcd/quorum.ts';
 import { durationMs } from '../../../../values/duration.ts';
 import { parseTimeMs } from '../../../../values/time.ts';
-import { isInHistoryFolder } from '../../../shared/bases.ts';
 import { isAlarmRaised } from '../../assess/alarms.ts';
+import { clusterName } from '../../assess/identity.ts';
 import { presumedVoters } from '../../assess/members.ts';
 import { dataLeft } from '../../assess/survivor.ts';
 import type { Observed } from '../../observed/observed.ts';
@@ -17,19 +18,20 @@ import type { Observed } from '../../observed/observed.ts';
  * The cluster IDs that this EtcdCluster has had, the current one last, if the restore asks for the newest data in its own folder. Undefined before the
  * first recovery, and if the restore names a snapshot, which chooses one of these IDs.
  */
-export function lineageOf({ cluster }: Observed, restore: Restore | undefined): readonly string[] | undefined {
-  const { clusterID, recoveries = [] } = cluster.status ?? {};
+export function lineageOf(o: Observed, restore: Restore | undefined): readonly string[] | undefined {
+  const { clusterID, recoveries = [] } = o.cluster.status ?? {};
   if (clusterID === undefined || recoveries.length === 0 || restore?.target !== 'Newest') return undefined;
-  return restore.source === 'Schedule' || isOwnFolder(cluster, restore)
+  return restore.source === 'Schedule' || isOwnFolder(o, restore)
     ? [...recoveries.map((each) => each.clusterID), clusterID]
     : undefined;
 }
 
 /** Whether the restore names the folder of the cluster's continuous backup, and no snapshot in it. */
-function isOwnFolder(cluster: EtcdCluster, { location }: Restore): boolean {
-  if (location?.cluster === undefined || location.manifest !== undefined) return false;
-  const { destination } = location;
-  return isInHistoryFolder(cluster, { destination, manifest: clusterPrefix(destination, location.cluster) });
+function isOwnFolder(o: Observed, { location }: Restore): boolean {
+  const own = o.cluster.spec.backup?.destination;
+  if (own === undefined || location?.cluster === undefined || location.manifest !== undefined) return false;
+  const { destination, cluster } = location;
+  return isSameStore(own, destination) && clusterPrefix(own, clusterName(o)) === clusterPrefix(destination, cluster);
 }
 
 /** Whether the restore targets the newest point of this cluster's own continuous backup, which can end before the last recovery. Any other data is final. */
