@@ -1,8 +1,9 @@
 // Size 0: no member runs, and the PVCs stay. The members stay in the membership list of etcd, and continue with their data later.
+import { quorumSize } from '../../../../etcd/quorum.ts';
 import { formatShortList } from '../../../../values/sentence.ts';
 import { diskLossReason } from '../../assess/data.ts';
 import { areFirstMembersFinal, isFormerMember, latchedClusterID } from '../../assess/identity.ts';
-import { formatMemberNames } from '../../assess/members.ts';
+import { formatMemberNames, presumedVoters } from '../../assess/members.ts';
 import { claimOfAbandonedRecovery } from '../../assess/survivor.ts';
 import { isHibernated } from '../../assess/wanted.ts';
 import { kubectl, clusterResourceRef } from '../../gates/commands.ts';
@@ -31,14 +32,17 @@ export const hibernateRule: Rule = {
 /** Verdict fields that skip the rules which need running members. */
 const lacksRunningMembers = { lacks: ['running members'] } as const;
 
-/** Whether the data lasts only as long as the Pod: the PVC is being deleted, or the member still runs on a volume that no new Pod can get. */
-const losesDataWithPod = (m: ObservedMember): boolean =>
-  m.claim !== undefined &&
-  (m.claim.deleting || (m.pod?.container.state === 'running' && diskLossReason(m) !== undefined));
+/** Whether data lasts only as long as this Pod: its PVC is being deleted, or it still runs on a lost volume, and the other volumes are no quorum. */
+function losesDataWithPod(o: Observed, m: ObservedMember): boolean {
+  if (m.claim === undefined) return false;
+  const voters = presumedVoters(o);
+  const isNeeded = voters.includes(m) && voters.filter((each) => keepsData(o, each)).length < quorumSize(voters.length);
+  return m.claim.deleting || (isNeeded && m.pod?.container.state === 'running' && diskLossReason(m) !== undefined);
+}
 
 /** Deletes all member Pods, except for those whose data would end with them. */
 function deletePods(o: Observed): RuleVerdict | undefined {
-  const running = o.members.filter((m) => !losesDataWithPod(m));
+  const running = o.members.filter((m) => !losesDataWithPod(o, m));
   const steps = running.flatMap(deletePod);
   const names = formatShortList(steps.map(stepTargetOf));
   return actIfAny(
@@ -50,7 +54,7 @@ function deletePods(o: Observed): RuleVerdict | undefined {
 
 /** Stalls the hibernation while a Pod still runs on a deleted PVC or volume: its data would end with the Pod. */
 function reportDeletedClaims(o: Observed): RuleVerdict | undefined {
-  const pods = o.members.filter((m) => losesDataWithPod(m) && m.pod?.deleting === false).map((m) => m.name);
+  const pods = o.members.filter((m) => losesDataWithPod(o, m) && m.pod?.deleting === false).map((m) => m.name);
   if (pods.length === 0) return undefined;
   return stalled(
     'PVCDeleted',
