@@ -126,9 +126,18 @@ function isLeftOver(w: SimState, m: SimMember): boolean {
   return m.claim !== 'none' && !isKept;
 }
 
+/** Whether the member still runs on a lost volume, and the intact volumes are no quorum. */
+function runsOnNeededLostVolume(w: SimState, m: SimMember): boolean {
+  const all = w.members.filter(({ listed }) => listed === 'voter');
+  const intact = all.filter(({ claim }) => claim === 'bound' || claim === 'deleting');
+  return m.pod === 'running' && all.includes(m) && !intact.includes(m) && intact.length <= all.length / 2;
+}
+
 const hibernationInvariants: EndInvariants = {
   'hibernates with a Pod': (w) =>
-    w.members.some((m) => m.pod !== 'none' && m.pod !== 'deleting' && m.claim !== 'deleting'),
+    w.members.some(
+      (m) => m.pod !== 'none' && m.pod !== 'deleting' && m.claim !== 'deleting' && !runsOnNeededLostVolume(w, m),
+    ),
 };
 
 /** Work that no waiting cluster may leave undone. */
