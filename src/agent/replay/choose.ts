@@ -130,13 +130,11 @@ function newestSnapshotAlone(
   return { snapshot, warning: 'Only the snapshot was restored: no writes in the store continue it.' };
 }
 
-/** Chooses the named snapshot alone, with a warning, if the restore accepts less than its target. Otherwise throws `why`. */
-function fallBackToSnapshot(
-  why: AgentError,
-  { orLess }: ReplayOptions,
-  named: ListedSnapshot | undefined,
-): RestoreChoice {
-  if (orLess !== true || named === undefined) throw why;
+/** Chooses the named snapshot alone if it is the target, or with a warning if the restore accepts less. Otherwise throws `why`. */
+function fallBackToSnapshot(why: AgentError, replay: ReplayOptions, named: ListedSnapshot | undefined): RestoreChoice {
+  if (replay.target === 'Revision' && named?.manifest.revision === replay.revision && replay.ofAnyCluster !== true)
+    return { snapshot: named };
+  if (replay.orLess !== true || named === undefined) throw why;
   return { snapshot: named, warning: `Only the snapshot was restored. ${why.message}` };
 }
 

@@ -15,7 +15,10 @@ export const bootstrapRestoreOf = (cluster: EtcdCluster): Restore | undefined =>
   startsFromBackup(cluster.spec) ? restoreOfOwnBackup(cluster) : cluster.spec.bootstrap?.restore;
 
 /** The restore spec for a cluster's own backups in its `backup.destination`. Undefined without a destination. */
-function restoreOfOwnBackup({ metadata: { namespace = '', name = '' } = {}, spec }: EtcdCluster): Restore | undefined {
+export function restoreOfOwnBackup({
+  metadata: { namespace = '', name = '' } = {},
+  spec,
+}: EtcdCluster): Restore | undefined {
   const { decryptionSecret, acceptLoss } = { ...spec.bootstrap?.fromBackup };
   const destination = spec.backup?.destination;
   if (destination === undefined) return undefined;

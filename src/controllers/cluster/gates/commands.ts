@@ -12,6 +12,12 @@ export const kubectl = (o: Observed, command: string): string =>
 /** The EtcdCluster as a kubectl argument. Includes the API group, because other operators also have a kind EtcdCluster. */
 export const clusterResourceRef = (o: Observed): string => `${etcdClusters.plural}.${group}/${clusterName(o).name}`;
 
+/** The plugin command that lists what the cluster's store has. */
+export function listBackupsCommand(o: Observed): string {
+  const { namespace, name } = clusterName(o);
+  return `\`kubectl etcdc backups ${name} -n ${namespace}\``;
+}
+
 /**
  * Formats an etcdctl command that runs in the Pod of any member that serves clients. The user replaces PASSWORD: images of etcd cannot prompt for one,
  * because they have no `stty`.

@@ -103,6 +103,13 @@ test('the newest data of a restored cluster is its snapshot, unless the store ha
   expect(await chosen(history, newest, named)).toMatchObject({ reason: 'MomentNotCovered' });
 });
 
+test('the revision of the named snapshot needs no history', async () => {
+  const { history } = await begun();
+  const named = history.snapshot(60, 40);
+  expect(await chosen(history, revision(40), named)).toEqual({ base: 40 });
+  expect(await chosen(history, revision(39), named)).toMatchObject({ reason: 'MomentNotCovered' });
+});
+
 test('a time with a comma is restored, and a text that only Kubernetes takes for a time is refused', async () => {
   const { history } = await begun();
   const written = (text: string) => chosen(history, { target: 'Time', time: text });

@@ -294,3 +294,29 @@ test('a restore of the newest data that finds a gap names the command that accep
     /`kubectl -n prod delete \S+\/back && echo '[^`]*"target":"Newest","acceptLoss":true}}}' \| kubectl -n prod create -f -`/,
   );
 });
+
+test('a restore that is too new for a downgraded spec names the command for the next minor', async () => {
+  const c = await start({ size: 1, version: '3.5.37' });
+  c.env.kubelet.brokenRestore = agentExitStatus(
+    'fetch',
+    { ok: false, reason: 'SnapshotTooNew', message: 'No.' },
+    'Failed',
+  );
+  await createOperation(c.env, 'back', { ...restoreNewest, clusterID: c.clusterID });
+  await c.until(({ plan }) => plan?.reason === 'SnapshotTooNew');
+  expect((await c.status()).plan?.action).toMatch(/`kubectl -n prod patch [^`]*"version":"3\.6\./);
+});
+
+test('the advice to repeat a restore up to its revision leaves out acceptLoss, which the CRD refuses there', async () => {
+  const c = await start({ size: 1 });
+  c.env.kubelet.reached = { revision: '77', time: '2025-12-31T10:14:59Z', clusterID: 'abc' };
+  const location = { destination, cluster: { ...at, name: 'other' } };
+  await c.replaceData({
+    type: 'Restore',
+    restore: { source: 'Location', location, target: 'Newest', acceptLoss: true },
+  });
+  await c.resultOf('replace');
+  for (const name of await c.names()) removeObjects(c.env, name);
+  await c.until(({ plan }) => plan?.action?.includes('"target":"Revision"'));
+  expect((await c.status()).plan?.action).not.toContain('acceptLoss');
+});

@@ -1,9 +1,11 @@
 // What a person can do about a failed restore. Pure.
 import { editDestinationAdvice } from '../../../../crd/helpers/same-store.ts';
 import type { Reason } from '../../../../crd/reasons.ts';
-import { clusterName } from '../../assess/identity.ts';
+import { isMinorAbove } from '../../../../etcd/upgrade-path.ts';
+import { minors } from '../../../../etcd/versions.ts';
 import type { Observed } from '../../observed/observed.ts';
 import type { Bootstrap } from '../../steps/cluster.ts';
+import { clusterResourceRef, kubectl, listBackupsCommand } from '../commands.ts';
 import { isRestoringFromBackup } from './from-backup.ts';
 import { createOperationCommand } from './quorum-loss.ts';
 
@@ -18,7 +20,8 @@ export const restoreFailureAdvice = (
     : `${requestedRestoreAdvice(o, reason, record)} ${correct}`.trim();
 
 /** Tells the user how to fix a failed restore, by the reason of the failure. */
-function requestedRestoreAdvice(o: Observed, reason: Reason | undefined, { restore }: Bootstrap): string {
+function requestedRestoreAdvice(o: Observed, reason: Reason | undefined, { restore, version }: Bootstrap): string {
+  if (reason === 'SnapshotTooNew') return newerVersionAdvice(o, version);
   if (reason === 'SnapshotUnclear') return 'Name the snapshot that you want: set `location.manifest`.';
   if (reason === 'MomentNotCovered') return uncoveredTargetAdvice(o, restore);
   if (reason === 'SnapshotLacksAuth')
@@ -35,6 +38,14 @@ function uncoveredTargetAdvice(o: Observed, restore: Bootstrap['restore']): stri
     return 'Set `time` or `revision` to a point in time that the history has.';
   const spec = { type: 'Restore', clusterID, restore: { ...restore, acceptLoss: true } } as const;
   return `To restore what the store has, without later writes, run ${createOperationCommand(o, spec, o.restoreAsked.operation)}.`;
+}
+
+/** Tells how to restore with the next minor of etcd. In a downgrade, the spec has the older minor before any snapshot has. */
+function newerVersionAdvice(o: Observed, own: string): string {
+  const version = Object.values(minors).find(({ newest }) => isMinorAbove(newest, own))?.newest;
+  if (version === undefined) return 'Fix what the message names.';
+  const patch = `patch ${clusterResourceRef(o)} --type=merge -p '${JSON.stringify({ spec: { version } })}'`;
+  return `If the data needs a newer etcd, upgrade the cluster: ${kubectl(o, patch)}.`;
 }
 
 /** Tells whether editing `destination` in the EtcdSnapshot can fix a store error. */
@@ -58,6 +69,5 @@ const fromBackupAdviceByReason: Readonly<Partial<Record<Reason, string>>> = {
 
 /** What a person can do about a failed restore of `fromBackup`. */
 function fromBackupAdvice(o: Observed, reason: Reason = 'RestoreFailed'): string {
-  const { namespace, name } = clusterName(o);
-  return `${fromBackupAdviceByReason[reason] ?? 'Fix what the message names.'} To choose a backup yourself, run \`kubectl etcdc backups ${name} -n ${namespace}\`.`;
+  return `${fromBackupAdviceByReason[reason] ?? 'Fix what the message names.'} To choose a backup yourself, run ${listBackupsCommand(o)}.`;
 }

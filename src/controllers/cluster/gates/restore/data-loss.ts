@@ -7,10 +7,11 @@ import { rfc3339 } from '../../../../values/time.ts';
 import { isInMemory } from '../../assess/medium.ts';
 import { formatMemberNames, presumedVoters } from '../../assess/members.ts';
 import { claimOfAbandonedRecovery } from '../../assess/survivor.ts';
-import { kubectl, clusterResourceRef } from '../commands.ts';
+import { kubectl, clusterResourceRef, listBackupsCommand } from '../commands.ts';
 import {
   autoRecoveryDueAt,
   advisedRestore,
+  lastResortSnapshot,
   pvcNewerThanSnapshots,
   recoverQuorumCommand,
   restoreLastSnapshotCommand,
@@ -103,10 +104,14 @@ function oldPVCAdvice(o: Observed, left: SurvivingData): string | undefined {
     : undefined;
 }
 
+/** Whether the operator has read all EtcdSnapshots, and knows of nothing to restore. */
+const hasNoKnownBackup = (o: Observed): boolean => o.restore?.lastResort === 'None' && advisedRestore(o) === undefined;
+
 /** The advice if a migrated cluster loses all data before its first snapshot. The source can still have everything up to the takeover. */
-function migrationSourceAdvice({ cluster, restore }: Observed): string | undefined {
+function migrationSourceAdvice(o: Observed): string | undefined {
+  const { cluster } = o;
   const time = cluster.status?.switch?.takeoverTime;
-  if (time === undefined || restore?.lastResort !== 'None') return undefined;
+  if (time === undefined || !hasNoKnownBackup(o)) return undefined;
   const how =
     cluster.spec.storage.medium === 'Memory'
       ? 'Create the cluster again from a snapshot of the source, with `storage.medium: Disk`.'
@@ -121,15 +126,22 @@ const listSnapshotsCommand = (o: Observed): string => kubectl(o, `get ${etcdSnap
 function snapshotRestoreAdvice(o: Observed, due: number | undefined): string {
   const { storage, recovery } = o.cluster.spec;
   const remove = kubectl(o, `delete ${clusterResourceRef(o)}`);
-  if (o.restore?.lastResort === 'None') return `Delete the cluster and create it again: ${remove}.`;
+  if (hasNoKnownBackup(o)) return recreateAdvice(o, remove);
   const restore = advisedRestore(o);
   const command = restoreLastSnapshotCommand(o);
   if (restore === undefined || command === undefined)
     return `Look for a snapshot before you delete anything: ${listSnapshotsCommand(o)}.`;
   if (storage.medium === 'Memory')
     return `To go back to the last snapshot, delete the cluster: ${remove}. Then create it again with \`storage.medium: Disk\` and \`bootstrap.restore: ${printableJSON(JSON.stringify(restore))}\`.`;
-  const isAutomatic = recovery.quorumLoss?.policy === 'Snapshot';
+  const isAutomatic = recovery.quorumLoss?.policy === 'Snapshot' && lastResortSnapshot(o) !== undefined;
   return `To go back to the last snapshot, run ${command}.${isAutomatic ? autoRecoveryMessage(due) : ''}`;
+}
+
+/** The advice to start empty. The data of a snapshot can outlive its EtcdSnapshot. */
+function recreateAdvice(o: Observed, remove: string): string {
+  return o.cluster.spec.backup?.destination === undefined
+    ? `Delete the cluster and create it again: ${remove}.`
+    : `The store can still have a snapshot: ${listBackupsCommand(o)}. If not, delete the cluster and create it again: ${remove}.`;
 }
 
 /** The sentence on when the operator recovers from a quorum loss by itself. Empty if it never does. */

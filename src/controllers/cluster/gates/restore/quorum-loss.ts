@@ -1,4 +1,5 @@
 // After a loss of quorum: who decides that the cluster continues without members that are lost, and the command for that. Pure.
+import { restoreOfOwnBackup } from '../../../../crd/helpers/from-backup.ts';
 import type { EtcdOperationSpec } from '../../../../crd/schema/etcdoperation.ts';
 import { apiVersion, etcdOperations, group } from '../../../../crd/kinds.ts';
 import { operationNoteFor, type OperationNote } from '../../../../crd/helpers/operation-note.ts';
@@ -104,11 +105,17 @@ export const lastResortSnapshot = ({ restore }: Observed): Restore | undefined =
  * also create afterwards: a failed restore is retried.
  */
 export function advisedRestore(o: Observed): Restore | undefined {
-  const restore = lastResortSnapshot(o);
+  const restore = lastResortSnapshot(o) ?? restoreOfOwnHistory(o);
   if (restore === undefined || !needsPrivateKey(o)) return restore;
   const { decryptionSecret = 'decryption-key' } = { ...o.cluster.spec.bootstrap?.fromBackup, ...restore };
   return { ...restore, decryptionSecret };
 }
+
+/** The restore of the cluster's folder, if no EtcdSnapshot leads to its history. Never automatic: the history can end before the last restore. */
+const restoreOfOwnHistory = ({ cluster, restore }: Observed): Restore | undefined =>
+  restore?.lastResort === 'None' && cluster.status?.backup?.from !== undefined
+    ? restoreOfOwnBackup(cluster)
+    : undefined;
 
 /** Whether restoring the cluster's last snapshot needs a decryption key: the snapshot is encrypted, or the spec encrypts backups. */
 const needsPrivateKey = ({ restore, cluster }: Observed): boolean =>

@@ -50,7 +50,8 @@ export function repeatInitialRestore({
   if (restore?.target !== 'Newest' || reached === undefined || survivors !== undefined) return restore;
   const { destination } = restore.location ?? {};
   const location = destination && restoredSnapshot !== undefined && { destination, manifest: restoredSnapshot };
-  return { ...restore, ...(location && { location }), target: 'Revision', revision: Number(reached.revision) };
+  const { acceptLoss: _, ...rest } = restore;
+  return { ...rest, ...(location && { location }), target: 'Revision', revision: Number(reached.revision) };
 }
 
 /** Resets `revisionJump` of a point-in-time restore. A new cluster can do without the jump, but one that has served has clients that watch. */

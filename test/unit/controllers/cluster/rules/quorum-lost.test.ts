@@ -30,6 +30,7 @@ import {
   rulesNeedingQuorum,
 } from '../../../../support/builders/quorum-lost.ts';
 import { withRetained, retainedObject } from '../../../../support/builders/retained.ts';
+import { destination } from '../../../../support/loop/snapshots.ts';
 import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const lostVolume = claim({ volumeGone: true });
@@ -109,6 +110,37 @@ testRuleTable(quorumRule, {
     expected: allLost,
     names: ['shop-aaaaa'],
     mentions: ['the source of its migration', '2026-01-01T00:00:00Z'],
+  },
+  'all data is lost, and no EtcdSnapshot is left, but the store has a history': {
+    given: observed(
+      withSpec({ backup: { destination } }),
+      members(member('a', voter(), noPod(), lostVolume)),
+      withoutQuorum,
+      snapshotsAre('None'),
+      withStatus({ backup: { from: rfc3339(now) } }),
+      migrated,
+    ),
+    expected: allLost,
+    commands: [
+      restoreCommand('x').replace(
+        '{"source":"Snapshot","snapshotName":"x"}',
+        JSON.stringify({
+          source: 'Location',
+          location: { destination, cluster: { namespace: 'prod', name: 'shop' } },
+          target: 'Newest',
+        }),
+      ),
+    ],
+  },
+  'all data is lost, and no EtcdSnapshot is left: the store can still have one': {
+    given: observed(
+      withSpec({ backup: { destination } }),
+      members(member('a', voter(), noPod(), lostVolume)),
+      withoutQuorum,
+      snapshotsAre('None'),
+    ),
+    expected: allLost,
+    commands: ['kubectl etcdc backups shop -n prod', 'kubectl -n prod delete etcdclusters.etcdoperator.dev/shop'],
   },
   'all data was in memory after a migration: a restore in place would be refused': {
     given: observed(
