@@ -16,9 +16,8 @@ export const replacedRule: Rule = {
   avoids: 'The old cluster starts again, or accepts writes again, beside the new one.',
   decide(o) {
     const by = replacementOf(o);
-    // A person can still stop the members, or give them other data. A cancelled restore is cleaned up first.
-    if (by === undefined || isHibernated(o) || (o.restoreAsked ?? o.cluster.status?.restore) !== undefined)
-      return undefined;
+    // A person can still stop the members, or give them other data.
+    if (by === undefined || isHibernated(o) || hasRequestedRestore(o)) return undefined;
     const who =
       by.name === undefined
         ? `the etcd cluster ${by.clusterID} takes over, or has taken over`
@@ -31,6 +30,10 @@ export const replacedRule: Rule = {
     return stalled('Replaced', `${impact} ${who}.`, { next, action, lacks: 'everything' });
   },
 };
+
+/** Whether a person's Restore is open, or is cancelled and not cleaned up yet. An automatic restore does not count: it would make the source writable. */
+const hasRequestedRestore = ({ restoreAsked, cluster }: Observed): boolean =>
+  (restoreAsked ?? cluster.status?.restore?.operation) !== undefined;
 
 /** The kubectl command that deletes all Pods of the cluster at once. */
 const stopMembersCommand = (o: Observed): string =>

@@ -2,7 +2,7 @@
 import { rulesBlockedBy } from '../../../../../src/controllers/cluster/plan.ts';
 import { replacedRule } from '../../../../../src/controllers/cluster/rules/objects/replaced.ts';
 import { annotations } from '../../../../../src/crd/labels.ts';
-import { clusterID, observed, withSpec, type Modifier } from '../../../../support/builders/observed.ts';
+import { clusterID, observed, withSpec, withStatus, type Modifier } from '../../../../support/builders/observed.ts';
 import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const fenced: Modifier = (o) => ({ ...o, fence: { clusterID: 'beef' } });
@@ -19,6 +19,7 @@ const stored =
     return { ...o, history: { at: o.now, backup: {}, verdict, replacedBy } };
   };
 const recorded = withSpec({ backup: { history: { interval: '2s', keep: '72h' } } });
+const bootstrap = { token: 't', version: '3.6.18', size: 1, members: ['d'], storage: { medium: 'Disk', size: '1Gi' } };
 const expected = { kind: 'stalled', reason: 'Replaced', holds: rulesBlockedBy('everything') } as const;
 
 testRuleTable(replacedRule, {
@@ -26,6 +27,10 @@ testRuleTable(replacedRule, {
   'a fence': { given: observed(fenced), expected, mentions: ['beef'] },
   'an alarm whose roles are unknown': { given: observed((o) => ({ ...o, fence: 'unknown' })) },
   'a fence, and size 0': { given: observed(fenced, withSpec({ size: 0 })) },
+  'an automatic restore that has begun before the takeover was known': {
+    given: observed(stored(`${clusterID}/beef/next`), fenced, withStatus({ restore: { bootstrap } })),
+    expected,
+  },
   'the note of a takeover': {
     given: observed(noted(`${clusterID}/beef/next`)),
     expected,
