@@ -1023,3 +1023,5 @@ test/unit/controllers/cluster/rules/growth.test.ts:
   - a due defragmentation goes before growth
 test/unit/controllers/cluster/restore-pod-exit.test.ts:
   - no restore Pod with a process is deleted without a grace period
+test/unit/controllers/cluster/stale-alarm.test.ts:
+  - the stale alarm of one member does not make a restore of the newest data drop writes

@@ -6,9 +6,12 @@ import { reachableAnswerOf } from './members.ts';
 /** The fields of an observation that show etcd's alarms. */
 type AlarmInputs = Pick<Observed, 'members'>;
 
-/** The etcd alarms that the reachable members report, with duplicates. */
-const alarmsOf = (o: AlarmInputs): readonly AlarmFacts[] =>
-  o.members.flatMap((m) => reachableAnswerOf(m)?.alarms ?? []);
+/** The etcd alarms that the reachable members report, with duplicates. A member that is cut off from a working quorum can have stale ones. */
+function alarmsOf(o: AlarmInputs): readonly AlarmFacts[] {
+  const answers = o.members.flatMap((m) => reachableAnswerOf(m) ?? []);
+  const hasQuorum = answers.some(({ linearizable }) => linearizable);
+  return answers.filter((a) => !hasQuorum || a.linearizable || a.leader !== undefined).flatMap(({ alarms }) => alarms);
+}
 
 /** The name of the member that an etcd alarm is about, or its ID if the operator does not know the member. */
 function alarmedMemberNames(o: Observed, { memberID }: AlarmFacts): readonly string[] {
