@@ -107,6 +107,16 @@ describe('a cluster that has started with a snapshot goes back to it', () => {
     expect(chooseLastResort(all, startedWith(restore))).toEqual(expected);
   });
 
+  const [before, startTime, after] = ['2026-01-01T00:00:00Z', '2026-01-02T00:00:00Z', '2026-01-03T00:00:00Z'];
+  test.each([
+    [{ from: after }, 'None'],
+    [{ from: before, interruptions: [{ from: startTime, until: after, cause: 'NewCluster' }] }, 'None'],
+    [{ from: before, interruptions: [{ from: startTime, cause: 'NewCluster' }] }, from('nightly')],
+  ])('only if its history has no later writes: %j', (backup, expected) => {
+    const { clusterID, bootstrap } = startedWith(from('nightly'));
+    expect(chooseLastResort(all, { clusterID, backup, bootstrap: { ...bootstrap, startTime } })).toEqual(expected);
+  });
+
   test('but not before one of its own, and not if it is deleted', () => {
     const own = snapshot('own', { clusterID: 'c1' });
     expect(chooseLastResort([...all, own], startedWith(from('nightly')))).toEqual(from('own'));

@@ -171,12 +171,12 @@ export function chooseLastResort(
   status: DataLineage = {},
   history?: Destination,
 ): Restore | 'None' {
-  const clusterIDs = lineageClusterIDs(status);
+  const clusterIDs = continuedClusterIDs(status);
   const good = restorableSnapshots(snapshots);
   const own = good.filter(({ status: { clusterID = '' } = {} }) => clusterIDs.includes(clusterID));
   const verified = own.find(({ status }) => (status?.verified ?? 'None') !== 'None');
   const best = verified ?? own[0];
-  if (best === undefined) return initialRestoreOf(good, status);
+  if (best === undefined) return hasLaterHistory(status) ? 'None' : initialRestoreOf(good, status);
   return (
     restoreToNewestPoint(best, own, status, history) ?? { source: 'Snapshot', snapshotName: best.metadata?.name ?? '' }
   );
@@ -189,6 +189,12 @@ export const isFromEarlierClusterID = (
   { clusterID }: DataLineage,
 ): boolean =>
   !snapshots.some((each) => each.metadata?.name === restore.snapshotName && each.status?.clusterID === clusterID);
+
+/** Whether the recovery window has a range that began after the last restore. To repeat that restore would lose its writes. */
+function hasLaterHistory({ backup, bootstrap }: DataLineage): boolean {
+  const starts = [backup?.from, ...(backup?.interruptions ?? []).map(({ until }) => until)];
+  return starts.some((time = '') => parseTimeMs(time) > parseTimeMs(bootstrap?.startTime ?? ''));
+}
 
 /** The restore that created the cluster, if it can be repeated. It can need a key, so all its details stay. */
 function initialRestoreOf(good: readonly EtcdSnapshot[], { bootstrap }: DataLineage): Restore | 'None' {
@@ -205,7 +211,7 @@ function initialRestoreOf(good: readonly EtcdSnapshot[], { bootstrap }: DataLine
 type DataLineage = Partial<Pick<EtcdClusterStatus, 'clusterID' | 'recoveries' | 'bootstrap' | 'backup'>>;
 
 /** The IDs of this etcd cluster, and of those whose data it has continued after a loss of quorum. A restore brought other data. */
-function lineageClusterIDs({ clusterID, recoveries = [] }: DataLineage): readonly string[] {
+function continuedClusterIDs({ clusterID, recoveries = [] }: DataLineage): readonly string[] {
   const lastRestore = recoveries.findLastIndex(({ survivor }) => survivor === undefined);
   const continued = recoveries.slice(lastRestore + 1).map((each) => each.clusterID);
   return clusterID === undefined ? [] : [clusterID, ...continued];
