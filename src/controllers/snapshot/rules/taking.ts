@@ -13,6 +13,7 @@ import { durationMs } from '../../../values/duration.ts';
 import { deepEqual } from '../../../values/same.ts';
 import { isJustCreated, rfc3339 } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
+import { earlierClusterIDs } from '../../shared/bases.ts';
 import { snapshotAgentPods } from '../desired/agent-pod.ts';
 import { planAttempt, deleteAgentSteps, waitingPlan, workingPlan, type AgentJob } from './attempt.ts';
 import type { HealthyMember, ObservedSnapshot } from '../observed.ts';
@@ -150,11 +151,13 @@ function snapshotJobOf(o: ObservedSnapshot, asked: SnapshotRequest): AgentJob {
     hasOtherStore: hasDestinationChanged(o, asked),
     reason: 'TakingSnapshot',
     doing: `An agent saves EtcdCluster ${clusterName}.`,
-    done({ manifest, manifestName, warning, earlierClusterID }) {
+    done({ manifest, manifestName, warning, earlierClusterID: found }) {
       if (manifest === undefined || manifestName === undefined) return undefined;
       if (manifest.cluster.name !== clusterName || !matchesSnapshotSettings(manifest, asked.how)) return undefined;
       // The destination in the spec has possibly changed since the agent began.
       const place = o.snapshot.status?.incompleteLocation ?? locationOf(asked, manifestName);
+      // A restore in place has replaced that cluster on purpose.
+      const earlierClusterID = earlierClusterIDs(asked.cluster).includes(found ?? '') ? undefined : found;
       return planAfterUpload(
         o,
         { manifest, location: { ...place, manifest: manifestName }, earlierClusterID },
