@@ -129,7 +129,7 @@ function isLeftOver(w: SimState, m: SimMember): boolean {
 /** Whether the member still runs on a lost volume, and the intact volumes are no quorum. */
 function runsOnNeededLostVolume(w: SimState, m: SimMember): boolean {
   const all = w.members.filter(({ listed }) => listed === 'voter');
-  const intact = all.filter(({ claim }) => claim === 'bound' || claim === 'deleting');
+  const intact = all.filter(({ claim }) => claim === 'bound');
   return m.pod === 'running' && all.includes(m) && !intact.includes(m) && intact.length <= all.length / 2;
 }
 

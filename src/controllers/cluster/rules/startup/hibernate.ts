@@ -4,6 +4,7 @@ import { formatShortList } from '../../../../values/sentence.ts';
 import { diskLossReason } from '../../assess/data.ts';
 import { areFirstMembersFinal, isFormerMember, latchedClusterID } from '../../assess/identity.ts';
 import { formatMemberNames, presumedVoters } from '../../assess/members.ts';
+import { isStandbyCluster } from '../../assess/standby/standby.ts';
 import { claimOfAbandonedRecovery } from '../../assess/survivor.ts';
 import { isHibernated } from '../../assess/wanted.ts';
 import { kubectl, clusterResourceRef } from '../../gates/commands.ts';
@@ -11,6 +12,7 @@ import { actIfAny, stalled, wait, type Rule, type RuleVerdict } from '../../gate
 import { explainStuckPods } from '../../gates/terminating.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
+import { deleteRestorePod } from '../../steps/other-pods.ts';
 import { deletePod } from '../../steps/pod.ts';
 import { stepTargetOf } from '../../steps/step.ts';
 
@@ -36,15 +38,20 @@ const lacksRunningMembers = { lacks: ['running members'] } as const;
 function losesDataWithPod(o: Observed, m: ObservedMember): boolean {
   if (m.claim === undefined) return false;
   const voters = presumedVoters(o);
-  const isNeeded = voters.includes(m) && voters.filter((each) => keepsData(o, each)).length < quorumSize(voters.length);
+  const intact = voters.filter((each) => keepsData(o, each) && each.claim?.deleting === false);
+  const isNeeded = voters.includes(m) && intact.length < quorumSize(voters.length);
   return m.claim.deleting || (isNeeded && m.pod?.container.state === 'running' && diskLossReason(m) !== undefined);
 }
+
+/** The members of a standby whose restore Pod still needs the feeder, which does not run at size 0. */
+const unfinishedCopiesOf = (o: Observed): readonly ObservedMember[] =>
+  isStandbyCluster(o) ? o.members.filter(({ restorePod }) => restorePod?.state !== 'done') : [];
 
 /** Deletes all member Pods, except for those whose data would end with them. */
 function deletePods(o: Observed): RuleVerdict | undefined {
   const running = o.members.filter((m) => !losesDataWithPod(o, m));
-  const steps = running.flatMap(deletePod);
-  const names = formatShortList(steps.map(stepTargetOf));
+  const steps = [...running.flatMap(deletePod), ...unfinishedCopiesOf(o).flatMap(deleteRestorePod)];
+  const names = formatShortList([...new Set(steps.map(stepTargetOf))]);
   return actIfAny(
     'Hibernating',
     `The size is 0: the operator deletes the Pods of ${names}, and keeps the PVCs.`,
@@ -78,7 +85,9 @@ function reportLostData(o: Observed): RuleVerdict | undefined {
     'DataLost',
     'The data of this cluster is lost: the size is 0, and all PVCs or their volumes are deleted.',
     {
-      action: `If there is a backup, set spec.size: the status then names the restore. Otherwise run ${kubectl(o, `delete ${clusterResourceRef(o)}`)}, and create the cluster again, empty.`,
+      action: o.restoreAsked
+        ? `Set spec.size: the restore of EtcdOperation ${o.restoreAsked.operation} then continues.`
+        : `If there is a backup, set spec.size: the status then names the restore. Otherwise run ${kubectl(o, `delete ${clusterResourceRef(o)}`)}, and create the cluster again, empty.`,
       ...lacksRunningMembers,
     },
   );
@@ -108,6 +117,10 @@ function describeHibernation(o: Observed): string {
   if (claims === 0) return 'The cluster is hibernated: no member exists. To create members, set spec.size.';
   if (!areFirstMembersFinal(o))
     return 'The size is 0, and no member has ever run. To create the cluster, set spec.size.';
+  const voters = presumedVoters(o);
+  const intact = voters.filter((m) => keepsData(o, m)).length;
+  if (voters.length > 0 && intact < quorumSize(voters.length))
+    return `The size is 0, and data is left on only ${String(intact)} of ${String(voters.length)} members, possibly without the last writes. Set spec.size: the status then names the quorum recovery.`;
   const pvcs = claims === 1 ? '1 PVC keeps' : `${String(claims)} PVCs keep`;
   return `The cluster is hibernated: no member runs, and ${pvcs} the data. To start the members, set spec.size.`;
 }
