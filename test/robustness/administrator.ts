@@ -1,5 +1,6 @@
 // The person on call: runs the command that a stalled status names, and knows nothing else.
 import { setInterval } from 'node:timers/promises';
+import type { PlanStatus } from '../../src/crd/schema/status.ts';
 import { etcdClusters } from '../support/e2e/kinds.ts';
 import { run } from '../support/move-in/steps.ts';
 import { faultNames } from './schedule.ts';
@@ -29,16 +30,22 @@ export async function followAdvice(subject: Subject, signal: AbortSignal): Promi
   }
 }
 
-/** Each cluster of a run has a backup, so its deletion is never the right advice to follow. */
-const deletesCluster = (command: string): boolean => command.includes(' delete etcdclusters');
+/**
+ * The command of a stalled plan, unless it would hide a fault. Each cluster of a run has a backup, so none needs to be deleted. And each restore asks for
+ * data that was offered, so it must succeed unless its snapshot was deleted.
+ */
+export function commandToFollow({ kind, reason, action = '' }: Partial<PlanStatus> = {}): string | undefined {
+  const command = kind === 'Stalled' ? commandIn(action) : undefined;
+  if (command === undefined || command.includes(' delete etcdclusters')) return undefined;
+  return action.includes(`To change the restore, run \`${command}\``) && reason !== 'SnapshotNotFound'
+    ? undefined
+    : command;
+}
 
 async function advisedCommands({ api, namespace, running }: Subject): Promise<readonly string[]> {
   if ([...running].some((step) => faultNames.some((name) => name === step.do))) return [];
   // The API server can stop during the call.
   const clusters = await api.list(etcdClusters, { namespace }).catch(() => []);
   // The source of a migration is paused. It stays, because its Secrets are still in use.
-  return clusters
-    .filter(({ spec }) => !spec.paused)
-    .flatMap(({ status }) => (status?.plan?.kind === 'Stalled' ? (commandIn(status.plan.action ?? '') ?? []) : []))
-    .filter((command) => !deletesCluster(command));
+  return clusters.filter(({ spec }) => !spec.paused).flatMap(({ status }) => commandToFollow(status?.plan) ?? []);
 }

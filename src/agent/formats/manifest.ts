@@ -3,6 +3,7 @@ import { StoreError } from '../../errors.ts';
 import type { Store } from '../../stores/store.ts';
 import { tryParseJSON } from '../../values/json.ts';
 import { AgentError } from '../failure.ts';
+import { newerFormatMessage } from '../protocol/newer-format.ts';
 import type { SnapshotManifest } from '../protocol/task.ts';
 
 /** A snapshot in the backup store: its manifest, and the object name of that. */
@@ -35,7 +36,7 @@ export async function readManifest(name: string, store: Store, listedSize?: numb
     throw new StoreError('Unreachable', text);
   }
   throw Object(value).format > 1
-    ? new AgentError('SnapshotTooNew', `A newer operator has written ${name}. Upgrade this operator first.`)
+    ? new AgentError('SnapshotTooNew', newerFormatMessage(name))
     : new AgentError('SnapshotDamaged', `The object ${name} is damaged, or no manifest of a snapshot.`);
 }
 

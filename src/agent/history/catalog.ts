@@ -5,6 +5,7 @@ import type { Store } from '../../stores/store.ts';
 import { AgentError } from '../failure.ts';
 import { tryReadManifest } from '../formats/manifest.ts';
 import { possibleDataNames, dataObjectName, clusterPrefix, manifestsNewestFirst } from '../protocol/names.ts';
+import { newerFormatMessage } from '../protocol/newer-format.ts';
 import type { SnapshotManifest } from '../protocol/task.ts';
 import { hasCorruptAlarm } from '../protocol/snapshot-match.ts';
 import { historyFolderOf, hourFolder, indexFolder, parseHistoryIndex, parseSegmentName, nextHour } from './names.ts';
@@ -43,10 +44,7 @@ export class HistoryCatalog {
   async listAll(): Promise<HistoryListing> {
     const { hours, voids, hasNewerFormat } = await this.listIndex();
     if (hasNewerFormat) {
-      throw new AgentError(
-        'SnapshotTooNew',
-        `A newer operator has written ${this.folder}. Upgrade this operator first.`,
-      );
+      throw new AgentError('SnapshotTooNew', newerFormatMessage(this.folder));
     }
     const snapshots = await this.listSnapshots();
     const runs = await this.listRuns(await this.withUnmarkedHours(hours), boundaryRevisions(snapshots, voids));

@@ -253,7 +253,11 @@ function describeRestorableRange(ranges: readonly ContinuousRange[]): string {
     return `The history reaches only from ${formatPoint(roundPointUp(first))} to ${formatPoint(last)}`;
   const based = ranges.findLast(({ bases }) => bases.length > 0);
   if (based === undefined) return 'The history has no whole snapshot to begin with';
-  return `The history has no reliable times. Set \`target\` to Revision, from ${based.bases[0]?.revision} to ${based.last}`;
+  const isInFuture = based.periods.every(({ observed }) => observed.length === 0);
+  const cause = isInFuture
+    ? 'is dated in the future. Check the clocks of the nodes, or set'
+    : 'has no reliable times. Set';
+  return `The history ${cause} \`target\` to Revision, from ${based.bases[0]?.revision} to ${based.last}`;
 }
 
 /** Builds the error MomentNotCovered: the continuous backup does not contain the requested time or revision. */

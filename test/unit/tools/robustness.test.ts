@@ -1,7 +1,7 @@
 // The pure parts of the robustness test: schedules, arguments, and what it reads from a status.
 import { expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
-import { commandIn } from '../../robustness/administrator.ts';
+import { commandIn, commandToFollow } from '../../robustness/administrator.ts';
 import { offeredTimes, replacedEpoch } from '../../robustness/claims.ts';
 import { parseRobustnessArguments } from '../../robustness/options.ts';
 import {
@@ -62,4 +62,12 @@ test('the administrator skips commands that only read', () => {
   expect(commandIn('See `kubectl -n a logs b`. Then run `kubectl -n a delete pvc b`.')).toBe(
     'kubectl -n a delete pvc b',
   );
+});
+
+test.each([
+  ['SnapshotNotFound', 'kubectl delete b'],
+  ['MomentNotCovered', undefined],
+])('the administrator cancels only a restore whose snapshot is deleted: %s', (reason, command) => {
+  const action = 'To change the restore, run `kubectl delete b`, and create another one.';
+  expect(commandToFollow({ kind: 'Stalled', reason, action })).toBe(command);
 });

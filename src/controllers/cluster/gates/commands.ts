@@ -1,5 +1,7 @@
 // Formats kubectl and etcdctl commands for status messages. Pure.
-import { etcdClusters, group } from '../../../crd/kinds.ts';
+import { apiVersion, etcdClusters, etcdOperations, group } from '../../../crd/kinds.ts';
+import type { EtcdOperationSpec } from '../../../crd/schema/etcdoperation.ts';
+import { shellQuote } from '../../../values/shell-word.ts';
 import { isAuthOn } from '../assess/auth/auth.ts';
 import { clusterName } from '../assess/identity.ts';
 import { clientServiceName } from '../desired/names.ts';
@@ -25,4 +27,23 @@ export function listBackupsCommand(o: Observed): string {
 export function etcdctl(o: Observed, command: string): string {
   const user = isAuthOn(o) ? '--user root:PASSWORD ' : '';
   return kubectl(o, `exec svc/${clientServiceName(clusterName(o).name)} -- etcdctl ${user}${command}`);
+}
+
+/** An EtcdOperation as a kubectl argument. */
+export const operationResourceRef = (name: string): string => `${etcdOperations.plural}.${group}/${name}`;
+
+/** Formats a shell command that creates an EtcdOperation for this cluster. It first deletes the one named `replaced`. */
+export function createOperationCommand(o: Observed, spec: Partial<EtcdOperationSpec>, replaced?: string): string {
+  const { name, namespace } = clusterName(o);
+  const operation = {
+    apiVersion,
+    kind: etcdOperations.kind,
+    metadata: { generateName: `${name}-` },
+    spec: { clusterName: name, ...spec },
+  };
+  const json = JSON.stringify(operation);
+  // The `echo` of zsh and dash interprets backslashes.
+  const print = json.includes('\\') ? 'printf %s' : 'echo';
+  const first = replaced === undefined ? '' : `kubectl -n ${namespace} delete ${operationResourceRef(replaced)} && `;
+  return `\`${first}${print} ${shellQuote(json)} | kubectl -n ${namespace} create -f -\``;
 }

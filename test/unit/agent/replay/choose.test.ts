@@ -70,6 +70,11 @@ describe('a moment that the history lacks is refused', () => {
     expect(await chosen(history, revision(35))).toMatchObject({ base: 10 });
   });
 
+  test('on a node whose clock is behind: with that cause', async () => {
+    const listing = { ...(await (await begun()).history.catalog.listAll()), now: atSecond(-600) };
+    expect(() => chooseRestore(listing, { ...time(15), copy: '' })).toThrow(/clock.*Revision, from 10 to 30/);
+  });
+
   test('a time after the operation, also when it has come', async () => {
     const { history } = await begun();
     expect(await chosen(history, time(20), '', { askedTime: rfc3339(atSecond(5)) })).toMatchObject({

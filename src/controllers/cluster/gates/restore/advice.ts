@@ -1,27 +1,32 @@
 // What a person can do about a failed restore. Pure.
+import { isNewerFormatMessage } from '../../../../agent/protocol/newer-format.ts';
 import { editDestinationAdvice } from '../../../../crd/helpers/same-store.ts';
 import type { Reason } from '../../../../crd/reasons.ts';
 import { isMinorAbove } from '../../../../etcd/upgrade-path.ts';
 import { minors } from '../../../../etcd/versions.ts';
 import type { Observed } from '../../observed/observed.ts';
+import type { RestorePodFacts } from '../../observed/restore/restore.ts';
 import type { Bootstrap } from '../../steps/cluster.ts';
-import { clusterResourceRef, kubectl, listBackupsCommand } from '../commands.ts';
+import { clusterResourceRef, createOperationCommand, kubectl, listBackupsCommand } from '../commands.ts';
 import { isRestoringFromBackup } from './from-backup.ts';
-import { createOperationCommand } from './quorum-loss.ts';
 
 /** Tells the user how to fix a failed restore, whether requested or of `fromBackup`. `correct`: the advice on how to name another snapshot. */
 export const restoreFailureAdvice = (
   o: Observed,
-  reason: Reason | undefined,
+  pod: RestorePodFacts,
   { record, correct }: { readonly record: Bootstrap; readonly correct: string },
 ): string =>
   isRestoringFromBackup(o)
-    ? fromBackupAdvice(o, reason)
-    : `${requestedRestoreAdvice(o, reason, record)} ${correct}`.trim();
+    ? fromBackupAdvice(o, pod.reason)
+    : `${requestedRestoreAdvice(o, pod, record)} ${correct}`.trim();
 
 /** Tells the user how to fix a failed restore, by the reason of the failure. */
-function requestedRestoreAdvice(o: Observed, reason: Reason | undefined, { restore, version }: Bootstrap): string {
-  if (reason === 'SnapshotTooNew') return newerVersionAdvice(o, version);
+function requestedRestoreAdvice(
+  o: Observed,
+  { reason, message }: RestorePodFacts,
+  { restore, version }: Bootstrap,
+): string {
+  if (reason === 'SnapshotTooNew' && !isNewerFormatMessage(message)) return newerVersionAdvice(o, version);
   if (reason === 'SnapshotUnclear') return 'Name the snapshot that you want: set `location.manifest`.';
   if (reason === 'MomentNotCovered') return uncoveredTargetAdvice(o, restore);
   if (reason === 'SnapshotLacksAuth')

@@ -76,6 +76,8 @@ export function dataLossAdvice(o: Observed, left: SurvivingData): string {
   }
   const due = autoRecoveryDueAt(o);
   const command = recoverQuorumCommand(o, left);
+  if (command !== undefined && o.restoreAsked !== undefined)
+    return `Wait for the restore of EtcdOperation ${o.restoreAsked.operation}. To continue with the data that is left instead, delete it first.`;
   if (command !== undefined)
     return `To continue with the data that is left, run ${command}.${autoRecoveryMessage(due)}`;
   if (left.away.length > 0) return absentMembersAdvice(o, left);
@@ -133,7 +135,9 @@ function snapshotRestoreAdvice(o: Observed, due: number | undefined): string {
     return `Look for a snapshot before you delete anything: ${listSnapshotsCommand(o)}.`;
   if (storage.medium === 'Memory')
     return `To go back to the last snapshot, delete the cluster: ${remove}. Then create it again with \`storage.medium: Disk\` and \`bootstrap.restore: ${printableJSON(JSON.stringify(restore))}\`.`;
-  const isAutomatic = recovery.quorumLoss?.policy === 'Snapshot' && lastResortSnapshot(o) !== undefined;
+  if (lastResortSnapshot(o) === undefined)
+    return `To restore the end of the recovery window in status.backup, run ${command}.`;
+  const isAutomatic = recovery.quorumLoss?.policy === 'Snapshot';
   return `To go back to the last snapshot, run ${command}.${isAutomatic ? autoRecoveryMessage(due) : ''}`;
 }
 

@@ -1,7 +1,6 @@
 // After a loss of quorum: who decides that the cluster continues without members that are lost, and the command for that. Pure.
 import { restoreOfOwnBackup } from '../../../../crd/helpers/from-backup.ts';
 import type { EtcdOperationSpec } from '../../../../crd/schema/etcdoperation.ts';
-import { apiVersion, etcdOperations, group } from '../../../../crd/kinds.ts';
 import { operationNoteFor, type OperationNote } from '../../../../crd/helpers/operation-note.ts';
 import {
   isLaterOutage,
@@ -13,16 +12,15 @@ import {
 import type { Restore } from '../../../../crd/schema/restore.ts';
 import { durationMs } from '../../../../values/duration.ts';
 import { deepEqual } from '../../../../values/same.ts';
-import { shellQuote } from '../../../../values/shell-word.ts';
 import { parseTimeMs } from '../../../../values/time.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
-import { clusterName } from '../../assess/identity.ts';
 import { presumedVoters } from '../../assess/members.ts';
 import { dataLeft, hasNewWrites, isLeaderless } from '../../assess/survivor.ts';
 import { acceptedTasks } from '../../assess/wanted.ts';
 import { hasSuspectData } from '../../observed/latch.ts';
 import type { Observed } from '../../observed/observed.ts';
 import type { OpenOperationTask } from '../../observed/operation.ts';
+import { createOperationCommand } from '../commands.ts';
 
 /** The decision to recover from a quorum loss: from which survivor, without which members, and by which EtcdOperation, if any. */
 export type RecoveryDecision = RecoveryRequest & OperationNote;
@@ -140,21 +138,4 @@ export function recoverQuorumCommand(
   const { survivor, givenUp } = asked;
   const named = withoutUndefined<Partial<EtcdOperationSpec>>({ survivor, givenUp: givenUp && [...givenUp] });
   return createOperationCommand(o, { type: 'RecoverQuorum', clusterID, ...named });
-}
-
-/** Formats a shell command that creates an EtcdOperation for this cluster. It first deletes the one named `replaced`. */
-export function createOperationCommand(o: Observed, spec: Partial<EtcdOperationSpec>, replaced?: string): string {
-  const { name, namespace } = clusterName(o);
-  const operation = {
-    apiVersion,
-    kind: etcdOperations.kind,
-    metadata: { generateName: `${name}-` },
-    spec: { clusterName: name, ...spec },
-  };
-  const json = JSON.stringify(operation);
-  // The `echo` of zsh and dash interprets backslashes.
-  const print = json.includes('\\') ? 'printf %s' : 'echo';
-  const first =
-    replaced === undefined ? '' : `kubectl -n ${namespace} delete ${etcdOperations.plural}.${group}/${replaced} && `;
-  return `\`${first}${print} ${shellQuote(json)} | kubectl -n ${namespace} create -f -\``;
 }

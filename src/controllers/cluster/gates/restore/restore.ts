@@ -220,6 +220,12 @@ const liftRestrictionAdvice =
 const restoreByLocationAdvice = ({ correct }: RestoreContext): string =>
   `${correct} To restore a snapshot without its EtcdSnapshot, set \`source\` to Location.`;
 
+/** Until when a missing snapshot can still be on its way. If a restore in place has its PVC, the snapshot has existed, and was deleted. */
+const missingSnapshotDeadline = ({ successor, restoreAsked, cluster, now }: Observed): number =>
+  successor?.claim === undefined
+    ? (restoreAsked?.createdAt ?? parseTimeMs(cluster.metadata?.creationTimestamp ?? '')) + creationGraceMs
+    : now;
+
 /** Waits briefly for a missing snapshot, then reports it as not found: only time tells a wrong name from an object that is still to be created. */
 function waitForMissingSnapshot(o: Observed, context: RestoreContext): Held {
   const { snapshotName, scheduleName = '' } = context.record.restore ?? {};
@@ -227,8 +233,7 @@ function waitForMissingSnapshot(o: Observed, context: RestoreContext): Held {
     snapshotName === undefined
       ? `EtcdSnapshotSchedule ${scheduleName} (scheduleName) has no good snapshot`
       : `the operator finds no EtcdSnapshot ${snapshotName} (snapshotName)`;
-  const until =
-    (o.restoreAsked?.createdAt ?? parseTimeMs(o.cluster.metadata?.creationTimestamp ?? '')) + creationGraceMs;
+  const until = missingSnapshotDeadline(o);
   const next = 'The restore begins by itself when the snapshot exists and is complete.';
   return o.now < until
     ? wait('SnapshotNotFound', `${context.impact}: ${missing} yet.`, { next, until, lacks: context.lacks })
@@ -307,7 +312,7 @@ function retryFailedRestore(
 const reportRestoreFailure = (o: Observed, context: RestoreContext, m: ObservedMember, pod: RestorePodFacts): Held =>
   cannotRestore(context, pod.reason ?? 'RestoreFailed', restoreFailureMessage(pod), {
     next: `The operator tries again ${pod.reason === 'OutOfMemory' ? 'after this edit, or when the wait ends' : 'every minute'}.`,
-    action: `${restoreFailureAdvice(o, pod.reason, context)} For details run ${kubectl(o, `describe pod ${restorePodName(m.name)}`)}.`,
+    action: `${restoreFailureAdvice(o, pod, context)} For details run ${kubectl(o, `describe pod ${restorePodName(m.name)}`)}.`,
   });
 
 /** The failure message of a restore Pod, without its final full stop. */

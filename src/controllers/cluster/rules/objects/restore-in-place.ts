@@ -18,6 +18,7 @@ import { isHibernated, specProblems } from '../../assess/wanted.ts';
 import { memberLabels } from '../../desired/names.ts';
 import { desiredLogReaderPod } from '../../desired/restore-pod.ts';
 import { notedTLS } from '../../desired/tls.ts';
+import { kubectl, operationResourceRef } from '../../gates/commands.ts';
 import { recoverFromSurvivors } from '../../gates/restore/continue-with-data.ts';
 import { bootstrapSettingsOf, type BootstrapSettings } from '../../gates/new-members.ts';
 import { handleLostVolumes } from '../../gates/restore/lost-volumes.ts';
@@ -128,7 +129,7 @@ function continueRestore(o: Observed, clusterID: string, restore: RestoreStatus)
 
 /** Restores from the backup store to a new PVC, and then replaces the cluster's data with it. */
 function restoreFromStore(o: Observed, clusterID: string, restore: RestoreStatus): RuleVerdict | undefined {
-  const purpose = inPlaceRestoreContext(restore);
+  const purpose = inPlaceRestoreContext(o, restore);
   const { successor } = o;
   if (successor?.claim === undefined)
     return waitForRestorePrerequisites(o, purpose) ?? createSuccessorClaim(o, restore);
@@ -157,7 +158,7 @@ function ensureNewestWrites(o: Observed, restore: RestoreStatus, { latch }: Obse
   if (until === undefined) return undefined;
   const message = 'The history possibly lacked the last writes of the cluster, so the restore begins again.';
   return o.now < until
-    ? waitUntil(until, waitForData(inPlaceRestoreContext(restore), message))
+    ? waitUntil(until, waitForData(inPlaceRestoreContext(o, restore), message))
     : cancelRestore(o, message);
 }
 
@@ -197,14 +198,14 @@ function hasRestoreSpecChanged(o: Observed, { bootstrap, needsAuth }: RestoreSta
 }
 
 /** The bootstrap record and status texts for a restore into an existing cluster. */
-const inPlaceRestoreContext = ({ bootstrap, operation }: RestoreStatus): RestoreContext => ({
+const inPlaceRestoreContext = (o: Observed, { bootstrap, operation }: RestoreStatus): RestoreContext => ({
   record: bootstrap,
   impact: 'The data of the snapshot does not replace the old data yet',
   next: 'The operator stops no old member until the new data is complete.',
   correct:
     operation === undefined
       ? 'For another snapshot, create an EtcdOperation of type Restore.'
-      : 'To change the restore, delete the EtcdOperation, and create another one.',
+      : `To change the restore, run ${kubectl(o, `delete ${operationResourceRef(operation)}`)}, and create another one.`,
   lacks: [],
 });
 
