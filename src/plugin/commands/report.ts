@@ -102,7 +102,12 @@ async function eventsOf(kubectl: Kubectl, cluster: EtcdCluster): Promise<string>
 export const eventLinesOf = (table: string, name: string): string =>
   table
     .split('\n')
-    .filter((line) => line.includes(`/${name} `) || line.includes(`/${name}-`))
+    .filter((line) =>
+      line
+        .split(`/${name}`)
+        .slice(1)
+        .some((rest) => !/^[a-z\d]/.test(rest)),
+    )
     .join('\n');
 
 /** Reads the recent log of the operator replica that owns the cluster's namespace. */
