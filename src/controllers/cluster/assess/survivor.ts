@@ -123,15 +123,22 @@ export const usableSurvivors = (
       retained.some((r) => r.kind === 'Claim' && r.name === name && r.volumeLost !== true),
   );
 
-/** The old member whose data a recovered cluster gets: the one with the longest log. Undefined if the data comes from elsewhere. */
+/**
+ * The old member whose data a recovered cluster gets: the one with the longest log. Undefined if the data comes from elsewhere. `copiedEntry`: the end
+ * of the log that was copied. If no PVC has that much, the source is one that was deleted since.
+ */
 export function survivorOf(
   { members, retained }: Pick<Observed, 'members' | 'retained'>,
   { survivors = [] }: Pick<BootstrapStatus, 'survivors'>,
+  copiedEntry = noLogEntry,
 ): string | undefined {
   const noted = [...members, ...retained.filter(({ kind }) => kind === 'Claim')];
   const lengthOf = (name: string): readonly number[] =>
     (noted.find((each) => each.name === name)?.latch.lastEntry ?? noLogEntry).split('/').map(Number);
-  return survivors.toSorted((a, b) => compareLogPositions(lengthOf(b), lengthOf(a)))[0];
+  const [longest] = survivors.toSorted((a, b) => compareLogPositions(lengthOf(b), lengthOf(a)));
+  const deleted = survivors.find((name) => !noted.some((each) => each.name === name));
+  const isTooShort = compareLogPositions(lengthOf(longest ?? ''), copiedEntry.split('/').map(Number)) < 0;
+  return isTooShort ? (deleted ?? longest) : longest;
 }
 
 /** Compares two raft log positions: first the term, then the index, as members do in an election. */

@@ -5,6 +5,7 @@ import { minorOf } from '../../../etcd/versions.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import { isRecovering } from './identity.ts';
+import { healthyVoters, reachableAnswerOf } from './members.ts';
 
 /**
  * The version that a failing member gets without quorum. Undefined: it keeps its own. It is rolled back if the spec names `status.version` again. If it
@@ -32,3 +33,7 @@ export function versionBeforeFailedRollback({
   if (version === undefined || rolledBackFrom === undefined || pod?.container.state !== 'exited') return undefined;
   return isMinorAbove(rolledBackFrom, version) ? rolledBackFrom : undefined;
 }
+
+/** The voters that serve with the minor to which they were rolled back. So their data does not need the newer one. */
+export const votersAfterGoodRollback = (o: Observed): readonly ObservedMember[] =>
+  healthyVoters(o).filter((m) => isMinorAbove(m.latch.rolledBackFrom ?? '', reachableAnswerOf(m)?.version ?? ''));

@@ -15,7 +15,7 @@ export interface Latch {
   readonly started?: string;
   /** The last etcd version that the operator gave the member. */
   readonly version?: string;
-  /** The version, of a newer minor, from which the member was rolled back without quorum. Its data possibly needs that minor. */
+  /** The version, of a newer minor, from which the member was rolled back without quorum. Its data possibly needs that minor. Empty once it serves. */
   readonly rolledBackFrom?: string;
   /** The cluster version (X.Y) under which the member has written a raft snapshot. `none`: no longer true. See assess/upgrade-path.ts. */
   readonly raftSnapshot?: string;

@@ -70,9 +70,10 @@ function recoverySourceOf(
   o: Observed,
   bootstrap: BootstrapStatus | undefined,
 ): Pick<RecoveryStatus, 'survivor' | 'lastIndex' | 'possiblyIncomplete'> {
-  const survivor = bootstrap && survivorOf(o, bootstrap);
   const first = o.members.find(({ name }) => name === bootstrap?.members[0]);
-  const [, index] = first?.latch.copiedEntry?.split('/') ?? [];
+  const copiedEntry = first?.latch.copiedEntry;
+  const survivor = bootstrap && survivorOf(o, bootstrap, copiedEntry);
+  const [, index] = copiedEntry?.split('/') ?? [];
   return {
     ...(survivor && { survivor }),
     ...(index && { lastIndex: Number(index) }),

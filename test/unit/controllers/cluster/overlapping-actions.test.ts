@@ -1,82 +1,29 @@
 // A restore, a recovery or a hibernation overlaps with another action, or with lost volumes. Through the whole loop.
 import { expect, test } from '@jest/globals';
 import { replacementNote } from '../../../../src/crd/helpers/replacement.ts';
-import { etcdClusters, etcdOperations, etcdSnapshots } from '../../../../src/crd/kinds.ts';
+import { etcdClusters, etcdOperations } from '../../../../src/crd/kinds.ts';
 import { annotations } from '../../../../src/crd/labels.ts';
-import type { EtcdOperationSpec } from '../../../../src/crd/schema/etcdoperation.ts';
 import type { EtcdClusterStatus } from '../../../../src/crd/schema/status.ts';
 import { claimKind, podKind } from '../../../../src/kube/objects.ts';
 import { fromSnapshot } from '../../../support/builders/from-snapshot.ts';
 import { agentExitStatus } from '../../../support/fakes/restore.ts';
-import { CertificateControllerHarness, tlsSpec, withCertificates } from '../../../support/loop/certificates.ts';
-import { createCluster, editSpec, listAll } from '../../../support/loop/lifecycle.ts';
-import { reconcileUntil, untilSettled } from '../../../support/loop/loop-end.ts';
-import { at, TestEnv, TestOperator } from '../../../support/loop/loop.ts';
+import { tlsSpec } from '../../../support/loop/certificates.ts';
 import {
-  createOperation,
-  OperationControllerHarness,
-  operationOf,
-  withOperations,
-} from '../../../support/loop/operations.ts';
+  loseQuorumAndRecover,
+  restoreNewest,
+  startDrivenCluster,
+  type DrivenCluster,
+} from '../../../support/loop/driven-cluster.ts';
+import { editSpec, listAll } from '../../../support/loop/lifecycle.ts';
+import { reconcileUntil, untilSettled } from '../../../support/loop/loop-end.ts';
+import { at, TestOperator } from '../../../support/loop/loop.ts';
+import { createOperation } from '../../../support/loop/operations.ts';
 import { removeObjects } from '../../../support/loop/quorum-lost.ts';
-import { addOperatorPod, addSnapshot } from '../../../support/loop/restored.ts';
 import { destination } from '../../../support/loop/snapshots.ts';
-
-/** A settled cluster with a snapshot and a history of its own. */
-async function start(spec: Parameters<typeof createCluster>[1]) {
-  const env = new TestEnv();
-  env.kubelet.nodes = 6;
-  await addOperatorPod(env);
-  await addSnapshot(env);
-  await createCluster(env, spec);
-  const operator = withCertificates(new TestOperator(env), new CertificateControllerHarness(env));
-  const all = withOperations(operator, new OperationControllerHarness(env));
-  await untilSettled(env, all);
-  const status = async (): Promise<Partial<EtcdClusterStatus>> => (await env.cluster()).status ?? {};
-  const { clusterID = '' } = await status();
-  const ofCluster = { metadata: {}, status: { clusterID } };
-  await env.others.patch(etcdSnapshots, { ...at, name: 'nightly' }, ofCluster, 'status');
-  env.kubelet.reached = { revision: '77', time: '2025-12-31T10:14:59Z', clusterID };
-  const until = (is: (now: Partial<EtcdClusterStatus>) => unknown) =>
-    reconcileUntil(env, all, async () => Boolean(await is(await status())));
-  const operation = async (name: string) => (await operationOf(env, name))?.status;
-  return {
-    env,
-    clusterID,
-    status,
-    until,
-    operation,
-    names: async () => ((await status()).members ?? []).map(({ name }) => name),
-    settle: () => untilSettled(env, all),
-    async passes(count: number) {
-      let left = count;
-      await until(() => (left -= 1) === 0);
-    },
-    /** Creates the operation `replace`, and reconciles until the operator begins to stop the old members. */
-    async replaceData(changes: Pick<EtcdOperationSpec, 'type' | 'restore'>) {
-      await createOperation(env, 'replace', { clusterID: (await status()).clusterID ?? '', ...changes });
-      await until((now) => now.clusterID === undefined);
-    },
-    async resultOf(name: string) {
-      await until(async () => (await operation(name))?.result);
-      return operation(name);
-    },
-  };
-}
-
-type Cluster = Awaited<ReturnType<typeof start>>;
-
-const restoreNewest = { type: 'Restore', restore: { ...fromSnapshot, target: 'Newest' } } as const;
-
-/** Two members lose their volumes, and the recovery from the third begins. */
-async function loseQuorumAndRecover(c: Cluster, names: readonly string[]): Promise<void> {
-  for (const name of names.slice(0, 2)) removeObjects(c.env, name);
-  await c.until(({ quorumLoss }) => quorumLoss);
-  await c.replaceData({ type: 'RecoverQuorum' });
-}
+import { createStandby, deleteNamed, memberPods, namesIn, runReconciles } from '../../../support/loop/standbys.ts';
 
 test('in the middle of a downgrade, a restored member starts with the version of its data', async () => {
-  const c = await start({ size: 3, version: '3.6.16' });
+  const c = await startDrivenCluster({ size: 3, version: '3.6.16' });
   await editSpec(c.env, { version: '3.5.37' });
   await c.until(({ version }) => version === '3.5.37');
   await editSpec(c.env, { rollout: { paused: true } });
@@ -88,7 +35,7 @@ test('in the middle of a downgrade, a restored member starts with the version of
 test.each([1, 3])(
   'an upgrade of %i members that was cancelled too late can be applied again without quorum',
   async (size) => {
-    const c = await start({ size, version: '3.5.37', rollout: { onlyMember: 'Restart' } });
+    const c = await startDrivenCluster({ size, version: '3.5.37', rollout: { onlyMember: 'Restart' } });
     const names = await c.names();
     await editSpec(c.env, { version: '3.6.16' });
     await c.until(async () => {
@@ -115,7 +62,7 @@ test.each([
   [1, 'all writes of the old members'],
   [2, 'possibly without the last writes'],
 ])('if %i of 3 volumes are lost while the newest data is restored, the cluster has %s', async (lost, data) => {
-  const c = await start({ size: 3 });
+  const c = await startDrivenCluster({ size: 3 });
   const names = await c.names();
   await c.replaceData(restoreNewest);
   for (const name of names.slice(0, lost)) removeObjects(c.env, name);
@@ -123,7 +70,7 @@ test.each([
 });
 
 test('a restore of the newest data does not claim all writes if most logs are damaged', async () => {
-  const c = await start({ size: 3 });
+  const c = await startDrivenCluster({ size: 3 });
   await c.replaceData(restoreNewest);
   c.env.kubelet.brokenRestore = agentExitStatus('read', { ok: false, reason: 'DataDamaged', message: 'No.' }, 'Failed');
   await c.until(async () => {
@@ -136,7 +83,7 @@ test('a restore of the newest data does not claim all writes if most logs are da
 
 test('after an abandoned recovery, the status advises the snapshot, and no PVC of an earlier scale-down', async () => {
   const retention = { whenScaled: 'Retain', whenReplaced: 'Delete', whenDeleted: 'Retain' } as const;
-  const c = await start({ size: 5, storage: { retention } });
+  const c = await startDrivenCluster({ size: 5, storage: { retention } });
   await editSpec(c.env, { size: 3 });
   await c.settle();
   const names = await c.names();
@@ -150,7 +97,7 @@ test('after an abandoned recovery, the status advises the snapshot, and no PVC o
 test.each(['Defragment', 'ReplaceMember'] as const)(
   'a %s succeeds only when a recovery has members again',
   async (type) => {
-    const c = await start({ size: 3 });
+    const c = await startDrivenCluster({ size: 3 });
     const names = await c.names();
     const replaced = { clusterID: c.clusterID, member: names[2] ?? '' };
     await createOperation(c.env, 'task', { type, ...(type === 'ReplaceMember' && replaced) });
@@ -164,16 +111,16 @@ test.each(['Defragment', 'ReplaceMember'] as const)(
   },
 );
 
-async function loseOnlyVolume(c: Cluster): Promise<void> {
+async function loseFirstVolume(c: DrivenCluster): Promise<void> {
   const [name = ''] = await c.names();
   const lost = { metadata: {}, status: { phase: 'Lost' } };
   await c.env.others.patch(claimKind, { ...at, name }, lost, 'status');
 }
 
 test('size 0 spares a member that still runs on a lost volume, so that its data can be saved', async () => {
-  const c = await start({ size: 1 });
+  const c = await startDrivenCluster({ size: 1 });
   const before = await c.names();
-  await loseOnlyVolume(c);
+  await loseFirstVolume(c);
   await editSpec(c.env, { size: 0 });
   await c.passes(8);
   expect((await c.status()).plan).toMatchObject({ kind: 'Stalled', reason: 'PVCDeleted' });
@@ -184,19 +131,28 @@ test('size 0 spares a member that still runs on a lost volume, so that its data 
 });
 
 test('size 0 spares that member also while it does not answer', async () => {
-  const c = await start({ size: 1 });
-  await loseOnlyVolume(c);
+  const c = await startDrivenCluster({ size: 1 });
+  await loseFirstVolume(c);
   c.env.etcd.cutOff(c.env.kubelet.addressOf((await c.names())[0] ?? ''));
   await editSpec(c.env, { size: 0 });
   await c.passes(4);
   expect(await listAll(c.env, podKind)).toHaveLength(1);
 });
 
-test('a hibernated cluster says that its only volume is lost', async () => {
-  const c = await start({ size: 1 });
+test('a hibernated cluster says that the PVCs that are left are no quorum', async () => {
+  const c = await startDrivenCluster({ size: 3 });
   await editSpec(c.env, { size: 0 });
   await c.settle();
-  await loseOnlyVolume(c);
+  for (const name of (await c.names()).slice(1)) await deleteNamed(c.env, claimKind, name);
+  await c.passes(4);
+  expect((await c.status()).plan?.message).toContain('only 1 of 3 members');
+});
+
+test('a hibernated cluster says that its only volume is lost', async () => {
+  const c = await startDrivenCluster({ size: 1 });
+  await editSpec(c.env, { size: 0 });
+  await c.settle();
+  await loseFirstVolume(c);
   await c.passes(3);
   expect((await c.status()).plan).toMatchObject({ kind: 'Stalled', reason: 'DataLost' });
 });
@@ -205,7 +161,7 @@ test.each([
   ['its folder', { cluster: at }, 'all writes of the old members'],
   ['a snapshot of the replaced cluster', { manifest: 'prod/shop/old.json' }, 'up to revision 77'],
 ])('while the store ends before a recovery, a cluster restores the newest data of %s', async (_, place, data) => {
-  const c = await start({ size: 3, backup: { destination } });
+  const c = await startDrivenCluster({ size: 3, backup: { destination } });
   await loseQuorumAndRecover(c, await c.names());
   await c.resultOf('replace');
   c.env.others.remove(etcdOperations, { ...at, name: 'replace' });
@@ -215,7 +171,7 @@ test.each([
 });
 
 test('a restore starts no old member of a replaced source, and can be cancelled and repeated', async () => {
-  const c = await start({ size: 3 });
+  const c = await startDrivenCluster({ size: 3 });
   const note = { [annotations.replacedBy]: replacementNote(c.clusterID, { clusterID: 'abcd', name: 'new' }) };
   await c.env.others.patch(etcdClusters, at, { metadata: { annotations: note } });
   await c.env.deletePods();
@@ -235,7 +191,7 @@ test('a restore starts no old member of a replaced source, and can be cancelled 
 const tls = tlsSpec('Require', 'Require');
 
 test('a CA rotation does not wait for the Pod of a removed member on a lost node', async () => {
-  const c = await start({ size: 3, tls });
+  const c = await startDrivenCluster({ size: 3, tls });
   await c.env.kubelet.loseNode(c.env.kubelet.nodeOf((await c.names())[2] ?? ''));
   await c.until(({ plan, readyMembers }) => {
     c.env.now += 5000;
@@ -250,7 +206,7 @@ test('a CA rotation does not wait for the Pod of a removed member on a lost node
 });
 
 test('a CA rotation says that it waits for the end of a hibernation', async () => {
-  const c = await start({ size: 1, tls });
+  const c = await startDrivenCluster({ size: 1, tls });
   await editSpec(c.env, { size: 0 });
   await createOperation(c.env, 'rotate', { type: 'RotateCertificates' });
   await c.passes(8);
@@ -258,7 +214,7 @@ test('a CA rotation says that it waits for the end of a hibernation', async () =
 });
 
 test.each([2, 3])('the status keeps https after %i of 3 volumes are lost, and during the restore', async (lost) => {
-  const c = await start({ size: 3, tls });
+  const c = await startDrivenCluster({ size: 3, tls });
   const seen = new Set<string>();
   const note = ({ endpoint = '', tls: modes }: Partial<EtcdClusterStatus>) =>
     seen.add(`${new URL(endpoint).protocol} ${modes?.clientMode} ${modes?.peerMode}`);
@@ -270,7 +226,7 @@ test.each([2, 3])('the status keeps https after %i of 3 volumes are lost, and du
 });
 
 test('the replacement of a member without PVC never allows http', async () => {
-  const c = await start({ size: 3, tls });
+  const c = await startDrivenCluster({ size: 3, tls });
   const [lost = ''] = await c.names();
   removeObjects(c.env, lost);
   const seen = new Set<string | undefined>();
@@ -281,42 +237,58 @@ test('the replacement of a member without PVC never allows http', async () => {
   expect([...seen]).toEqual(['Require']);
 });
 
-test('a restore of the newest data that finds a gap names the command that accepts the loss', async () => {
-  const c = await start({ size: 1 });
-  c.env.kubelet.brokenRestore = agentExitStatus(
-    'fetch',
-    { ok: false, reason: 'MomentNotCovered', message: 'No.' },
-    'Failed',
-  );
-  await createOperation(c.env, 'back', { ...restoreNewest, clusterID: c.clusterID });
-  await c.until(({ plan }) => plan?.reason === 'MomentNotCovered');
-  expect((await c.status()).plan?.action).toMatch(
-    /`kubectl -n prod delete \S+\/back && echo '[^`]*"target":"Newest","acceptLoss":true}}}' \| kubectl -n prod create -f -`/,
-  );
+test('size 0 does not count a deleted PVC towards the quorum that it keeps', async () => {
+  const c = await startDrivenCluster({ size: 3 });
+  const [lost, deleted = ''] = await c.names();
+  await loseFirstVolume(c);
+  await deleteNamed(c.env, claimKind, deleted);
+  await editSpec(c.env, { size: 0 });
+  await c.passes(4);
+  expect(await namesIn(c.env, podKind)).toContain(lost);
 });
 
-test('a restore that is too new for a downgraded spec names the command for the next minor', async () => {
-  const c = await start({ size: 1, version: '3.5.37' });
-  c.env.kubelet.brokenRestore = agentExitStatus(
-    'fetch',
-    { ok: false, reason: 'SnapshotTooNew', message: 'No.' },
-    'Failed',
-  );
-  await createOperation(c.env, 'back', { ...restoreNewest, clusterID: c.clusterID });
-  await c.until(({ plan }) => plan?.reason === 'SnapshotTooNew');
-  expect((await c.status()).plan?.action).toMatch(/`kubectl -n prod patch [^`]*"version":"3\.6\./);
+test('size 0 deletes the Pods that wait to copy the data of a standby, and the copy goes on afterwards', async () => {
+  const env = await createStandby({ size: 3 });
+  const operator = new TestOperator(env);
+  env.kubelet.brokenRestore = { phase: 'Pending' };
+  await reconcileUntil(env, operator, async () => (await memberPods(env)).length >= 3);
+  await editSpec(env, { size: 0 });
+  await runReconciles(env, operator, 8);
+  expect(await namesIn(env, podKind)).toEqual([]);
+  env.kubelet.brokenRestore = undefined;
+  await editSpec(env, { size: 3 });
+  await untilSettled(env, operator);
+  expect(await memberPods(env)).toHaveLength(3);
 });
 
-test('the advice to repeat a restore up to its revision leaves out acceptLoss, which the CRD refuses there', async () => {
-  const c = await start({ size: 1 });
-  c.env.kubelet.reached = { revision: '77', time: '2025-12-31T10:14:59Z', clusterID: 'abc' };
-  const location = { destination, cluster: { ...at, name: 'other' } };
-  await c.replaceData({
-    type: 'Restore',
-    restore: { source: 'Location', location, target: 'Newest', acceptLoss: true },
-  });
+test('a member that has served since its rollback gets no advice to upgrade when it crashes', async () => {
+  const c = await startDrivenCluster({ size: 3, version: '3.5.37' });
+  const [name = ''] = await c.names();
+  const metadata = { annotations: { [annotations.rolledBackFrom]: '3.6.16' } };
+  await c.env.others.patch(claimKind, { ...at, name }, { metadata });
+  await c.passes(3);
+  c.env.kubelet.crash(name, { exitCode: 1, message: '' });
+  await c.until(({ readyMembers }) => readyMembers === 2);
+  await c.passes(2);
+  expect(JSON.stringify((await c.status()).members)).not.toContain('3.6.16');
+});
+
+test('a recovery names its source also if that PVC is deleted right after the copy', async () => {
+  const c = await startDrivenCluster({ size: 3 });
+  await c.replaceData(restoreNewest);
+  const notesOfClaims = async () => (await listAll(c.env, claimKind)).map(({ metadata }) => metadata?.annotations);
+  await c.until(async () => (await notesOfClaims()).some((notes) => notes?.[annotations.copiedEntry] !== undefined));
+  const [source = '', ...shorter] = (await c.status()).bootstrap?.survivors ?? [];
+  const metadata = { annotations: { [annotations.lastEntry]: '0/1' } };
+  for (const name of shorter) await c.env.others.patch(claimKind, { ...at, name }, { metadata });
+  c.env.others.remove(claimKind, { ...at, name: source });
   await c.resultOf('replace');
-  for (const name of await c.names()) removeObjects(c.env, name);
-  await c.until(({ plan }) => plan?.action?.includes('"target":"Revision"'));
-  expect((await c.status()).plan?.action).not.toContain('acceptLoss');
+  expect((await c.status()).recoveries).toMatchObject([{ survivor: source }]);
+});
+
+test('a silent only member does not make the status claim that clients are fine', async () => {
+  const c = await startDrivenCluster({ size: 1 });
+  c.env.etcd.cutOff(c.env.kubelet.addressOf((await c.names())[0] ?? ''));
+  await c.until(({ plan }) => plan?.reason === 'Unreachable');
+  expect((await c.status()).plan?.message).toContain('clients are affected too');
 });

@@ -114,9 +114,12 @@ function stallOnUnreachable(o: Observed, { voters, needed }: QuorumCount): Held 
   if (silent.length < needed || voters.some((m) => m.answer.reachable)) return undefined;
   const failure = stallOnTLSFailure(o, silent, lacksQuorum.lacks);
   if (failure !== undefined) return failure;
+  // Kubernetes takes a failed node for healthy for about a minute. Several nodes rarely fail at once.
+  const isOneNode = new Set(silent.map(({ pod }) => pod?.node)).size === 1;
+  const impact = isOneNode ? 'If the node has just failed, clients are affected too.' : describeClientImpact(voters);
   return stalled(
     'Unreachable',
-    `The operator reaches no member, but ${formatMemberNames(silent)} ${silent.length === 1 ? 'runs' : 'run'}. ${describeClientImpact(voters)}`,
+    `The operator reaches no member, but ${formatMemberNames(silent)} ${silent.length === 1 ? 'runs' : 'run'}. ${impact}`,
     {
       action: `Find why port 2379 of the Pods does not answer: a NetworkPolicy (${kubectl(o, 'get networkpolicies')}), a missing route, or very busy nodes.`,
       ...lacksQuorum,

@@ -2,6 +2,7 @@
 import { rfc3339 } from '../../../../values/time.ts';
 import { hasStarted, isFormerMember, latchedClusterID } from '../../assess/identity.ts';
 import { awaitsTicket, formatMemberNames } from '../../assess/members.ts';
+import { votersAfterGoodRollback } from '../../assess/version-rollback.ts';
 import { kubectl } from '../../gates/commands.ts';
 import { actIfAny, stalled, type Rule, type RuleVerdict } from '../../gates/rule.ts';
 import type { Latch } from '../../observed/latch.ts';
@@ -17,7 +18,7 @@ export const latchesRule: Rule = {
   name: 'latches',
   does: 'Notes on each PVC which member runs on it. After that, the member can no longer start on another disk.',
   avoids: 'A container restarts on an empty disk and forgets writes that were acknowledged.',
-  decide: (o) => stallOnForeignClusterID(o) ?? latchAndVoid(o) ?? notifyKubelets(o),
+  decide: (o) => stallOnForeignClusterID(o) ?? latchAndVoid(o) ?? notifyKubelets(o) ?? clearRollbacks(o),
 };
 
 /** Stalls if a member answers with another etcd cluster ID than the latched one. */
@@ -108,4 +109,15 @@ function isTouchDue(o: Observed, m: ObservedMember): boolean {
 function preparationMs(o: Observed, { pod, ticket }: ObservedMember): number {
   if (latchedClusterID(o) !== undefined || pod?.createdAt === undefined || ticket?.madeAt === undefined) return 0;
   return Math.min(10_000, ticket.madeAt - pod.createdAt);
+}
+
+/** Clears the note of a rollback that has worked, so that a later crash is not blamed on it. */
+function clearRollbacks(o: Observed): RuleVerdict | undefined {
+  const members = votersAfterGoodRollback(o);
+  const steps = members.flatMap((m) => latchStep(m, { rolledBackFrom: '' }));
+  return actIfAny(
+    'RecordingMembers',
+    `The operator records that the rollback has worked: ${formatMemberNames(members)}.`,
+    steps,
+  );
 }
