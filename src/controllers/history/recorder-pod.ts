@@ -2,6 +2,7 @@
 import type { V1PodSpec } from '@kubernetes/client-node';
 import type { RecordTask } from '../../agent/protocol/record-task.ts';
 import { agentContainer } from '../../agent/protocol/task.ts';
+import { earlierClusterIDs } from '../../crd/helpers/recovery.ts';
 import { isStandbyBeforeTakeover } from '../../crd/helpers/standby-takeover.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { apiVersion, etcdClusters } from '../../crd/kinds.ts';
@@ -20,7 +21,6 @@ import {
   type PodVariants,
   type AgentPlacement,
 } from '../agent-pod/pod.ts';
-import { earlierClusterIDs } from '../shared/bases.ts';
 
 /** The value of `app.kubernetes.io/name` on the Pods of the continuous backup agent (recorder), and on the ConfigMap with the backup's state. */
 export const historyAppName = 'etcd-history';

@@ -2,6 +2,7 @@
 import type { V1PodSpec } from '@kubernetes/client-node';
 import type { KeysTask, HistoryTaskFields, RestoreKeysTask } from '../../agent/protocol/keys-task.ts';
 import { agentContainer, identitiesFolder } from '../../agent/protocol/task.ts';
+import { earlierClusterIDs } from '../../crd/helpers/recovery.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdOperation } from '../../crd/schema/etcdoperation.ts';
 import type { RestoreKeys } from '../../crd/schema/keys.ts';
@@ -19,7 +20,6 @@ import {
 } from '../agent-pod/container.ts';
 import { clientServiceUrlOf, operatorCredentialMounts } from '../agent-pod/member.ts';
 import { buildAgentPod, podVariantsOf, withRoomForSnapshot, type PodVariants } from '../agent-pod/pod.ts';
-import { earlierClusterIDs } from '../shared/bases.ts';
 import { operationPodMetadata } from './agent.ts';
 
 /** The revision of a RestoreKeys' preview: keys that were written after it stay as they are. Undefined while the operation only reads. */

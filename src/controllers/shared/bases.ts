@@ -1,6 +1,7 @@
 // Which EtcdSnapshots can be a base of the history of a cluster: a point-in-time recovery starts with one, and replays the writes after it. Pure.
 import { clusterPrefix } from '../../agent/protocol/names.ts';
 import { hasCorruptAlarm } from '../../agent/protocol/snapshot-match.ts';
+import { earlierClusterIDs } from '../../crd/helpers/recovery.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { isDataMissing } from '../../crd/labels.ts';
@@ -8,11 +9,6 @@ import { isSameStore } from '../../crd/helpers/same-store.ts';
 import { durationMs } from '../../values/duration.ts';
 import { wholeQuantity } from '../../values/quantity.ts';
 import { parseTimeMs } from '../../values/time.ts';
-
-/** The cluster IDs that this EtcdCluster had before its restores. */
-export const earlierClusterIDs = ({ status }: EtcdCluster): readonly string[] => [
-  ...new Set((status?.recoveries ?? []).map(({ clusterID }) => clusterID)),
-];
 
 /**
  * Whether point-in-time recovery can start from the snapshot: it has succeeded, has sound data of this very EtcdCluster,

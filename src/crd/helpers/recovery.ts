@@ -115,3 +115,8 @@ export function overlookedSurvivors(
   const chosen = recoveryCandidates(left, asked);
   return isAfterAcceptance(acceptedAt, since) ? left.survivors.filter((name) => !chosen.includes(name)) : [];
 }
+
+/** The cluster IDs that this EtcdCluster had before its restores. */
+export const earlierClusterIDs = ({ status }: EtcdCluster): readonly string[] => [
+  ...new Set((status?.recoveries ?? []).map(({ clusterID }) => clusterID)),
+];

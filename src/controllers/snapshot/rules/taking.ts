@@ -2,6 +2,7 @@
 import { encryptedSuffix, clusterPrefix, snapshotObjectNames } from '../../../agent/protocol/names.ts';
 import type { SnapshotTask } from '../../../agent/protocol/task.ts';
 import { matchesSnapshotSettings } from '../../../agent/protocol/snapshot-match.ts';
+import { earlierClusterIDs } from '../../../crd/helpers/recovery.ts';
 import { earlierBackupsWarning } from '../../../crd/helpers/from-backup.ts';
 import { isStandbyBeforeTakeover } from '../../../crd/helpers/standby-takeover.ts';
 import { isAbandonedVersionSnapshot } from '../../../crd/helpers/version-snapshot.ts';
@@ -13,7 +14,6 @@ import { durationMs } from '../../../values/duration.ts';
 import { deepEqual } from '../../../values/same.ts';
 import { isJustCreated, rfc3339 } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
-import { earlierClusterIDs } from '../../shared/bases.ts';
 import { snapshotAgentPods } from '../desired/agent-pod.ts';
 import { planAttempt, deleteAgentSteps, waitingPlan, workingPlan, type AgentJob } from './attempt.ts';
 import type { HealthyMember, ObservedSnapshot } from '../observed.ts';
