@@ -27,8 +27,16 @@ export function waitForSlowMembers(o: Observed, voters: readonly ObservedMember[
 export const slowMemberAdvice = (o: Observed, [first]: readonly ObservedMember[]): string =>
   `If this lasts, check CPU, memory and disk, and read the log: ${kubectl(o, `logs ${first?.name ?? ''}`)}.`;
 
-/** The sentence on clients while the operator has no access to these members. Only a ready Pod is in the client Service. */
+/** Whether one of the members is in the client Service, as each ready Pod is, and none is slow. */
+const seemToServe = (members: readonly ObservedMember[]): boolean =>
+  members.some(({ pod }) => pod?.ready === true) && !members.some(isSlow);
+
+/** The sentence on clients while the operator has no access to these members. */
 export const describeClientImpact = (members: readonly ObservedMember[]): string =>
-  members.some(({ pod }) => pod?.ready === true) && !members.some(isSlow)
-    ? 'Clients are probably not affected.'
-    : 'Clients are probably affected too.';
+  seemToServe(members) ? 'Clients are probably not affected.' : 'Clients are probably affected too.';
+
+/** The sentence on clients while these members do not answer. The Pods of a failed node stay ready for about a minute, but several nodes rarely fail at once. */
+export const describeImpactOfSilence = (members: readonly ObservedMember[]): string =>
+  seemToServe(members) && new Set(members.map(({ pod }) => pod?.node)).size === 1
+    ? 'If the node has just failed, clients are affected too.'
+    : describeClientImpact(members);

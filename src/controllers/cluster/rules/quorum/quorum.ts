@@ -22,7 +22,12 @@ import { isSilentAnswer } from '../../observed/answer.ts';
 import { isVoterRemoval, isQuarantined } from '../../observed/latch.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
-import { describeClientImpact, slowMemberAdvice, waitForSlowMembers } from '../../gates/slow-members.ts';
+import {
+  describeClientImpact,
+  describeImpactOfSilence,
+  slowMemberAdvice,
+  waitForSlowMembers,
+} from '../../gates/slow-members.ts';
 
 /** Verdict fields that skip the rules which need a quorum. */
 const lacksQuorum = { lacks: ['quorum'] } as const;
@@ -114,12 +119,9 @@ function stallOnUnreachable(o: Observed, { voters, needed }: QuorumCount): Held 
   if (silent.length < needed || voters.some((m) => m.answer.reachable)) return undefined;
   const failure = stallOnTLSFailure(o, silent, lacksQuorum.lacks);
   if (failure !== undefined) return failure;
-  // Kubernetes takes a failed node for healthy for about a minute. Several nodes rarely fail at once.
-  const isOneNode = new Set(silent.map(({ pod }) => pod?.node)).size === 1;
-  const impact = isOneNode ? 'If the node has just failed, clients are affected too.' : describeClientImpact(voters);
   return stalled(
     'Unreachable',
-    `The operator reaches no member, but ${formatMemberNames(silent)} ${silent.length === 1 ? 'runs' : 'run'}. ${impact}`,
+    `The operator reaches no member, but ${formatMemberNames(silent)} ${silent.length === 1 ? 'runs' : 'run'}. ${describeImpactOfSilence(voters)}`,
     {
       action: `Find why port 2379 of the Pods does not answer: a NetworkPolicy (${kubectl(o, 'get networkpolicies')}), a missing route, or very busy nodes.`,
       ...lacksQuorum,
