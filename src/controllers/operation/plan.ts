@@ -279,9 +279,13 @@ function restoreProgress(o: ObservedOperation, cluster: EtcdCluster): OperationP
   const done = ownRecovery(o, cluster);
   if (done === undefined)
     return whyNoRestore(o, cluster) ?? waitForOtherRestore(o, cluster) ?? restorePreparationProgress(o, cluster);
+  const message =
+    done.newClusterID === undefined
+      ? 'The data of the snapshot replaces the old data.'
+      : 'The data is restored. This ends when the cluster has settled.';
   return (
     progressAfterDataReplaced(cluster, describeRecoveredData(o.operation.spec.restore, done, cluster.status), done) ??
-    progressWithClusterPlan(cluster, 'ReplacingData', 'The data of the snapshot replaces the old data.')
+    progressWithClusterPlan(cluster, 'ReplacingData', message)
   );
 }
 

@@ -110,3 +110,12 @@ test('a paused source says that an open restore would make it writable beside it
   await c.passes(3);
   expect((await c.status()).plan?.action).toContain('EtcdOperation back');
 });
+
+test('a restore that only waits for the cluster to settle says that the data is restored', async () => {
+  const c = await startDrivenCluster({ size: 3 });
+  await c.replaceData({ type: 'Restore', restore: fromSnapshot });
+  await c.until(({ clusterID }) => clusterID);
+  await editSpec(c.env, { paused: true });
+  await c.passes(3);
+  expect((await c.operation('replace'))?.message).toContain('The data is restored');
+});
