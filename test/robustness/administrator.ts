@@ -42,10 +42,28 @@ export function commandToFollow({ kind, reason, action = '' }: Partial<PlanStatu
     : command;
 }
 
+/** The edit that the status asks for after a downgrade by two minors. Without it, the invalid spec would hold up the rest of the schedule. */
+export function versionCorrection(
+  namespace: string,
+  name: string,
+  { action = '' }: Partial<PlanStatus> = {},
+): string | undefined {
+  const version = /Choose (\d+\.\d+\.\d+) first/.exec(action)?.[1];
+  return (
+    version &&
+    `kubectl -n ${namespace} patch etcdclusters ${name} --type=merge -p '${JSON.stringify({ spec: { version } })}'`
+  );
+}
+
 async function advisedCommands({ api, namespace, running }: Subject): Promise<readonly string[]> {
   if ([...running].some((step) => faultNames.some((name) => name === step.do))) return [];
   // The API server can stop during the call.
   const clusters = await api.list(etcdClusters, { namespace }).catch(() => []);
   // The source of a migration is paused. It stays, because its Secrets are still in use.
-  return clusters.filter(({ spec }) => !spec.paused).flatMap(({ status }) => commandToFollow(status?.plan) ?? []);
+  return clusters
+    .filter(({ spec }) => !spec.paused)
+    .flatMap(
+      ({ metadata, status }) =>
+        commandToFollow(status?.plan) ?? versionCorrection(namespace, metadata.name, status?.plan) ?? [],
+    );
 }

@@ -1,7 +1,8 @@
 // The pure parts of the robustness test: schedules, arguments, and what it reads from a status.
 import { expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
-import { commandIn, commandToFollow } from '../../robustness/administrator.ts';
+import { unreachableVersionMessage } from '../../../src/etcd/upgrade-path.ts';
+import { commandIn, commandToFollow, versionCorrection } from '../../robustness/administrator.ts';
 import { offeredTimes, replacedEpoch } from '../../robustness/claims.ts';
 import { parseRobustnessArguments } from '../../robustness/options.ts';
 import {
@@ -70,4 +71,9 @@ test.each([
 ])('the administrator cancels only a restore whose snapshot is deleted: %s', (reason, command) => {
   const action = 'To change the restore, run `kubectl delete b`, and create another one.';
   expect(commandToFollow({ kind: 'Stalled', reason, action })).toBe(command);
+});
+
+test('the administrator corrects a downgrade by two minors', () => {
+  const action = unreachableVersionMessage(['3.7.0'], '3.5.37') ?? '';
+  expect(versionCorrection('a', 'b', { action })).toMatch(/^kubectl -n a patch etcdclusters b .*"version":"3\.6\./);
 });
