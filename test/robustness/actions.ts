@@ -16,6 +16,7 @@ import {
   decryptionOf,
   historyOf,
   patchSpec,
+  revertSpec,
   type Subject,
 } from './subject.ts';
 
@@ -90,7 +91,7 @@ export const actions: Readonly<Record<(typeof actionNames)[number], Perform>> = 
   async hibernate(subject, { seconds }) {
     await patchSpec(subject, { size: 0 });
     await sleep(seconds * 1000);
-    await setSize(subject, subject.size);
+    await revertSpec(subject, () => ({ size: subject.size }));
   },
   snapshot: cancellable(async (subject, step) => {
     await createSnapshot(subject, nameOf(step), { clusterName: subject.name, destination: subject.destination });

@@ -8,7 +8,7 @@ import { killOperator, operatorNamespace, ownerPod } from '../support/e2e/operat
 import { loseClaim, loseVolume } from '../support/e2e/volumes.ts';
 import type { Perform } from './actions.ts';
 import { pickOf, type faultNames } from './schedule.ts';
-import { assertHasSnapshot, patchSpec, type Subject } from './subject.ts';
+import { assertHasSnapshot, patchSpec, revertSpec, type Subject } from './subject.ts';
 
 type FindPod = (subject: Subject, pick: number) => Promise<PodProcesses>;
 
@@ -89,6 +89,6 @@ export const faults: Readonly<Record<(typeof faultNames)[number], Perform>> = {
   }),
   'skew-clock': temporary(async (subject, pick) => {
     await patchSpec(subject, { backup: { agent: { env: [skewVariable(pickOf([-600_000, 600_000], pick))] } } });
-    return () => patchSpec(subject, { backup: { agent: null } });
+    return () => revertSpec(subject, () => ({ backup: { agent: null } }));
   }),
 };

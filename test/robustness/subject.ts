@@ -8,6 +8,7 @@ import { infrastructureNode } from '../support/e2e/nodes.ts';
 import { createS3Credentials, createSecret, startS3 } from '../support/e2e/s3.ts';
 import type { ScenarioRun } from '../support/e2e/scenario.ts';
 import { createBackupClaim, volumeDestination } from '../support/e2e/snapshots.ts';
+import { until } from '../support/e2e/wait.ts';
 import { standbyName } from '../support/move-in/steps.ts';
 import type { Configuration, Step } from './schedule.ts';
 
@@ -78,6 +79,10 @@ export async function patchSpec(subject: Subject, spec: object, name = subject.n
   await subject.api.patch(etcdClusters, { namespace: subject.namespace, name }, { spec });
   subject.logProgress(`patched ${name}: ${JSON.stringify(spec)}`);
 }
+
+/** Undoes a temporary edit. It retries while the API server is stopped: otherwise the edit would last for the rest of the run. */
+export const revertSpec = (subject: Subject, spec: () => object): Promise<void> =>
+  until('the edit to be undone', async () => ({ is: await patchSpec(subject, spec()) }));
 
 export async function createOperation(subject: Subject, name: string, spec: object): Promise<void> {
   const object: object = {
