@@ -52,7 +52,10 @@ export class FaultyProxy {
   fault: FaultInjector = () => undefined;
   readonly seen: ProxiedRequest[] = [];
   connections = 0;
+  /** With true, a request waits until the store has answered the previous one for the same URL. */
+  inOrder = false;
   readonly #server: Server;
+  readonly #lastAnswerByURL = new Map<string, Promise<unknown>>();
 
   /** With a certificate, the proxy speaks TLS to its clients. */
   static async start(tls?: KeyPair): Promise<FaultyProxy> {
@@ -87,6 +90,7 @@ export class FaultyProxy {
     const body = await buffer(incoming);
     const seen = { method, url, headers, size: body.length };
     this.seen.push(seen);
+    if (this.inOrder) await Promise.allSettled([this.#lastAnswerByURL.get(url)]);
     const fault = this.fault(seen) ?? {};
     if (fault === 'silence') return;
     if (fault === 'reset') return void response.destroy();
@@ -100,11 +104,13 @@ export class FaultyProxy {
   /** With the header Host of the client, which is signed. */
   #forward({ method, url: path, headers }: ProxiedRequest, body: Buffer): Promise<IncomingMessage> {
     const options = { host: '127.0.0.1', port: this.target, method, path, headers };
-    return new Promise((resolve, reject) => {
+    const answer = new Promise<IncomingMessage>((resolve, reject) => {
       request({ ...options, agent: false }, resolve)
         .on('error', reject)
         .end(body);
     });
+    if (this.inOrder) this.#lastAnswerByURL.set(path, answer);
+    return answer;
   }
 }
 

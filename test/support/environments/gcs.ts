@@ -45,6 +45,8 @@ export async function startGoogleTestEnv(): Promise<GoogleTestEnv> {
   proxy.target = front.port;
   front.target = server.port;
   front.fault = ignoringKnownParts();
+  // Otherwise a retried chunk would count as known while a slow server is still storing it.
+  front.inOrder = true;
   metadata.fault = () => podToken;
   Object.assign(process.env, {
     STORAGE_EMULATOR_HOST: `http://127.0.0.1:${proxy.port}`,
