@@ -91,7 +91,8 @@ export class Observer {
     if (status?.plan === undefined) return;
     this.#statuses.set(name, status);
     const { reason, message, action = '' } = status.plan;
-    this.#print(name, `${status.phase} ${reason}`, `${message} ${action}`);
+    // Advice can appear while phase and reason stay, and must not be missing from the timeline.
+    this.#print(name, `${status.phase} ${reason}${action === '' ? '' : ', with advice'}`, `${message} ${action}`);
     const backedUp = conditionOf({ status }, 'BackedUp');
     this.#print(`${name} BackedUp`, backedUp?.reason, backedUp?.message);
     this.#seeRecovery(status);
