@@ -1,6 +1,7 @@
 // Keeps the cache folder small: of everything that is made anew when its content changes, the two used last stay.
 // Two, because what still runs may be of the one before: a cluster restarts its programs from the cache.
-import { readdir, rm, stat, utimes } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { readdir, rename, rm, stat, utimes } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 
 /** How many versions of one binary, image or package folder the build cache keeps. */
@@ -24,4 +25,13 @@ export async function touchAndPrune(used: string): Promise<void> {
 /** The name of a build cache entry without its content hash. */
 function nameOf(entry: string): string {
   return entry.replace(/-[0-9a-f]{12}(\.tar)?$/, '');
+}
+
+/** Moves a finished folder into the cache atomically. If a concurrent process has made the same entry first, that one stays. */
+export async function moveIntoCache(finished: string, entry: string): Promise<void> {
+  try {
+    await rename(finished, entry);
+  } catch (error) {
+    if (!existsSync(entry)) throw error;
+  }
 }

@@ -1,9 +1,10 @@
 // Programs of Debian packages that only some tests need. They are unpacked into the cache folder, so nothing is installed or started.
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { mkdir, readdir, rename, rm } from 'node:fs/promises';
+import { mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { moveIntoCache } from './cache.ts';
 import { cacheFolder } from './catalog.mjs';
 
 /** `execFile` as a promise: runs a program and resolves to its output. */
@@ -41,7 +42,7 @@ async function unpack(names: readonly string[], folder: string): Promise<void> {
       await run('dpkg-deb', ['--extract', file, '.'], { cwd: unfinished });
       await rm(join(unfinished, file));
     }
-    await rename(unfinished, folder);
+    await moveIntoCache(unfinished, folder);
   } finally {
     await rm(unfinished, { recursive: true, force: true });
   }

@@ -2,10 +2,10 @@
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { cp, mkdir, readFile, rename, rm } from 'node:fs/promises';
+import { cp, mkdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { touchAndPrune } from './cache.ts';
+import { moveIntoCache, touchAndPrune } from './cache.ts';
 import { cacheFolder, checkout } from './catalog.mjs';
 
 /**
@@ -34,7 +34,7 @@ async function install(pinned: string, folder: string, options: readonly string[
     await cp(pinned, unfinished, { recursive: true });
     const args = ['ci', '--ignore-scripts', '--loglevel=error', ...options];
     await promisify(execFile)('npm', args, { cwd: unfinished });
-    await rename(unfinished, folder);
+    await moveIntoCache(unfinished, folder);
   } finally {
     await rm(unfinished, { recursive: true, force: true });
   }
