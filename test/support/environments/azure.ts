@@ -18,12 +18,11 @@ export const account = { accountName: 'account', accountKey: Buffer.from('the ke
 export const sharedKey = new StorageSharedKeyCredential(account.accountName, account.accountKey);
 
 export async function startAzureTestEnv(): Promise<AzureTestEnv> {
-  const program = await azuriteProgram();
   const server = await startServer((port, folder) => [
     'env',
     `AZURITE_ACCOUNTS=${account.accountName}:${account.accountKey}`,
     process.execPath,
-    program,
+    azuriteProgram,
     '--silent',
     '--skipApiVersionCheck',
     '--disableTelemetry',
