@@ -76,7 +76,8 @@ describe('orders', () => {
     });
     expect(await move.order({ kind: 'Begin', instead: move.copy.base })).toMatchObject({ refused: 'Fenced' });
     await expect(move.put('fenced')).rejects.toThrow('corrupt cluster');
-    expect((await move.takeBack('second')).source).toMatchObject({ fencedFor: [], alarms: [] });
+    await move.takeBack('second');
+    expect(await move.nextSourceState()).toMatchObject({ fencedFor: [], alarms: [] });
     await move.startFeeder();
     expect(await move.order({ kind: 'Fence', ...move.switchOrderFields('second') }, run)).toMatchObject({
       refused: 'OtherRun',
@@ -105,7 +106,9 @@ describe('orders', () => {
       ...move.switchOrderFields('first'),
     });
     expect(failed?.failure?.cause).toBe('SourceHasAlarm');
-    expect((await move.takeBack('first')).source).toMatchObject({ alarms: ['Corrupt'], fencedFor: [] });
+    await move.takeBack('first');
+    expect((await move.callAsRoot('maintenance/alarm', { action: 'GET' })).alarms).toEqual([{ alarm: 'CORRUPT' }]);
+    expect(await move.nextSourceState()).toMatchObject({ alarms: ['Corrupt'], fencedFor: [] });
   });
 
   test('a copy with other data than its source is not equal', async () => {

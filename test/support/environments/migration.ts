@@ -273,6 +273,12 @@ export class Migration implements AsyncDisposable {
     return this.orderUntilPhase('TakenBack', { kind: 'TakeBack', ...this.switchOrderFields(operation) });
   }
 
+  /** The state of the source from a poll that the feeder starts after this call. The answer to an order can have an older one. */
+  async nextSourceState(): Promise<FeederState['source']> {
+    const now = new Date().toISOString();
+    return (await this.waitForState(({ source }) => source !== undefined && source.time > now)).source;
+  }
+
   /** Calls the JSON gateway as root, by default at the source. */
   async callAsRoot(path: string, body: object = {}, at = this.source) {
     const password = this.rootPassword;
