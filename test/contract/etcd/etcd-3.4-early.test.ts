@@ -6,7 +6,7 @@
  * @needs micromamba
  */
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { cloneMemberData, saveCloneSnapshot } from '../../../src/agent/restore/clone-member.ts';
 import { finishRestore } from '../../../src/agent/restore/finish-restore.ts';
 import { createEtcd } from '../../../src/etcd/client.ts';
@@ -30,7 +30,6 @@ describe('an early patch of 3.4', () => {
   tokensContract('3.4', earlyPatchEtcd);
 
   describe('a member', () => {
-    jest.setTimeout(120_000);
     let env: RealTestEnv;
     beforeEach(async () => {
       env = await earlyPatchEtcd();

@@ -4,7 +4,7 @@
  * @level full
  * @builds etcd-3.4, etcd-3.5, etcd-3.6, etcd-3.7
  */
-import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { probeCertificateIssuer } from '../../../src/controllers/certificates/controller.ts';
 import type { Minor } from '../../../src/etcd/versions.ts';
 import { issueAuthority } from '../../../src/pki/issue.ts';
@@ -18,7 +18,6 @@ const secure = { peer: 'On', client: 'Require' } as const;
 /** The tests tell one story. The last member is always the one that is late. */
 function certificateContract(minor: Minor): void {
   describe(`certificates, ${minor}`, () => {
-    jest.setTimeout(300_000);
     let members: SecuredMembers;
 
     beforeAll(async () => {

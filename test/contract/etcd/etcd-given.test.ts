@@ -13,7 +13,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream';
 import { promisify } from 'node:util';
-import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { answerOfFailure } from '../../../src/controllers/cluster/observed/answer.ts';
 import { createEtcd } from '../../../src/etcd/client.ts';
 import { probeTLS } from '../../../src/etcd/tls-probe.ts';
@@ -25,8 +25,6 @@ import { realEtcd, type TestEnv, type MemberSite } from '../../support/environme
 import { intermediateCA, rootCA, serverCertificate, serviceName } from '../../support/builders/company-pki.ts';
 import { acceptedTLSFiles, refusedTLSFiles } from '../../support/builders/user-tls-files.ts';
 import { lifetime } from '../../support/environments/secured-members.ts';
-
-jest.setTimeout(120_000);
 
 const ours = await issueAuthority('clients', lifetime);
 const client = await issueLeaf(ours, { commonName: 'root', names: [], ...lifetime });

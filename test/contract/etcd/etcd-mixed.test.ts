@@ -6,7 +6,7 @@
  * @builds etcd-3.4, etcd-3.5, etcd-3.6
  * @needs micromamba
  */
-import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { readAuthStatus } from '../../../src/etcd/auth-calls.ts';
 import type { AuthEntry } from '../../../src/etcd/auth.ts';
 import { MemberCall } from '../../../src/etcd/call.ts';
@@ -19,8 +19,6 @@ import { earlyPatchEtcd, type MemberSite } from '../../support/environments/etcd
 import { base64, gateway } from '../../support/environments/gateway.ts';
 import { Migration } from '../../support/environments/migration.ts';
 import { Recording } from '../../support/environments/recording.ts';
-
-jest.setTimeout(180_000);
 
 const early = versions.prebuilt.etcd;
 const upgraded = versions.etcd['3.5'];

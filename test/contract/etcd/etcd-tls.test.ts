@@ -5,7 +5,7 @@
  * @builds etcd-3.4, etcd-3.5, etcd-3.6, etcd-3.7
  */
 import { X509Certificate } from 'node:crypto';
-import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import type { MemberTLS } from '../../../src/etcd/tls-arguments.ts';
 import type { Minor } from '../../../src/etcd/versions.ts';
 import type { KeyPair } from '../../../src/pki/certificate.ts';
@@ -18,7 +18,6 @@ import { lifetime, SecuredMembers } from '../../support/environments/secured-mem
 /** The tests tell one story. */
 function tlsContract(minor: Minor): void {
   describe(`TLS, ${minor}`, () => {
-    jest.setTimeout(90_000);
     let members: SecuredMembers;
     let authority: KeyPair;
 

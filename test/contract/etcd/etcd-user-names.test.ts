@@ -6,7 +6,7 @@
  */
 import { request } from 'node:https';
 import { text } from 'node:stream/consumers';
-import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { rootEntries } from '../../../src/controllers/cluster/assess/auth/auth.ts';
 import type { AuthEntry } from '../../../src/etcd/auth.ts';
 import type { ClientIdentity } from '../../../src/etcd/credentials.ts';
@@ -20,7 +20,6 @@ const unusual = [`${'n'.repeat(63)}_${'a'.repeat(63)}_01234`, 'n'.repeat(253), '
 const nobody = { users: [], roles: [] };
 
 describe.each(['3.4', '3.5', '3.6', '3.7'] as const)('etcd %s', (minor) => {
-  jest.setTimeout(120_000);
   let env: RealTestEnv;
   let secure: SecureMember;
   let root: Etcd;

@@ -8,13 +8,11 @@ import { execFile } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { parseAllDocuments } from 'yaml';
 import { ensureBinaries } from '../../../tools/build/binaries.ts';
 import { realEtcd, type MemberSite, type RealTestEnv } from '../../support/environments/etcd.ts';
 import { startStandaloneEtcd } from '../../support/environments/restores.ts';
-
-jest.setTimeout(90_000);
 
 let env: RealTestEnv;
 let member: MemberSite;

@@ -6,7 +6,7 @@
  * @builds etcd-3.4, etcd-3.5, etcd-3.6, etcd-3.7
  * @once
  */
-import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { isVulnerable, type Vulnerability } from '../../../src/etcd/vulnerabilities.ts';
 import { versions } from '../../../tools/build/catalog.mjs';
 import { base64 } from '../../support/environments/gateway.ts';
@@ -49,7 +49,6 @@ test.each(minors)(
 );
 
 describe.each(minors)('etcd %s and the table of vulnerabilities agree on whether', (minor) => {
-  jest.setTimeout(300_000);
   const has = (vulnerability: Vulnerability) => isVulnerable(versions.etcd[minor], vulnerability);
   const denied = 'permission denied';
   const put = (key: string, more = {}) => ({ request_put: { key: base64(key), value: base64('by-blog'), ...more } });

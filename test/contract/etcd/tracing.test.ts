@@ -9,14 +9,12 @@ import { writeFile } from 'node:fs/promises';
 import { createSecureServer, createServer } from 'node:http2';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
-import { afterEach, describe, expect, jest, test } from '@jest/globals';
+import { afterEach, describe, expect, test } from '@jest/globals';
 import { collectorCAVariable, tracingVariables } from '../../../src/etcd/tracing.ts';
 import type { Minor } from '../../../src/etcd/versions.ts';
 import { subjectAltNames, type BuiltCertificate } from '../../support/builders/any-certificate.ts';
 import { rootCA, serverCertificate } from '../../support/builders/company-pki.ts';
 import { realEtcd, type MemberSite, type RealTestEnv } from '../../support/environments/etcd.ts';
-
-jest.setTimeout(90_000);
 
 let env: RealTestEnv;
 afterEach(() => env.close());

@@ -9,7 +9,7 @@ import { once } from 'node:events';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { credentialsFolder, taskVariable } from '../../../src/agent/protocol/task.ts';
 import { Recording } from '../../support/environments/recording.ts';
@@ -17,8 +17,6 @@ import { startS3TestEnv } from '../../support/environments/s3.ts';
 import { openStoreWith } from '../../support/environments/store.ts';
 import { copyOf, sourceOf } from './history-exact.contract.ts';
 import type { FaultyTestEnv } from '../stores/outages.contract.ts';
-
-jest.setTimeout(120_000);
 
 let recording: Recording;
 let s3: FaultyTestEnv;

@@ -4,13 +4,11 @@
  * @level core
  * @builds etcd-3.6
  */
-import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { realEtcd, type MemberSite, type RealTestEnv } from '../../support/environments/etcd.ts';
 import { allKeys, gateway } from '../../support/environments/gateway.ts';
 import { restoreAsPod } from '../../support/environments/manual-history.ts';
 import { releasedHistory } from '../../support/released-histories.ts';
-
-jest.setTimeout(120_000);
 
 let env: RealTestEnv;
 beforeAll(async () => {

@@ -14,7 +14,6 @@ import { flattenBatches } from '../../support/builders/histories.ts';
 import { MemoryStore } from '../../support/fakes/memory-store.ts';
 import { Recording } from '../../support/environments/recording.ts';
 
-jest.setTimeout(120_000);
 afterEach(() => void jest.restoreAllMocks());
 
 /** The revision that a restore reaches, or the reason of its refusal. */

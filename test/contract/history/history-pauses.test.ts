@@ -11,8 +11,6 @@ import { EtcdConnection } from '../../../src/etcd/connection.ts';
 import { fromHex } from '../../../src/etcd/endpoint.ts';
 import { Recording } from '../../support/environments/recording.ts';
 
-jest.setTimeout(90_000);
-
 test('a watch does not stand still while other calls follow each other', async () => {
   await using recording = await Recording.open('3.6');
   await recording.startMembers();

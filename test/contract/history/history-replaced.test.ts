@@ -5,15 +5,13 @@
  * @builds etcd-3.6
  */
 import { buffer } from 'node:stream/consumers';
-import { expect, jest, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { defaultRecorderIntervals } from '../../../src/agent/history/record/recorder.ts';
 import { replacedFileName, writeSuccessor } from '../../../src/agent/history/replaced.ts';
 import { singleChunk } from '../../../src/agent/history/segment.ts';
 import { fenceRolePrefix } from '../../../src/etcd/auth.ts';
 import { gateway } from '../../support/environments/gateway.ts';
 import { Recording } from '../../support/environments/recording.ts';
-
-jest.setTimeout(120_000);
 
 const replacedBy = { clusterID: 'beef', name: 'next' };
 const fileOf = ({ catalog, clusterID }: Recording) => replacedFileName(catalog, clusterID);

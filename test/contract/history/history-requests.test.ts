@@ -6,7 +6,7 @@
  */
 import { randomBytes } from 'node:crypto';
 import { buffer } from 'node:stream/consumers';
-import { afterAll, beforeAll, beforeEach, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import { HistoryCatalog } from '../../../src/agent/history/catalog.ts';
 import { SegmentChain } from '../../../src/agent/history/chain.ts';
 import { hourFolder, noHash, segmentName } from '../../../src/agent/history/names.ts';
@@ -17,8 +17,6 @@ import { startGoogleTestEnv } from '../../support/environments/gcs.ts';
 import { startS3TestEnv } from '../../support/environments/s3.ts';
 import { openStoreWith } from '../../support/environments/store.ts';
 import type { FaultyTestEnv } from '../stores/outages.contract.ts';
-
-jest.setTimeout(120_000);
 
 describe.each<[string, () => Promise<FaultyTestEnv>, string, string | undefined]>([
   ['S3', () => startS3TestEnv({ storageClass: 'STANDARD_IA' }), 'PUT', undefined],

@@ -5,7 +5,7 @@
  * @builds etcd-3.6
  */
 import type { ServerHttp2Stream } from 'node:http2';
-import { expect, jest, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { defaultRecorderIntervals } from '../../../src/agent/history/record/recorder.ts';
 import { gateway } from '../../support/environments/gateway.ts';
 import {
@@ -15,8 +15,6 @@ import {
   type Interceptor,
 } from '../../support/environments/grpc-proxy.ts';
 import { Recording } from '../../support/environments/recording.ts';
-
-jest.setTimeout(120_000);
 
 /** Restarts the recorder behind a proxy to the first member. */
 async function recordThroughProxy(recording: Recording, intercepts: Interceptor): Promise<Disposable> {

@@ -12,8 +12,6 @@ import { compareKeys, keysTask } from '../../support/environments/keys.ts';
 import { Recording } from '../../support/environments/recording.ts';
 import { copyOf, expectExact, sourceOf } from './history-exact.contract.ts';
 
-jest.setTimeout(180_000);
-
 /** A counter of the member's gRPC server for one method. */
 async function grpcCount({ first }: Recording, counter: 'started' | 'msg_sent', method: string): Promise<number> {
   const page = await (await fetch(`http://${first.host}:2379/metrics`)).text();

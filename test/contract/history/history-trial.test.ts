@@ -4,11 +4,10 @@
  * @level full
  * @builds etcd-3.6
  */
-import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { realEtcd, type RealTestEnv } from '../../support/environments/etcd.ts';
 import { ManualHistory, restoreAsPod } from '../../support/environments/manual-history.ts';
 
-jest.setTimeout(120_000);
 let env: RealTestEnv;
 beforeAll(async () => {
   env = await realEtcd('3.6');

@@ -6,7 +6,7 @@
  */
 import type { ServerHttp2Stream } from 'node:http2';
 import { create, toBinary } from '@bufbuild/protobuf';
-import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { MemberConnection } from '../../../src/agent/history/follow/member-connection.ts';
 import { EtcdConnection } from '../../../src/etcd/connection.ts';
 import { LeaseTimeToLiveResponseSchema } from '../../../src/etcd/gen/stream_pb.ts';
@@ -15,8 +15,6 @@ import { withPrefix } from '../../../src/etcd/raw-grpc.ts';
 import { gateway } from '../../support/environments/gateway.ts';
 import { isLeaseLookup, startGrpcProxy } from '../../support/environments/grpc-proxy.ts';
 import { Recording } from '../../support/environments/recording.ts';
-
-jest.setTimeout(60_000);
 
 let recording: Recording;
 let header: { readonly clusterId: bigint; readonly memberId: bigint };

@@ -6,7 +6,7 @@
  * @builds kubernetes, etcd-3.6
  */
 import { readFile, writeFile } from 'node:fs/promises';
-import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { parseAllDocuments } from 'yaml';
 import { createNamespaceBudgets } from '../../../src/controllers/runtime/budgets.ts';
 import type { Controller } from '../../../src/controllers/runtime/loop.ts';
@@ -31,8 +31,6 @@ import { until } from '../../support/e2e/wait.ts';
 import { startLocalEtcd, type LocalEtcd } from '../../support/environments/local-etcd.ts';
 import { at } from '../../support/loop/loop.ts';
 import { rawApi, type RawApi } from '../../support/environments/raw-api.ts';
-
-jest.setTimeout(300_000);
 
 let etcd: LocalEtcd;
 let server: Apiserver;

@@ -9,15 +9,13 @@ import { execFile } from 'node:child_process';
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { afterAll, afterEach, beforeAll, beforeEach, expect, jest, test } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from '@jest/globals';
 import { ourPlurals } from '../../../src/crd/installed.ts';
 import { ensureBinaries, type ProgramLocator } from '../../../tools/build/binaries.ts';
 import { chosenKubernetes, minorOf } from '../../../tools/build/kubernetes.mjs';
 import { startApiserver, type Apiserver } from '../../support/environments/apiserver.ts';
 import { parseManifests } from '../../support/install-objects.ts';
 import { dependOn, umbrellaChart, withShortName } from '../../support/environments/umbrella.ts';
-
-jest.setTimeout(240_000);
 
 const crds = ourPlurals.map((plural) => `crd/${plural}.etcdoperator.dev`);
 const job = 'job/shop-etcd-operator-crds';

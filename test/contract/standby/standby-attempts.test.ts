@@ -4,14 +4,12 @@
  * @level full
  * @builds etcd-3.6
  */
-import { describe, expect, jest, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { feederClient } from '../../../src/agent/protocol/feeder-client.ts';
 import { fenceRolePrefix } from '../../../src/etcd/auth.ts';
 import { freeze } from '../../support/environments/freeze.ts';
 import { startServiceProxy } from '../../support/environments/migration-clients.ts';
 import { feederKey, Migration } from '../../support/environments/migration.ts';
-
-jest.setTimeout(180_000);
 
 const alarmsAt = async (move: Migration): Promise<readonly { readonly memberID: string }[]> =>
   (await move.callAsRoot('maintenance/alarm', { action: 'GET' })).alarms ?? [];

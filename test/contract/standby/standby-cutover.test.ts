@@ -5,7 +5,7 @@
  * @builds etcd-3.4, etcd-3.5, etcd-3.6
  */
 import { join } from 'node:path';
-import { describe, expect, jest, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { feederFolders, type FeederState } from '../../../src/agent/protocol/feed-task.ts';
 import { isNearQuota } from '../../../src/etcd/standby-space.ts';
 import type { Minor } from '../../../src/etcd/versions.ts';
@@ -15,8 +15,6 @@ import { startServiceProxy } from '../../support/environments/migration-clients.
 import { filesOf, Migration } from '../../support/environments/migration.ts';
 import { startStandaloneEtcd } from '../../support/environments/restores.ts';
 import { peerName } from '../../support/environments/standby-members.ts';
-
-jest.setTimeout(180_000);
 
 /** Replaces the source with one that has flags which no member of ours can have. */
 async function sourceWith(move: Migration, minor: Minor, flags: Readonly<Record<string, string>>) {

@@ -6,12 +6,10 @@
  */
 import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
-import { describe, expect, jest, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { base64 } from '../../support/environments/gateway.ts';
 import { startServiceProxy, MigrationWriters } from '../../support/environments/migration-clients.ts';
 import { Migration } from '../../support/environments/migration.ts';
-
-jest.setTimeout(300_000);
 
 async function following(sizes: readonly [number, number] = [1, 1]): Promise<Migration> {
   const move = await Migration.open({ from: '3.6', sizes });

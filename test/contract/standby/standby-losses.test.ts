@@ -4,12 +4,10 @@
  * @level full
  * @builds etcd-3.6
  */
-import { expect, jest, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { base64 } from '../../support/environments/gateway.ts';
 import { MigrationWriters } from '../../support/environments/migration-clients.ts';
 import { Migration } from '../../support/environments/migration.ts';
-
-jest.setTimeout(180_000);
 
 test.each(['before', 'after'])(
   'the feeder and a member are lost %s the promotion, and the others have each acknowledged write',

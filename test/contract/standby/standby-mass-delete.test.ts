@@ -4,11 +4,9 @@
  * @level full
  * @builds etcd-3.4, etcd-3.5, etcd-3.6, etcd-3.7
  */
-import { expect, jest, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { BulkClient, memberMetric } from '../../support/environments/bulk-client.ts';
 import { Migration } from '../../support/environments/migration.ts';
-
-jest.setTimeout(120_000);
 
 const manyKeys = (prefix: string, lease = 0n) => ({ prefix, count: 6_000, value: () => Buffer.from('value'), lease });
 

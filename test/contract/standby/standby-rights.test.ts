@@ -4,13 +4,11 @@
  * @level full
  * @builds etcd-3.4, etcd-3.5, etcd-3.6
  */
-import { describe, expect, jest, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { toVoidedTicket } from '../../../src/etcd/ticket.ts';
 import { versions } from '../../../tools/build/catalog.mjs';
 import { gateway } from '../../support/environments/gateway.ts';
 import { Migration, type MigrationOptions } from '../../support/environments/migration.ts';
-
-jest.setTimeout(180_000);
 
 const copyTLS = { client: 'Allow' } as const;
 

@@ -5,7 +5,7 @@
  * @builds etcd-3.4, etcd-3.6
  */
 import { create, toBinary } from '@bufbuild/protobuf';
-import { expect, jest, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { HashComparer } from '../../../src/agent/standby/comparer.ts';
 import { hashAtRevision } from '../../../src/agent/standby/hash.ts';
 import { LeaderHashes } from '../../../src/agent/standby/leader-hashes.ts';
@@ -20,8 +20,6 @@ import { freeze } from '../../support/environments/freeze.ts';
 import { base64 } from '../../support/environments/gateway.ts';
 import { startGrpcProxy } from '../../support/environments/grpc-proxy.ts';
 import { Migration } from '../../support/environments/migration.ts';
-
-jest.setTimeout(300_000);
 
 const oneMiB = 'x'.repeat(2 ** 20);
 const halfMiB = oneMiB.slice(2 ** 19);

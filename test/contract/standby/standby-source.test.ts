@@ -10,7 +10,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, jest, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { feederFolders, type FeederErrorCause } from '../../../src/agent/protocol/feed-task.ts';
 import { bundleOperator } from '../../../tools/build/bundle.ts';
 import { createIssuer } from '../../support/environments/standby-members.ts';
@@ -19,8 +19,6 @@ import { gateway } from '../../support/environments/gateway.ts';
 import { failLeaseLookups, startGrpcProxy } from '../../support/environments/grpc-proxy.ts';
 import { startServiceProxy } from '../../support/environments/migration-clients.ts';
 import { filesOf, Migration } from '../../support/environments/migration.ts';
-
-jest.setTimeout(180_000);
 
 /** The message leads to this field. */
 async function named(move: Migration, cause: FeederErrorCause, field: string): Promise<void> {

@@ -10,13 +10,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { zstdDecompressSync } from 'node:zlib';
-import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { generateHybridIdentity, generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { compressAndEncrypt } from '../../../src/agent/snapshot/transfer.ts';
 import { ensureBinaries } from '../../../tools/build/binaries.ts';
 import { databaseFile, snapshotChunks } from '../../support/builders/databases.ts';
 
-jest.setTimeout(240_000);
 let folder: string;
 let age: string;
 

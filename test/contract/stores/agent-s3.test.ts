@@ -7,7 +7,7 @@
 import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, beforeEach, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, beforeEach, expect, test } from '@jest/globals';
 import { failureAnswer } from '../../../src/agent/failure.ts';
 import { fetchSnapshot } from '../../../src/agent/fetch-snapshot.ts';
 import { removeSnapshot } from '../../../src/agent/snapshot/remove-snapshot.ts';
@@ -18,8 +18,6 @@ import { s3Error, startS3TestEnv } from '../../support/environments/s3.ts';
 import { task as example, snapshotToolsWith } from '../../support/builders/snapshot-task.ts';
 import { openStoreWith } from '../../support/environments/store.ts';
 import type { FaultyTestEnv } from './outages.contract.ts';
-
-jest.setTimeout(60_000);
 
 let env: FaultyTestEnv;
 let tools: SnapshotTools;

@@ -11,7 +11,7 @@ import { mkdir, mkdtemp, readdir, readFile, rm, watch } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import {
   taskVariable,
   volumeFolder,
@@ -22,8 +22,6 @@ import {
 import { toHex } from '../../../src/etcd/endpoint.ts';
 import { realEtcd, type TestEnv, type MemberSite } from '../../support/environments/etcd.ts';
 import { runRestore } from '../../support/environments/restores.ts';
-
-jest.setTimeout(90_000);
 
 let testEnv: TestEnv;
 let place: MemberSite;

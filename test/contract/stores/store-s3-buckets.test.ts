@@ -4,7 +4,7 @@
  * @level core
  * @builds versitygw
  */
-import { afterAll, beforeAll, beforeEach, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import type { S3Destination } from '../../../src/stores/s3-failures.ts';
 import {
   anyRequest,
@@ -27,8 +27,6 @@ import { bytesOf, digest, storeErrorWith, bytesPerMegabyte, bodyOfSize } from '.
 import { openStoreWith } from '../../support/environments/store.ts';
 import type { FaultyTestEnv } from './outages.contract.ts';
 import { storeContract } from './store.contract.ts';
-
-jest.setTimeout(90_000);
 
 const hasData = (seen: ProxiedRequest): boolean => isPut(seen) || isPart(seen);
 const isCreation = ({ method, url }: ProxiedRequest): boolean => method === 'POST' && url.includes('?uploads');

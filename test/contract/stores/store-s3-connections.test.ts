@@ -8,7 +8,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { getCACertificates, setDefaultCACertificates } from 'node:tls';
-import { afterAll, afterEach, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
 import type { KeyPair } from '../../../src/pki/certificate.ts';
 import { issueAuthority, issueLeaf } from '../../../src/pki/issue.ts';
 import type { S3Destination } from '../../../src/stores/s3-failures.ts';
@@ -19,8 +19,6 @@ import { s3At, startS3TestEnv, s3Keys } from '../../support/environments/s3.ts';
 import { digest, bytesPerMegabyte, bodyOfSize } from '../../support/builders/store-bodies.ts';
 import { bucket, openStoreWith } from '../../support/environments/store.ts';
 import type { FaultyTestEnv } from './outages.contract.ts';
-
-jest.setTimeout(90_000);
 
 const password = 'pass/word#1';
 const before = { environment: { ...process.env }, authorities: getCACertificates() };
