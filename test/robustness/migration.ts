@@ -6,7 +6,7 @@ import { etcdClusters, etcdOperations } from '../support/e2e/kinds.ts';
 import { until } from '../support/e2e/wait.ts';
 import { phaseOf, standbyName } from '../support/move-in/steps.ts';
 import type { Step } from './schedule.ts';
-import { createOperation, currentCluster, firstName, patchSpec, type Subject } from './subject.ts';
+import { createOperation, currentCluster, firstName, patchSpec, revertSpec, type Subject } from './subject.ts';
 
 /** A source under faults may never get ready. The user then gives up, which must leave it as it was. */
 const patienceSeconds = 240;
@@ -21,10 +21,11 @@ export async function migrate(subject: Subject, step: Step): Promise<void> {
   const isReady = await prepare(subject).catch((error: unknown) => subject.logProgress(String(error)));
   if (isReady === true && (await cutOver(subject, step))) {
     subject.name = standbyName;
-    await patchSpec(subject, { standby: null, size: subject.size });
+    await revertSpec(subject, () => ({ standby: null, size: subject.size }));
   } else {
-    await deleteCluster(subject, standbyName);
-    await patchSpec(subject, { paused: false });
+    // Retried while the API server is stopped: a standby that stays would count as a leftover of the operator.
+    await until('the standby to be deleted', async () => ({ is: await deleteCluster(subject, standbyName) }));
+    await revertSpec(subject, () => ({ paused: false }));
   }
 }
 
