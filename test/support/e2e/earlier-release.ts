@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { cp, mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { Report } from '../../../tools/build/binaries.ts';
-import { touchAndPrune } from '../../../tools/build/cache.ts';
+import { moveIntoCache, touchAndPrune } from '../../../tools/build/cache.ts';
 import { cacheFolder, checkout, versions } from '../../../tools/build/catalog.mjs';
 import { runStreaming } from '../../../tools/build/command.ts';
 import { writeOperatorImage } from '../../../tools/build/images.ts';
@@ -89,8 +89,7 @@ async function buildReleaseCommit(commit: string, folder: string, report: Report
     await run(process.execPath, 'tools/build/bundle.ts', 'built/bundle');
     await run(process.execPath, '--input-type=module', '--eval', etcdImageScript);
     await rename(join(sources, 'manifests'), join(sources, 'built/manifests'));
-    // Another run can have been faster.
-    if (!existsSync(folder)) await rename(join(sources, 'built'), folder);
+    await moveIntoCache(join(sources, 'built'), folder);
   } finally {
     await rm(sources, { recursive: true });
   }
