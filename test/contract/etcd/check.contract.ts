@@ -1,5 +1,5 @@
 // The agent of a CheckPerformance at real members.
-import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import type { CheckTask, CheckResult } from '../../../src/agent/protocol/check-task.ts';
 import { runPerformanceCheck, type CheckTools } from '../../../src/agent/check/check.ts';
 import { rootEntries } from '../../../src/controllers/cluster/assess/auth/auth.ts';
@@ -15,7 +15,6 @@ import { secureMember } from '../../support/environments/secure-member.ts';
 
 export function checkContract(minor: Minor): void {
   describe(`a test of the cluster, ${minor}`, () => {
-    jest.setTimeout(120_000);
     let env: RealTestEnv;
     let all: readonly MemberSite[];
     let first: MemberSite;

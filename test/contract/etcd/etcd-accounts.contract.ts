@@ -1,5 +1,5 @@
 // The rule for EtcdUsers with its reads and steps, against the fake and every minor. The tests tell one story.
-import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { feederClient } from '../../../src/agent/protocol/feeder-client.ts';
 import { rootEntries } from '../../../src/controllers/cluster/assess/auth/auth.ts';
 import { observeGrants } from '../../../src/controllers/cluster/observe/auth/grants.ts';
@@ -28,7 +28,6 @@ import type { fakeAuth } from './etcd-auth.contract.ts';
 
 export function accountsContract(name: string, prepare: () => ReturnType<typeof fakeAuth>): void {
   describe(`the accounts of EtcdUsers, ${name}`, () => {
-    jest.setTimeout(120_000);
     const kube = new FakeKube();
     const env = { others: kube.asOther() };
     let all: Awaited<ReturnType<typeof prepare>>;

@@ -1,5 +1,5 @@
 // The arguments of each minor, with every typed option and every renamed one, start a real etcd; so a wrong name can't go unseen.
-import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { probesFor, type EtcdOptions } from '../../../src/etcd/arguments.ts';
 import { allowedHostFromArgs } from '../../../src/etcd/endpoint.ts';
 import { argumentLifecycles, translateExtraArguments } from '../../../src/etcd/extra-arguments.ts';
@@ -42,7 +42,6 @@ const booleans = /^(debug|memory-mlock|enable-|socket-|stop-grpc|txn-mode)/;
 
 export function argumentsContract(name: string, prepare: () => Promise<TestEnv>): void {
   describe(`the arguments, ${name}`, () => {
-    jest.setTimeout(90_000);
     let env: TestEnv;
 
     beforeEach(async () => {

@@ -1,5 +1,5 @@
 // Users, roles and authentication, as the operator changes them: one suite for the fake and for every minor. The tests tell one story.
-import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { rootEntries } from '../../../src/controllers/cluster/assess/auth/auth.ts';
 import { fenceRolePrefix, rangeOfPrefix, type AuthEntry } from '../../../src/etcd/auth.ts';
 import type { Endpoint, Etcd } from '../../../src/etcd/etcd.ts';
@@ -56,7 +56,6 @@ const everything: AuthEntry = { kind: 'Permission', role: 'writer', access: 'Rea
 
 export function authContract(name: string, prepare: () => Promise<AuthGround>): void {
   describe(`authentication, ${name}`, () => {
-    jest.setTimeout(90_000);
     let all: AuthGround;
     let at: Endpoint;
 

@@ -1,5 +1,5 @@
 // By which hashes the operator compares the data of members.
-import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { toVoidedTicket } from '../../../src/etcd/ticket.ts';
 import { minorOf } from '../../../src/etcd/versions.ts';
 import type { TestEnv, MemberSite } from '../../support/environments/etcd.ts';
@@ -7,7 +7,6 @@ import type { TestEnv, MemberSite } from '../../support/environments/etcd.ts';
 /** The tests tell one story. */
 export function hashContract(name: string, prepare: () => Promise<TestEnv>): void {
   describe(`the hash of the data, ${name}`, () => {
-    jest.setTimeout(90_000);
     let env: TestEnv;
     let all: MemberSite[];
     /** The last compaction but one. */

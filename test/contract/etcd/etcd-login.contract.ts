@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
-import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { rootEntries } from '../../../src/controllers/cluster/assess/auth/auth.ts';
 import type { EtcdOptions } from '../../../src/etcd/arguments.ts';
 import { operatorUser, type AuthEntry } from '../../../src/etcd/auth.ts';
@@ -30,7 +30,6 @@ const names = { users: [operatorUser], roles: [] };
 
 export function loginContract(minor: Minor): void {
   describe(`a login with a password, ${minor}`, () => {
-    jest.setTimeout(90_000);
     let env: RealTestEnv;
     let secure: SecureMember;
     let certificate: ClientIdentity;

@@ -1,12 +1,11 @@
 // What the operator relies on while a new member joins. Its client port is open before it serves clients.
-import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import type { TestEnv, MemberSite } from '../../support/environments/etcd.ts';
 
 const token = 't';
 
 export function newMemberContract(name: string, prepare: () => Promise<TestEnv>): void {
   describe(`a new member, ${name}`, () => {
-    jest.setTimeout(60_000);
     let env: TestEnv;
     let a: MemberSite;
     let b: MemberSite;

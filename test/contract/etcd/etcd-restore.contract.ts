@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { zstdCompressSync, zstdDecompressSync } from 'node:zlib';
-import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { compareRestored } from '../../../src/agent/restore/compare-restored.ts';
 import { fetchSnapshot, type FetchTools } from '../../../src/agent/fetch-snapshot.ts';
@@ -24,7 +24,6 @@ const keys = 60;
 
 export function restoreContract(minor: Minor): void {
   describe(`restores, ${minor}`, () => {
-    jest.setTimeout(90_000);
     let env: RealTestEnv;
     let tools: FetchTools;
     const saved = new MemoryStore();

@@ -4,7 +4,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { failureAnswer } from '../../../src/agent/failure.ts';
 import { takeSnapshot, type SnapshotTools } from '../../../src/agent/snapshot/take-snapshot.ts';
 import type { SnapshotManifest, SnapshotTask } from '../../../src/agent/protocol/task.ts';
@@ -18,7 +18,6 @@ import { MemoryStore } from '../../support/fakes/memory-store.ts';
 /** The tests tell one story. */
 export function snapshotContract(minor: Minor): void {
   describe(`snapshots, ${minor}`, () => {
-    jest.setTimeout(90_000);
     let env: TestEnv;
     let folder: string;
     let all: readonly [MemberSite, MemberSite, MemberSite];

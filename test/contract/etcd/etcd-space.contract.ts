@@ -1,5 +1,5 @@
 // How a full database accepts writes again: what each call frees, and when it answers.
-import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { toVoidedTicket } from '../../../src/etcd/ticket.ts';
 import type { TestEnv, MemberSite } from '../../support/environments/etcd.ts';
 
@@ -8,7 +8,6 @@ const options = { quotaBytes: 8 * 1024 * 1024 };
 /** The tests tell one story. */
 export function spaceContract(name: string, prepare: () => Promise<TestEnv>): void {
   describe(`the space in databases, ${name}`, () => {
-    jest.setTimeout(90_000);
     let env: TestEnv;
     let all: MemberSite[];
     let first: MemberSite;

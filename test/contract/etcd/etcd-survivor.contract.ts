@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { rootEntries } from '../../../src/controllers/cluster/assess/auth/auth.ts';
 import { toVoidedTicket } from '../../../src/etcd/ticket.ts';
 import type { Minor } from '../../../src/etcd/versions.ts';
@@ -28,7 +28,6 @@ const logIn = async (place: MemberSite): Promise<string> =>
 
 export function survivorContract(minor: Minor): void {
   describe(`the data that is left, ${minor}`, () => {
-    jest.setTimeout(120_000);
     let env: RealTestEnv;
     beforeAll(async () => {
       env = await realEtcd(minor);

@@ -1,7 +1,7 @@
 // A client has logged in, and the data of the cluster is replaced. Etcd must refuse its simple token: only then the client logs in again.
 import { cp, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { rootEntries } from '../../../src/controllers/cluster/assess/auth/auth.ts';
 import { toVoidedTicket } from '../../../src/etcd/ticket.ts';
 import type { Minor } from '../../../src/etcd/versions.ts';
@@ -43,7 +43,6 @@ async function expectRefused(place: MemberSite, tokens: readonly string[]): Prom
 
 export function tokensContract(minor: Minor, open = () => realEtcd(minor)): void {
   describe(`an old simple token is refused at once, ${minor}`, () => {
-    jest.setTimeout(180_000);
     let env: RealTestEnv;
     let source: ManualHistory;
 

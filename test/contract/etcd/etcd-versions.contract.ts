@@ -1,6 +1,6 @@
 // What the operator relies on where members run different versions: one suite for the fake and for real processes. Each test tells a story
 // of its own, with three members on the same disks throughout.
-import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import type { EtcdStatus } from '../../../src/etcd/etcd.ts';
 import { toVoidedTicket } from '../../../src/etcd/ticket.ts';
 import { versions } from '../../../tools/build/catalog.mjs';
@@ -11,7 +11,6 @@ const token = 'token';
 
 export function versionsContract(name: string, prepare: () => Promise<TestEnv>): void {
   describe(`versions, ${name}`, () => {
-    jest.setTimeout(180_000);
     let env: TestEnv;
     let all: readonly MemberSite[];
 

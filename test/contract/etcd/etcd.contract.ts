@@ -1,5 +1,5 @@
 // What the operator relies on of etcd: one suite for the fake and for every minor. The tests tell one story, each goes on from the last.
-import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { containerEndOf } from '../../../src/controllers/cluster/observed/container.ts';
 import type { EtcdCode } from '../../../src/errors.ts';
 import type { Endpoint } from '../../../src/etcd/etcd.ts';
@@ -10,8 +10,6 @@ const token = 'token';
 
 export function etcdContract(name: string, prepare: () => Promise<TestEnv>): void {
   describe(`etcd, ${name}`, () => {
-    // Each wait has an end of its own; this is for a small machine that runs several minors at once.
-    jest.setTimeout(90_000);
     let env: TestEnv;
     let first: MemberSite[];
     let a: MemberSite, b: MemberSite, c: MemberSite, d: MemberSite;

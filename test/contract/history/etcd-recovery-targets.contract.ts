@@ -3,7 +3,7 @@ import { readFile, mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { gzipSync } from 'node:zlib';
-import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { writeSuccessor } from '../../../src/agent/history/replaced.ts';
 import { HistoryCatalog } from '../../../src/agent/history/catalog.ts';
@@ -37,7 +37,6 @@ const awayFor = ({ objects }: MemoryStore, object: string): Store =>
 
 export function momentsContract(minor: Minor): void {
   describe(`restores to a moment, ${minor}`, () => {
-    jest.setTimeout(120_000);
     let env: RealTestEnv;
     beforeAll(async () => {
       env = await realEtcd(minor);

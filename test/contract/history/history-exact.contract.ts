@@ -1,5 +1,5 @@
 // A copy that real etcd makes from a snapshot and the history has the same revisions, versions, leases and hash as the source.
-import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import type { RecoveryTarget } from '../../../src/agent/history/restore-plan.ts';
 import type { Minor } from '../../../src/etcd/versions.ts';
 import { base64, gateway } from '../../support/environments/gateway.ts';
@@ -36,7 +36,6 @@ export async function expectExact(recording: Recording, at = recording.first): P
 
 export function exactContract(minor: Minor): void {
   describe(`a replayed history is exact, ${minor}`, () => {
-    jest.setTimeout(120_000);
     let recording: Recording;
     const call = (path: string, body: object = {}) => gateway(recording.first, path, body);
     const txn = (...success: readonly object[]) => call('kv/txn', { success });

@@ -1,7 +1,7 @@
 // The recorder loses members, its process and its store. It goes on where it stopped, or says that it cannot.
 import { cp, mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { describe, expect, jest, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { defaultRecorderIntervals } from '../../../src/agent/history/record/recorder.ts';
 import { dataObjectName } from '../../../src/agent/protocol/names.ts';
 import { StoreError } from '../../../src/errors.ts';
@@ -54,8 +54,6 @@ async function restart(recording: Recording, place: MemberSite, meanwhile?: () =
 
 export function faultsContract(minor: Minor): void {
   describe(`the recorder, ${minor}`, () => {
-    jest.setTimeout(120_000);
-
     test('has each revision once after two kills of a single member under load', async () => {
       await using recording = await Recording.startWithBase(minor);
       {

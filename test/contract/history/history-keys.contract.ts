@@ -1,7 +1,7 @@
 // Keys of a moment go back into a real etcd that others write to, from the history of a real recorder. Each test has its own prefix.
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { SourceCluster } from '../../../src/agent/history/follow/source.ts';
 import { KeySelection } from '../../../src/agent/keys/key-range.ts';
@@ -58,7 +58,6 @@ async function disturbed(recording: Recording, task: RestoreKeysTask, meanwhile:
 
 export function keysContract(minor: Minor): void {
   describe(`keys from a history, ${minor}`, () => {
-    jest.setTimeout(120_000);
     let recording: Recording;
     beforeAll(async () => {
       recording = await Recording.startWithBase(minor);

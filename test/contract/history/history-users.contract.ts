@@ -1,7 +1,7 @@
 // The recorder beside a member with TLS and authentication. Users and roles belong to the history. The tests tell one story.
 import { copyFile, mkdir, rename } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { rootEntries } from '../../../src/controllers/cluster/assess/auth/auth.ts';
 import type { AuthEntry } from '../../../src/etcd/auth.ts';
 import { createEtcd } from '../../../src/etcd/client.ts';
@@ -42,7 +42,6 @@ async function startRestored({ env, minor }: Recording, snapshot: string, place:
 
 export function usersContract(minor: Minor): void {
   describe(`a history with TLS and users, ${minor}`, () => {
-    jest.setTimeout(120_000);
     let recording: Recording;
     let secure: SecureMember;
     let root: ClientIdentity;

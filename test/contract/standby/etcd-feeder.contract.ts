@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { create, toBinary, type MessageInitShape } from '@bufbuild/protobuf';
 import { Metadata } from '@grpc/grpc-js';
-import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { readClientIdentity, writeTemporaryIdentity } from '../../../src/agent/identity.ts';
 import { ReplayEtcd } from '../../../src/agent/replay/replay-etcd.ts';
 import { createEtcd } from '../../../src/etcd/client.ts';
@@ -31,7 +31,6 @@ const MiB = 2 ** 20;
 
 export function feederContract(minor: Minor): void {
   describe(`the feeder, ${minor}`, () => {
-    jest.setTimeout(120_000);
     let env: RealTestEnv;
     let source: MemberSite;
     let snapshot: Buffer;

@@ -1,6 +1,6 @@
 // The fence at a source, and what the feeder finds out before it.
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { MemberConnection } from '../../../src/agent/history/follow/member-connection.ts';
 import { endFence, FenceRefusedError, keepFence, raiseFence, readFence } from '../../../src/agent/history/fence.ts';
 import {
@@ -268,7 +268,6 @@ function findingTests(minor: Minor): void {
 
 export function fenceContract(minor: Minor): void {
   describe(`the source of a copy, ${minor}`, () => {
-    jest.setTimeout(120_000);
     beforeEach(async () => {
       env = await realEtcd(minor);
     });

@@ -1,5 +1,5 @@
 // One feeder leads three members, and hands them over. A new minor of etcd must pass this.
-import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { emptyEntry, memberRemovalEntry, type RaftEntryContent } from '../../../src/agent/replay/entries.ts';
 import type { RaftFeeder } from '../../../src/agent/replay/feeder.ts';
 import { encodeRaftMessage, RaftTransport } from '../../../src/agent/replay/raft-transport.ts';
@@ -79,7 +79,6 @@ async function leadsAgain(feeder: RaftFeeder): Promise<boolean> {
 
 export function takeoverContract(minor: Minor): void {
   describe(`the feeder of three members, ${minor}`, () => {
-    jest.setTimeout(150_000);
     let source: MemberSite;
     /** Has revision 2. */
     let snapshot: Buffer;

@@ -1,5 +1,5 @@
 // What a store and the way to it can do to the agent: one suite for every kind that has a server. The faults come from a proxy in front of it.
-import { afterAll, beforeAll, beforeEach, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import type { RetryPolicy } from '../../../src/stores/retry.ts';
 import type { Store } from '../../../src/stores/store.ts';
 import { anyRequest, nthRequests, faultTimes } from '../../support/environments/faulty-proxy.ts';
@@ -35,7 +35,6 @@ const hasty: RetryPolicy = { ...shortTimeouts, outageMs: 200, silenceMs: 100 };
 
 export function outagesContract(name: string, prepare: () => Promise<FaultyTestEnv>): void {
   describe(`outages, ${name}`, () => {
-    jest.setTimeout(90_000);
     let env: FaultyTestEnv;
     let proxy: FaultyProxy;
     let store: Store;

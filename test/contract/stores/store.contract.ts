@@ -1,5 +1,5 @@
 // What the agent relies on of a store: one suite for every kind. Each test has a prefix of its own.
-import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import type { Store } from '../../../src/stores/store.ts';
 import {
   bytesOf,
@@ -15,8 +15,6 @@ import { openStoreWith, type StoreTestEnv } from '../../support/environments/sto
 
 export function storeContract(name: string, prepare: () => Promise<StoreTestEnv>): void {
   describe(`store, ${name}`, () => {
-    // For a small machine that runs several servers at once.
-    jest.setTimeout(90_000);
     let env: StoreTestEnv;
     let store: Store;
 
