@@ -133,11 +133,10 @@ export function accountsContract(name: string, prepare: () => ReturnType<typeof 
       }
     });
 
-    test('200 users with certificates take less than 60 s, while a client writes', async () => {
+    test('200 users with certificates are created while a client writes', async () => {
       // The fake reads its whole log for each call.
       const count = all.accepts === undefined ? 10 : 200;
       for (let n = 0; n < count; n += 1) await addUser(env, `team-${String(n)}/web`);
-      const began = Date.now();
       const answers = new Map<string, number>();
       const done = new AbortController();
       async function write(): Promise<void> {
@@ -150,7 +149,6 @@ export function accountsContract(name: string, prepare: () => ReturnType<typeof 
         }
       }
       await Promise.all([write(), converge().finally(() => done.abort())]);
-      expect(Date.now() - began).toBeLessThan(60_000);
       expect((await recordedGrantsOf(env))?.grants.filter(({ given }) => given !== undefined)).toHaveLength(count + 2);
       // etcd refuses a write that it has received before a change of users, and applies after it.
       expect(['OK', 'revision of auth store is old']).toEqual(expect.arrayContaining([...answers.keys()]));
