@@ -11,7 +11,7 @@ import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { parse } from 'yaml';
 import { etcdClusters, etcdSnapshotSchedules } from '../../../src/crd/kinds.ts';
 import type { Condition } from '../../../src/crd/schema/status.ts';
@@ -28,6 +28,10 @@ import { until, type Observation } from '../../support/e2e/wait.ts';
 import { expandPlaceholders, createFloodObjects } from '../../support/environments/flood.ts';
 import { memoryLimit, type MemoryLimit } from '../../support/environments/memory-limit.ts';
 import { rawApi } from '../../support/environments/raw-api.ts';
+
+/** The deadline of each wait. The operator reads 5.5 GB when it starts: that takes 6 minutes of a slow core, which other test files share. */
+const deadlineSeconds = 1_800;
+jest.setTimeout(2 * deadlineSeconds * 1000);
 
 const count = 2_000;
 const other = { namespace: 'team', name: 'shop' };
@@ -81,8 +85,13 @@ async function end(): Promise<void> {
 
 /** Fails at once if the operator has ended. */
 const whileAlive = <T>(what: string, look: () => Promise<Observation<T>>): Promise<T> =>
-  until(what, () =>
-    ending() === null ? look() : Promise.reject(new InvariantViolation(`the operator has ended: ${String(ending())}`)),
+  until(
+    what,
+    () =>
+      ending() === null
+        ? look()
+        : Promise.reject(new InvariantViolation(`the operator has ended: ${String(ending())}`)),
+    deadlineSeconds,
   );
 
 /** Deletes an object of the other namespace, and waits for its replacement. */
@@ -106,7 +115,7 @@ test('the other namespace is repaired while the objects arrive', async () => {
   for (let first = 0; first < count; first += count / 10)
     await Promise.all([createFloodObjects(kube, 'default', [first, first + count / 10], other), repairs()]);
   expect(ending()).toBeNull();
-}, 1_200_000);
+});
 
 const flooded = (n: number) => ({ namespace: 'default', name: `flood-${String(n)}` });
 
@@ -122,7 +131,7 @@ test('objects beyond a limit say so, and the other cluster reports nothing of it
   expect(await stalled(etcdClusters, 0, 'TooManyObjects')).toMatch(/cluster=flood-0 in namespace default .* 4 MiB/);
   expect(await stalled(etcdSnapshotSchedules, 1, 'TooManyObjects')).toContain('take more than 128 MiB');
   expect(JSON.stringify((await kube.get(etcdClusters, other)).status)).not.toMatch(/TooMany|flood/);
-}, 900_000);
+});
 
 test('an operator that starts with all these objects repairs the other namespace too', async () => {
   await end();
@@ -133,4 +142,4 @@ test('an operator that starts with all these objects repairs the other namespace
   await stalled(etcdClusters, count, 'TooManyClusters');
   await repairs();
   expect(ending()).toBeNull();
-}, 900_000);
+});
