@@ -43,7 +43,7 @@ export const chooseRestore = (listing: HistoryListing, replay: ReplayOptions, na
  */
 function chooseForTrial(ranges: readonly ContinuousRange[], trialMs: number): RestoreChoice {
   const restorePlan = planRestore(ranges, { target: 'Newest' });
-  if (restorePlan.kind !== 'Restorable') throw unrestorableError(restorePlan, ranges);
+  if (restorePlan.kind !== 'Restorable') throw unrestorableError(restorePlan, ranges, 'Newest');
   const { bases, until } = restorePlan.range;
   const base = bases.findLast(({ from }) => from <= until - trialMs) ?? bases[0] ?? restorePlan.base;
   return { snapshot: base, restorePlan: { ...restorePlan, base } };
@@ -64,7 +64,7 @@ function chooseForRestore(
   if (restorePlan.kind !== 'Restorable')
     return (
       newestSnapshotAlone(restorePlan, listing, replay, all.runs.length > 0) ??
-      fallBackToSnapshot(unrestorableError(restorePlan, ranges), replay, named)
+      fallBackToSnapshot(unrestorableError(restorePlan, ranges, replay.target), replay, named)
     );
   if (isTargetAfterRequest(replay)) throw futureTargetError(ranges);
   if (replay.target !== 'Newest') return { snapshot: restorePlan.base, restorePlan };
@@ -220,12 +220,17 @@ export const futureTargetError = (ranges: readonly ContinuousRange[]): AgentErro
   notCoveredError(`The recovery target is later than the EtcdOperation. ${describeRestorableRange(ranges)}`);
 
 /** The error that explains why a recovery target cannot be restored. */
-function unrestorableError(noWay: Unrestorable, ranges: readonly ContinuousRange[]): AgentError {
+function unrestorableError(
+  noWay: Unrestorable,
+  ranges: readonly ContinuousRange[],
+  target: ReplayTarget['target'],
+): AgentError {
   if (noWay.kind === 'Unclear') {
     const ends = noWay.timelines.slice(-2).map(({ until }) => rfc3339(until));
+    const advice = target === 'Revision' ? ' Try a time instead of the revision.' : '';
     return new AgentError(
       'SnapshotUnclear',
-      `Several histories have this recovery target. They end at ${ends.join(' and ')}.`,
+      `Several histories have this recovery target. They end at ${ends.join(' and ')}.${advice}`,
     );
   }
   if (noWay.kind === 'Late') {

@@ -136,7 +136,10 @@ describe('a snapshot names the history, and the revision chooses the base', () =
     const again = await history.beginTimeline(30, 15, { cause: 'Diverged' });
     const second = history.snapshot(32, 15);
     await again.appendUpTo(40, 27);
-    expect(await chosen(history, revision(25))).toMatchObject({ reason: 'SnapshotUnclear' });
+    expect(await chosen(history, revision(25))).toMatchObject({
+      reason: 'SnapshotUnclear',
+      message: expect.stringContaining('Try a time'),
+    });
     expect(await chosen(history, revision(25), first)).toMatchObject({ base: 10, last: 30 });
     expect(await chosen(history, revision(25), second)).toMatchObject({ base: 15, last: 27 });
     expect(await chosen(history, newest, first)).toEqual({ base: 10, last: 30 });
