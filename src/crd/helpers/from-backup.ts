@@ -33,6 +33,12 @@ export function restoreOfOwnBackup({
 export const takesRevisionFromClock = ({ spec, status }: EtcdCluster): true | undefined =>
   status?.revisionFromClock === true || fromBackupPolicy(spec) !== 'Never' ? true : undefined;
 
+/** Whether a restore or a quorum recovery has given the cluster its data. Backups of earlier etcd clusters are then no sign of a mistake. */
+export function hasRestoredData({ status }: EtcdCluster): boolean {
+  const { restore, bootstrap, recoveries = [] } = { ...status };
+  return (restore ?? bootstrap?.restore ?? bootstrap?.survivors ?? recoveries[0]) !== undefined;
+}
+
 /** The warning about the backups of an earlier etcd cluster, with the command that restores them. */
 export const earlierBackupsWarning = (
   { namespace, name }: { readonly namespace: string; readonly name: string },

@@ -1,8 +1,7 @@
 // Warnings about a cluster that has started empty beside backups, or that can do so after a disaster. Pure.
-import { earlierBackupsWarning, fromBackupPolicy } from '../../../crd/helpers/from-backup.ts';
+import { earlierBackupsWarning, fromBackupPolicy, hasRestoredData } from '../../../crd/helpers/from-backup.ts';
 import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
 import { clusterName } from '../assess/identity.ts';
-import { startsEmpty } from '../gates/new-members.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { Warning } from './warning.ts';
 
@@ -12,8 +11,7 @@ import type { Warning } from './warning.ts';
  * Everybody with `edit` rights can write the recorder's note.
  */
 export function startedEmptyWarning(o: Observed): Warning | undefined {
-  const { bootstrap, restore } = { ...o.cluster.status };
-  if (bootstrap === undefined || !startsEmpty(bootstrap) || restore !== undefined) return undefined;
+  if (o.cluster.status?.bootstrap === undefined || hasRestoredData(o.cluster)) return undefined;
   const clusterID = (o.history === undefined ? (o.schedules ?? []) : [o.history])
     .map(({ earlierClusterID = '' }) => earlierClusterID)
     .find((id) => /^[\da-f]{1,16}$/.test(id));

@@ -2,8 +2,7 @@
 import { encryptedSuffix, clusterPrefix, snapshotObjectNames } from '../../../agent/protocol/names.ts';
 import type { SnapshotTask } from '../../../agent/protocol/task.ts';
 import { matchesSnapshotSettings } from '../../../agent/protocol/snapshot-match.ts';
-import { earlierClusterIDs } from '../../../crd/helpers/recovery.ts';
-import { earlierBackupsWarning } from '../../../crd/helpers/from-backup.ts';
+import { earlierBackupsWarning, hasRestoredData } from '../../../crd/helpers/from-backup.ts';
 import { isStandbyBeforeTakeover } from '../../../crd/helpers/standby-takeover.ts';
 import { isAbandonedVersionSnapshot } from '../../../crd/helpers/version-snapshot.ts';
 import type { EtcdCluster } from '../../../crd/schema/etcdcluster.ts';
@@ -156,8 +155,7 @@ function snapshotJobOf(o: ObservedSnapshot, asked: SnapshotRequest): AgentJob {
       if (manifest.cluster.name !== clusterName || !matchesSnapshotSettings(manifest, asked.how)) return undefined;
       // The destination in the spec has possibly changed since the agent began.
       const place = o.snapshot.status?.incompleteLocation ?? locationOf(asked, manifestName);
-      // A restore in place has replaced that cluster on purpose.
-      const earlierClusterID = earlierClusterIDs(asked.cluster).includes(found ?? '') ? undefined : found;
+      const earlierClusterID = hasRestoredData(asked.cluster) ? undefined : found;
       return planAfterUpload(
         o,
         { manifest, location: { ...place, manifest: manifestName }, earlierClusterID },
