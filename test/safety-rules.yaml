@@ -150,6 +150,8 @@ test/unit/controllers/cluster/join.test.ts:
   - a foreign Pod with the name of a member is not the member
 test/unit/controllers/cluster/loop/announcement.test.ts:
   - a learner that waits for its announcement is not removed, whatever the election timeout
+test/unit/controllers/cluster/rules/learner-restart.test.ts:
+  - a learner in memory or beside a voter with other data is not restarted for its tokens
 test/unit/controllers/cluster/loop/early-patch.test.ts:
   - a recovery on an early patch of 3.4 skips revisions
   - an image that nobody has asked for never keeps a recovery from its end

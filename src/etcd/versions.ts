@@ -72,6 +72,12 @@ export const minors: Readonly<Record<Minor, MinorFacts>> = {
   },
 };
 
+/**
+ * The first version that accepts simple tokens after a raft snapshot has turned authentication on, as happens to a new member. Older ones refuse them until
+ * they restart, and as the leader they expire no leases (etcd-io/etcd#13206).
+ */
+export const tokensAfterSnapshotFrom = '3.4.19';
+
 /** Removes the leading v, which etcd's tags and releases have, and people copy. */
 export const stripVersionPrefix = (version: string): string => version.replace(/^v/, '');
 

@@ -4,6 +4,7 @@ import { versions } from '../../tools/build/catalog.mjs';
 import { hasPrebuilt } from '../../tools/build/conda.mjs';
 import { ensureEarlyEtcdImage } from '../../tools/build/images.ts';
 import { applyCluster, getCluster, waitUntilSettled } from '../support/e2e/etcdcluster.ts';
+import { etcdctl } from '../support/e2e/etcdctl.ts';
 import { assertInvariant } from '../support/e2e/failures.ts';
 import {
   waitForBackedUp,
@@ -59,7 +60,7 @@ export const upgradeAndRestore: Scenario = {
   },
 };
 
-/** The restore tool of an early patch resolves the name of the new member, which has no Service yet. */
+/** The restore tool of an early patch resolves the name of the new member, which has no Service yet. Members that join then need a restart to accept passwords. */
 export const restoreOnEarlyPatch: Scenario = {
   name: 'restore-on-early-patch',
   level: 'full',
@@ -68,14 +69,16 @@ export const restoreOnEarlyPatch: Scenario = {
   onlyLocal: true,
   run: async (run) => {
     await Promise.all([createBackupClaim(run), createSecret(run, 'login', { password: 'the-password' })]);
-    await applyCluster(run, 'etcd', { ...spec, size: 1, version: await oldestVersion(run) });
+    await applyCluster(run, 'etcd', { ...spec, version: await oldestVersion(run) });
     await waitUntilSettled(run, 'etcd');
     const writer = await startPasswordWriter(run);
     await waitForBackedUp(run, 'True HistoryOnTime');
     const { time, written } = await timeBeforeMistake(run, writer);
-    await writer.verify(1);
+    await writer.verify(3);
     await restoreInPlace(run, pointInTime(run, time));
     await waitUntilSettled(run, 'etcd');
+    for (const member of namesOf(await memberPods(run, 'etcd')))
+      await etcdctl(run, member, adminUserFlag, '--command-timeout=60s', 'get', 'any');
     await expectBeforeMistake(run, 'etcd', written);
   },
 };

@@ -38,6 +38,9 @@ export const workReasons = {
   AddingLearner: work('A new member joins as a learner. A learner has no vote yet.'),
   UpdatingMemberURL: work('The operator corrects the URL of a member that has changed between http and https.'),
   StartingLearner: work('The operator starts a new learner.'),
+  RestartingLearner: work(
+    'A learner restarts once before its promotion, because etcd before 3.4.19 can refuse passwords until then.',
+  ),
   PromotingLearner: work('A learner has caught up and becomes a voter.'),
   RemovingLearner: work('The operator removes a learner that never started, makes no progress, or is not needed.'),
   ComparingData: work(

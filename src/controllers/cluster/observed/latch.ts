@@ -13,6 +13,8 @@ export interface Latch {
   readonly volumeUID?: string;
   /** RFC 3339: when the operator first saw the member run. From then on its data can have confirmed writes. */
   readonly started?: string;
+  /** UID of the Pod in which the member has caught up as a learner. Only where it must restart before its promotion. */
+  readonly joinPodUID?: string;
   /** The last etcd version that the operator gave the member. */
   readonly version?: string;
   /** The version, of a newer minor, from which the member was rolled back without quorum. Its data possibly needs that minor. Empty once it serves. */
@@ -90,6 +92,7 @@ const latchKeys = [
   'reached',
   'lastEntry',
   'copiedEntry',
+  'joinPodUID',
   'copyOf',
 ] as const satisfies readonly (keyof Latch)[];
 

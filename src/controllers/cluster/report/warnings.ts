@@ -2,6 +2,7 @@
 import { supportsRevisionJump } from '../../../etcd/restore.ts';
 import { supportsTracing } from '../../../etcd/tracing.ts';
 import { minors } from '../../../etcd/versions.ts';
+import { canRefuseTokensAfterJoin } from '../assess/auth/join-bug.ts';
 import { clientService, selectsOtherPods } from '../assess/client-service.ts';
 import { clusterName } from '../assess/identity.ts';
 import { voterVersions, formatMemberNames } from '../assess/members.ts';
@@ -100,9 +101,12 @@ function earlyPatchWarning(o: Observed): Warning | undefined {
   const recovery = isPinned
     ? 'They also do after a loss of quorum.'
     : `After a loss of quorum, the operator needs the image of ${newest}.`;
+  const logins = o.members.some((m) => canRefuseTokensAfterJoin(o, m))
+    ? ' A member can refuse passwords until its first restart.'
+    : '';
   return {
     reason: 'EarlyPatch',
-    message: `etcd ${version} cannot skip revisions, so clients that watch keys miss changes after a restore. ${recovery}`,
+    message: `etcd ${version} cannot skip revisions, so clients that watch keys miss changes after a restore. ${recovery}${logins}`,
     action: `Set spec.version to ${newest}, or at least to ${revisionJumpFrom}.${isPinned ? ' Change spec.image.digest with it.' : ''}`,
   };
 }

@@ -154,6 +154,16 @@ describe('an early patch of 3.4', () => {
     expect(reasonsIn(observed(all(version)))).toEqual([]);
   });
 
+  test.each([
+    ['3.4.18', true, true],
+    ['3.4.18', false, false],
+    ['3.4.19', true, false],
+  ])('%s with authentication %s warns of refused passwords: %s', (version, enabled, warns) => {
+    const o = observed(all(version), withStatus({ auth: { enabled } }));
+    const warning = warningsIn(o).find(({ reason }) => reason === 'EarlyPatch');
+    expect(warning?.message?.includes('refuse passwords')).toBe(warns);
+  });
+
   test('a digest has to change too', () => {
     const pinned = withSpec({ image: { pullPolicy: 'Never', digest: `sha256:${'a'.repeat(64)}` } });
     expect(warningsIn(observed(all('3.4.16'), pinned))[0]?.action).toContain('spec.image.digest');

@@ -2,9 +2,11 @@
 // etcd itself checks only a ratio: a learner that is 100,000 entries behind can pass.
 import { replaceAfterMs } from '../../../../crd/helpers/recovery.ts';
 import { peerPort } from '../../../../etcd/arguments.ts';
+import { canRefuseTokensAfterJoin } from '../../assess/auth/join-bug.ts';
 import { isConnected } from '../../assess/connections.ts';
 import { announcementRetryMs, caughtUpLagEntries, isAnnouncing } from '../../assess/down.ts';
 import { isLatched } from '../../assess/identity.ts';
+import { isInMemory } from '../../assess/medium.ts';
 import {
   healthyVoters,
   isHealthy,
@@ -13,6 +15,7 @@ import {
   leaderOf,
   neverJoined,
   raftIndexOf,
+  isVoter,
   voterCount,
   noLeaderMessage,
 } from '../../assess/members.ts';
@@ -22,6 +25,7 @@ import { detailedMemberProblem, formatMembersNotInState } from '../../assess/mem
 import { wantedSize } from '../../assess/wanted.ts';
 import { departureClause, departureOf, type Departure } from '../../gates/leaving.ts';
 import { act, wait, waitUntil, type Held, type Rule, type RuleVerdict } from '../../gates/rule.ts';
+import { hasSuspectData } from '../../observed/latch.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { latchStep } from '../../steps/claim.ts';
@@ -39,6 +43,7 @@ export const learnersRule: Rule = {
     if (leaving !== undefined) return removeLearner(o, learner, leaving);
     return (
       waitForCatchUp(o, learner) ??
+      restartBeforePromotion(o, learner) ??
       waitForSafePromotion(o, learner) ??
       waitForConnection(o, learner) ??
       promoteLearner(o, learner)
@@ -145,6 +150,21 @@ const formatApproximateCount = (entries: number): string => String(Number(entrie
 function wasCaughtUp(o: Observed, m: ObservedMember): boolean {
   const before = o.earlier?.learners[m.listed?.id ?? ''];
   return before !== undefined && before <= caughtUpLagEntries;
+}
+
+/**
+ * Restarts a learner once if its etcd would refuse auth tokens. As one of two voters it could not restart without an outage. Not in memory, where it would
+ * lose its data, and not beside a corrupt voter, which would fail its check at boot.
+ */
+function restartBeforePromotion(o: Observed, m: ObservedMember): RuleVerdict | undefined {
+  const { pod, latch } = m;
+  const isUnsafe = isInMemory(o, m) || o.members.some((each) => isVoter(each) && hasSuspectData(each.latch));
+  if (pod === undefined || !canRefuseTokensAfterJoin(o, m) || isUnsafe) return undefined;
+  if ((latch.joinPodUID ?? pod.uid) !== pod.uid) return undefined;
+  const message = `The operator restarts the learner ${m.name}, because its etcd version can refuse passwords until then.`;
+  if (pod.deleting) return wait('WaitingForLearner', message);
+  const record = latch.joinPodUID === undefined ? latchStep(m, { joinPodUID: pod.uid }) : [];
+  return act('RestartingLearner', message, [...record, { kind: 'DeletePod', member: m.name, uid: pod.uid }]);
 }
 
 /** Postpones the promotion while too few voters are healthy, or while a second voter would have no third member ready. */
