@@ -14,7 +14,7 @@ export const authTokenOf = ({ etcd }: Pick<EtcdClusterSpec, 'etcd'>): string =>
   Object.entries(etcd.extraArgs ?? {}).findLast(isAuthTokenFlag)?.[1] ?? 'simple';
 
 /** The token type (`simple` or `jwt`) in a value of etcd's flag `auth-token`, without its options. */
-const authTokenTypeOf = (authToken: string): string => authToken.replace(/,.*/s, '');
+export const authTokenTypeOf = (authToken: string): string => authToken.replace(/,.*/s, '');
 
 /** The `auth-token` of the members, if the spec asks for another type. A rollout that an earlier release has begun goes on. */
 export function pinnedAuthToken(o: Observed): string | undefined {

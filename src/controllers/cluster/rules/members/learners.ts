@@ -15,8 +15,8 @@ import {
   leaderOf,
   neverJoined,
   raftIndexOf,
-  isVoter,
   voterCount,
+  voters,
   noLeaderMessage,
 } from '../../assess/members.ts';
 import { newMembersAwaitingTicket, mayPromoteNow, newMembers } from '../../assess/new-members.ts';
@@ -158,7 +158,7 @@ function wasCaughtUp(o: Observed, m: ObservedMember): boolean {
  */
 function restartBeforePromotion(o: Observed, m: ObservedMember): RuleVerdict | undefined {
   const { pod, latch } = m;
-  const isUnsafe = isInMemory(o, m) || o.members.some((each) => isVoter(each) && hasSuspectData(each.latch));
+  const isUnsafe = isInMemory(o, m) || voters(o).some((each) => hasSuspectData(each.latch));
   if (pod === undefined || !canRefuseTokensAfterJoin(o, m) || isUnsafe) return undefined;
   if ((latch.joinPodUID ?? pod.uid) !== pod.uid) return undefined;
   const message = `The operator restarts the learner ${m.name}, because its etcd version can refuse passwords until then.`;
@@ -169,16 +169,16 @@ function restartBeforePromotion(o: Observed, m: ObservedMember): RuleVerdict | u
 
 /** Postpones the promotion while too few voters are healthy, or while a second voter would have no third member ready. */
 function waitForSafePromotion(o: Observed, m: ObservedMember): RuleVerdict | undefined {
-  const voters = voterCount(o);
+  const total = voterCount(o);
   const healthy = healthyVoters(o).length;
   if (!mayPromoteNow(o)) {
-    const count = `only ${String(healthy)} of ${String(voters)} voters are healthy`;
+    const count = `only ${String(healthy)} of ${String(total)} voters are healthy`;
     return wait('WaitingForVoters', `The learner ${m.name} has caught up, but ${count}.`, {
       next: 'The learner becomes a voter when more voters are healthy. Now it would put quorum at risk.',
     });
   }
   // Two voters tolerate no failure, so the third member must be ready to follow at once.
-  const third = voters > 1 || wantedSize(o) < 3 || newMembersAwaitingTicket(o).length > 0;
+  const third = total > 1 || wantedSize(o) < 3 || newMembersAwaitingTicket(o).length > 0;
   if (third) return undefined;
   return wait(
     'WaitingForThirdMember',
