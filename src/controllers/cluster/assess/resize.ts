@@ -14,6 +14,7 @@ import {
   resizableFields,
   type ResourceAmounts,
 } from '../desired/amounts.ts';
+import { sigkillExitCode } from '../observed/container.ts';
 import { parseLastGoodSpec } from '../observed/last-good-spec.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
@@ -184,7 +185,7 @@ function oomRiskReason(o: Observed, m: ObservedMember, { lowersMemory, amounts }
 
 /** Whether etcd was killed (exit code 137) after its memory limit changed in place. */
 const wasKilledAfterResize = ({ pod }: ObservedMember): boolean =>
-  pod?.resources?.resized !== undefined && pod.container.end?.code === 137 && !hasOldGoLimit(pod);
+  pod?.resources?.resized !== undefined && pod.container.end?.code === sigkillExitCode && !hasOldGoLimit(pod);
 
 /** Whether etcd has an outdated GOMEMLIMIT: its container has run since before its memory limit changed. Go reads GOMEMLIMIT once, when etcd starts. */
 export const hasOldGoLimit = (pod: ObservedMember['pod']): boolean =>

@@ -210,16 +210,24 @@ export interface TerminatedState {
 export const containerEndOf = ({ exitCode, message }: TerminatedState): ContainerEnd =>
   withoutUndefined<ContainerEnd>({ code: exitCode, cause: endCauseOf(message) });
 
-/** The status message for a terminated container: its exit code, and its last log message or that it ran out of memory. */
-function formatTermination({ reason, message, exitCode }: TerminatedState, program = 'etcd'): string {
+/** The status message for a terminated container: its exit code, and why it ended. */
+function formatTermination(state: TerminatedState, program = 'etcd'): string {
+  const { reason, exitCode } = state;
   const how = reason === undefined || reason === 'Error' ? '' : ` (${reason})`;
-  // The kernel ends a process in the middle of its work, so its last log line says nothing about the cause.
-  const why =
-    reason === 'OOMKilled'
-      ? 'it needs more memory'
-      : trimTrailingPeriods(lastLogMessage(message).replace(runtimeErrorPrefixes, '').slice(0, 500));
+  const why = describeTerminationCause(state);
   return `${program} ended with code ${String(exitCode ?? 'unknown')}${how}${why === '' ? '' : `: ${why}`}`;
 }
+
+/** Why a container ended: usually its last log message. A killed process ends in the middle of its work, so its log says nothing about the cause. */
+function describeTerminationCause({ reason, message, exitCode }: TerminatedState): string {
+  if (reason === 'OOMKilled') return 'it needs more memory';
+  // With another reason, such as ContainerStatusUnknown, code and message come from the kubelet.
+  if (reason === 'Error' && exitCode === sigkillExitCode) return 'it was killed with SIGKILL';
+  return trimTrailingPeriods(lastLogMessage(message).replace(runtimeErrorPrefixes, '').slice(0, 500));
+}
+
+/** The exit code of a container whose process got SIGKILL. */
+export const sigkillExitCode = 137;
 
 /** Matches the prefixes that each layer of containerd and runc adds to an error. With them, a message has no room for the cause, which is last. */
 const runtimeErrorPrefixes =

@@ -193,6 +193,13 @@ describe('a container', () => {
   });
 });
 
+test('after SIGKILL, the last log line is not given as the cause', () => {
+  const lastState = ended(137, 'Error', '{"msg":"failed to apply request","error":"lease not found"}');
+  expect(containerFacts(podWith(waiting('CrashLoopBackOff', 'back-off', { lastState }))).message).toBe(
+    'etcd ended with code 137: it was killed with SIGKILL',
+  );
+});
+
 describe('why etcd ended is a fact for decisions', () => {
   const fatal = (error: string): string =>
     `{"level":"info","msg":"closed etcd server"}\n${JSON.stringify({ level: 'fatal', msg: 'discovery failed', error })}\n`;
