@@ -7,13 +7,17 @@ import { EtcdError, type EtcdCode, errorMessage } from '../errors.ts';
 export function toEtcdError(what: string, error: unknown): EtcdError {
   if (error instanceof EtcdError) return error;
   if (!isServiceError(error)) {
-    const message = errorMessage(error);
+    const message = describeClosedChannel(errorMessage(error));
     return new EtcdError(connectionFailureCode(message) ?? 'Unavailable', `${what}: ${message}`, { cause: error });
   }
-  const message = stabilizeMessage(unwrapGrpcDetails(error.details));
+  const message = stabilizeMessage(describeClosedChannel(unwrapGrpcDetails(error.details)));
   const code = codeOfMessage(message) ?? etcdCodeByGrpcStatus.get(error.code) ?? 'Refused';
   return new EtcdError(code, `${what}: ${message.replace(openSSLErrorPattern, '$1')}`, { cause: error });
 }
+
+/** Replaces the messages of grpc-js for a call on a closed connection. Users know no channel. */
+const describeClosedChannel = (text: string): string =>
+  text.replace(/^Channel (?:has been shut down|closed before call started)$/, 'the connection has ended');
 
 /** Matches an OpenSSL error text and captures its reason, which stands between numbers and the name of a source file. */
 const openSSLErrorPattern = /\w+:error:\w+:SSL routines:[^:]*:([^:]*).*/s;

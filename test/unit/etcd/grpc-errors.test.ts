@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { Metadata, status } from '@grpc/grpc-js';
+import { Client, credentials, Metadata, status } from '@grpc/grpc-js';
 import { dispositionOf, EtcdError } from '../../../src/errors.ts';
 import { toEtcdError } from '../../../src/etcd/grpc-errors.ts';
 
@@ -136,5 +136,17 @@ test('of an error of OpenSSL, only the reason is left', () => {
   expect(toEtcdError('status', said(details, status.UNAVAILABLE))).toMatchObject({
     code: 'ConnectionEnded',
     message: 'status: tlsv1 alert internal error',
+  });
+});
+
+test.each(['before', 'after'])('a connection that closes %s the start of a call is named as such', async (when) => {
+  const client = new Client('127.0.0.1:1', credentials.createInsecure());
+  const same = (bytes: Buffer) => bytes;
+  if (when === 'before') client.close();
+  const call = new Promise((_, reject) => client.makeUnaryRequest('/a/b', same, same, Buffer.alloc(0), reject));
+  client.close();
+  expect(await call.catch((error: unknown) => toEtcdError('status', error))).toMatchObject({
+    code: 'Unavailable',
+    message: 'status: the connection has ended',
   });
 });

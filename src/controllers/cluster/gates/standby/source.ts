@@ -26,7 +26,7 @@ const sourceAuthAdvice =
 /** What a person can do about each error of the feeder. */
 const feederErrorAdvice: Readonly<Record<FeederErrorCause, string>> = {
   NameUnknown: `Correct the host in ${endpointsField('urls')}. A Service of another namespace is NAME.NAMESPACE.svc.`,
-  SourceUnreachable: `Check host and port in ${endpointsField('urls')}. A NetworkPolicy at the source must let Pods with the label app.kubernetes.io/name=etcd-feeder in.`,
+  SourceUnreachable: `Check that the source runs, and host and port in ${endpointsField('urls')}. A NetworkPolicy at the source must let Pods with the label app.kubernetes.io/name=etcd-feeder in.`,
   SourceBusy:
     'A hash or a large delete can take minutes. If this stays, check the CPU, memory and disk of the source, and any proxy in front of it.',
   SourceHasNoLeader: 'If this stays, repair the source.',
