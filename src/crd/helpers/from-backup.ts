@@ -1,6 +1,6 @@
 // Reads `spec.bootstrap.fromBackup`. Pure.
 import { withoutUndefined } from '../../values/without-undefined.ts';
-import type { EtcdCluster, EtcdClusterSpec } from '../schema/etcdcluster.ts';
+import type { EtcdCluster, EtcdClusterSpec, EtcdClusterStatus } from '../schema/etcdcluster.ts';
 import type { Restore } from '../schema/restore.ts';
 
 /** The value of `spec.bootstrap.fromBackup.policy`: whether a cluster without data restores its own backup. Default: Never. */
@@ -33,10 +33,14 @@ export function restoreOfOwnBackup({
 export const takesRevisionFromClock = ({ spec, status }: EtcdCluster): true | undefined =>
   status?.revisionFromClock === true || fromBackupPolicy(spec) !== 'Never' ? true : undefined;
 
+/** Whether the cluster bootstraps without data of a snapshot or of an old member. */
+export const startsEmpty = ({ restore, survivors }: NonNullable<EtcdClusterStatus['bootstrap']>): boolean =>
+  restore === undefined && survivors === undefined;
+
 /** Whether a restore or a quorum recovery has given the cluster its data. Backups of earlier etcd clusters are then no sign of a mistake. */
 export function hasRestoredData({ status }: EtcdCluster): boolean {
   const { restore, bootstrap, recoveries = [] } = { ...status };
-  return (restore ?? bootstrap?.restore ?? bootstrap?.survivors ?? recoveries[0]) !== undefined;
+  return restore !== undefined || recoveries.length > 0 || (bootstrap !== undefined && !startsEmpty(bootstrap));
 }
 
 /** The warning about the backups of an earlier etcd cluster, with the command that restores them. */

@@ -72,10 +72,6 @@ export function versionForNewMember(o: Observed): string | undefined {
 /** The settings of the first members that come from the spec. */
 export type BootstrapSettings = Pick<Bootstrap, 'version' | 'size' | 'storage' | 'restore'>;
 
-/** Whether the cluster bootstraps without data of a snapshot or of an old member. */
-export const startsEmpty = ({ restore, survivors }: Bootstrap): boolean =>
-  restore === undefined && survivors === undefined;
-
 /** The bootstrap settings that the spec asks for. A restore starts with one member. */
 export function bootstrapSettingsOf({ cluster: { spec }, settings }: Observed, restore?: Restore): BootstrapSettings {
   const { medium, size, storageClassName } = spec.storage;

@@ -1,4 +1,5 @@
 // The creation of a cluster: first the PVCs and Pods of all first members, and then all tickets together.
+import { startsEmpty } from '../../../../crd/helpers/from-backup.ts';
 import { formatList, formatShortList } from '../../../../values/sentence.ts';
 import { parseTimeMs, rfc3339 } from '../../../../values/time.ts';
 import { clusterName, hasStarted, latchedClusterID } from '../../assess/identity.ts';
@@ -9,7 +10,6 @@ import { memberProblem } from '../../assess/member-problems.ts';
 import { isHibernated } from '../../assess/wanted.ts';
 import { joinTicket, bootstrapTicket } from '../../desired/ticket.ts';
 import { kubectl, clusterResourceRef } from '../../gates/commands.ts';
-import { startsEmpty } from '../../gates/new-members.ts';
 import { actIfAny, stalled, wait, type Rule, type RuleVerdict } from '../../gates/rule.ts';
 import { stallOnTLSFailure } from '../../gates/tls.ts';
 import type { ObservedMember } from '../../observed/member.ts';

@@ -1,5 +1,6 @@
 // A new cluster that starts with a snapshot has one first member. Its volume gets the data before its Pod exists. The other members join later,
 // as learners.
+import { startsEmpty } from '../../../../crd/helpers/from-backup.ts';
 import { annotations, labels } from '../../../../crd/labels.ts';
 import { rfc3339 } from '../../../../values/time.ts';
 import { isRecovering, latchedClusterID } from '../../assess/identity.ts';
@@ -10,7 +11,6 @@ import { memberProblem } from '../../assess/member-problems.ts';
 import { canGrow } from '../../assess/volumes.ts';
 import { isHibernated } from '../../assess/wanted.ts';
 import { clusterResourceRef, kubectl } from '../../gates/commands.ts';
-import { startsEmpty } from '../../gates/new-members.ts';
 import { reconcileRecoveryVersion } from '../../gates/restore/recovery-version.ts';
 import {
   describeRestoredData,
