@@ -40,20 +40,21 @@ Examples
   npm run check -- --write`,
   },
   test: {
-    summary: 'what CI runs: check, contract tests with real servers, end-to-end tests on a local cluster',
+    summary: 'check, contract tests with real servers, end-to-end tests on a local cluster',
     text: `Usage: npm test [-- OPTIONS]
 
-Runs \`npm run check\`. The contract tests follow, with real etcd and a real kube-apiserver, also
-of the oldest version. Last are the end-to-end tests, on a local three-node Kubernetes.
-Contract and end-to-end tests have a level: core (one for each capability) or full.
+Runs \`npm run check\`. The contract tests follow, with real etcd and a real kube-apiserver.
+Last are the end-to-end tests, on a local three-node Kubernetes.
+Contract and end-to-end tests have a level: core (the default), extended or full.
 The command asks for and builds only what the chosen tests need. Without root, Linux or Go, it runs
 what it can, and ends by naming what it has skipped. With CI=true, that is a failure.
 After a failure, test/e2e/diagnostics/ has observations, Events and logs.
 With --existing, the command skips tests that need the nodes themselves, and lists them.
 
 Options
-  --all               also the level full, the mutants, more simulated clusters, and the other
-                      versions of Kubernetes
+  --extended          what CI runs: also the level extended, more simulated clusters, and the
+                      oldest version of Kubernetes
+  --all               all that, the level full, the mutants, and the other versions of Kubernetes
   --only NAME         only tests whose file or name contains NAME, of any level
 ${existing}
 

@@ -15,7 +15,7 @@ import { capacity, playDriver, requested } from './volumes-grow.ts';
 
 export const databaseFull: Scenario = {
   name: 'database-full',
-  level: 'core',
+  level: 'extended',
   lane: 'calm',
   run: async (run) => {
     const { names, writer } = await createClusterWithWriter(run, 'etcd', { size: 3, etcd: { backendQuota: '32Mi' } });

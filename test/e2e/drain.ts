@@ -12,7 +12,7 @@ import { expectNoOutage, startWriter } from '../support/e2e/writer.ts';
 
 export const drained: Scenario = {
   name: 'drain',
-  level: 'core',
+  level: 'extended',
   lane: 'nodes',
   run: async (run) => {
     await Promise.all([applyCluster(run, 'single', { size: 1 }), applyCluster(run, 'etcd', { size: 3 })]);

@@ -10,7 +10,7 @@ import { startWriter } from '../support/e2e/writer.ts';
 
 export const hibernate: Scenario = {
   name: 'hibernate',
-  level: 'core',
+  level: 'extended',
   lane: 'calm',
   run: (run) => sleepAndWake(run, 'same', { before: 3, after: 3 }),
 };

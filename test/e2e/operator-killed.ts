@@ -29,7 +29,7 @@ const amidScaling: Moment = async (run) => {
 
 export const operatorKilled: Scenario = {
   name: 'operator-killed',
-  level: 'core',
+  level: 'extended',
   lane: 'operator',
   run: async (run) => {
     const work = Promise.all([born(run, 'born'), runResizeSequence(run, 'walked', { sizes: [1, 3, 1] })]);

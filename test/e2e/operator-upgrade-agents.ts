@@ -53,7 +53,7 @@ const clusters = ['etcd', 'old', standbyName];
 export const upgradeWithAgents: Scenario = {
   ...common,
   name: 'operator-upgrade-with-agents',
-  level: 'core',
+  level: 'extended',
   run: async (run) => {
     const oldImage = await installEarlierRelease(run, 'previous-release');
     const [backup, migration] = await Promise.all([beginBackup(run), beginMigration(run)]);

@@ -15,7 +15,7 @@ type Plugin = (...args: readonly string[]) => Promise<string>;
 
 export const plugin: Scenario = {
   name: 'plugin',
-  level: 'core',
+  level: 'extended',
   lane: 'calm',
   run: (run) => usePlugin(run, fromSources),
 };

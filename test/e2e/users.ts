@@ -46,7 +46,7 @@ async function expectAuth(run: ScenarioRun, enabled: boolean): Promise<void> {
 
 export const users: Scenario = {
   name: 'authentication',
-  level: 'core',
+  level: 'extended',
   lane: 'calm',
   run: async (run) => {
     await applyCluster(run, 'etcd', secure);

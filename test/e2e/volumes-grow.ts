@@ -18,7 +18,7 @@ const fixedClass = 'volumes-move-fixed';
 
 export const volumesGrow: Scenario = {
   name: 'volumes-grow',
-  level: 'core',
+  level: 'extended',
   lane: 'calm',
   // A driver of somebody else would do it itself.
   onlyLocal: true,

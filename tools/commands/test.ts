@@ -24,7 +24,7 @@ process.stdout.on('error', () => undefined);
 /** The parsed command line of `npm test`. */
 const options = parseArgsOrExit(process.argv.slice(2));
 // As in `npm run check`.
-if (options.all !== true && options.only === undefined) process.env['WORLDS'] ??= 'few';
+if (options.all !== true && options.extended !== true && options.only === undefined) process.env['WORLDS'] ??= 'few';
 const { steps: chosenSteps, skipped } = await orRefuse(() => prepare(options));
 /** The numbers of passed and failed tests over all steps of `npm test`. */
 const stepCounts = await runSteps(chosenSteps, printLine);

@@ -19,6 +19,9 @@ export interface ContractTest {
 /** The folder of the contract tests. */
 const folder = 'test/contract';
 
+/** The levels that a test can have. */
+const levels: readonly ScenarioLevel[] = ['core', 'extended', 'full'];
+
 /** Finds all contract test files, and reads the tags of each. */
 export async function contractTests(): Promise<readonly ContractTest[]> {
   const files = (await readdir(join(checkout, folder), { recursive: true }))
@@ -42,15 +45,15 @@ const isRequirement = (word: string): word is Requirement => requirements.some((
 /** Reads `@level core`, `@builds etcd-3.6, helm`, `@needs root, go` and `@once`. Throws where the level is missing, or a name is unknown. */
 export function parseTestTags(source: string, file: string): Omit<ContractTest, 'file'> {
   const comment = /^\/\*\*[^]*?\*\//.exec(source)?.[0] ?? '';
-  const level = /^ \* @level (core|full)$/m.exec(comment)?.[1];
+  const level = levels.find((known) => known === parseTagList(comment, 'level').join());
   const names = parseTagList(comment, 'builds');
   const unknown = names.filter((name) => !buildNames.some((known) => known === name));
   const needs = parseTagList(comment, 'needs');
   if (!needs.every(isRequirement)) throw new Error(`${file}: @needs takes only ${requirements.join(', ')}`);
-  if (level === undefined) throw new Error(`${file}: its first comment needs a line "@level core" or "@level full"`);
+  if (level === undefined) throw new Error(`${file}: its first comment needs @level with one of ${levels.join(', ')}`);
   if (unknown.length > 0) throw new Error(`${file}: there is no build ${unknown.join(', ')}`);
   return {
-    level: level === 'core' ? 'core' : 'full',
+    level,
     builds: buildNames.filter((name) => names.includes(name)),
     needs,
     once: /^ \* @once$/m.test(comment),

@@ -26,12 +26,13 @@ export interface TestSelection {
 
 /** Selects the tests of a run. A name finds tests of any level. Without `machine`, no test is skipped. */
 export function selectTests(
-  { only, all, existing }: TestOptions,
+  { only, extended, all, existing }: TestOptions,
   tests: readonly ContractTest[],
   machine?: Capabilities,
 ): TestSelection {
+  const takesLevel = { core: true, extended: extended === true || all === true, full: all === true };
   const isChosen = (name: string, level: ScenarioLevel) =>
-    only === undefined ? all === true || level === 'core' : name.includes(only);
+    only === undefined ? takesLevel[level] : name.includes(only);
   const foundFiles = tests.filter(({ file, level }) => isChosen(file, level));
   const found = scenarios.filter(({ name, level }) => isChosen(name, level));
   const notRun = existing === undefined ? [] : needingNodes(foundFiles, found);
@@ -52,7 +53,7 @@ export function selectTests(
     builds: buildNames.filter((name) => needed.has(name)),
     localCluster: contract.some(startsNodes) || (existing === undefined && chosen.length > 0),
     ofKubernetes: filesOf(ofKubernetes),
-    repeated: filesOf(ofKubernetes.filter(({ level, once }) => level === 'core' && (all === true || once !== true))),
+    repeated: filesOf(ofKubernetes.filter(({ level, once }) => level !== 'full' && (all === true || once !== true))),
   };
 }
 
@@ -84,8 +85,8 @@ const needingNodes = (tests: readonly ContractTest[], found: readonly Scenario[]
   ...found.filter(({ lane, onlyLocal }) => lane === 'nodes' || onlyLocal).map(({ name }) => name),
 ];
 
-/** The versions of Kubernetes for contract tests, besides the one that runs all tests: the oldest, all with `--all`, none for a name alone. */
-export function otherKubernetesVersions({ only, all }: TestOptions, chosen: string): readonly string[] {
-  const wanted = all === true ? kubernetesVersions : kubernetesVersions.slice(0, only === undefined ? 1 : 0);
+/** The versions of Kubernetes for contract tests, besides the one that runs all tests: the oldest with `--extended`, and all with `--all`. */
+export function otherKubernetesVersions({ extended, all }: TestOptions, chosen: string): readonly string[] {
+  const wanted = all === true ? kubernetesVersions : kubernetesVersions.slice(0, extended === true ? 1 : 0);
   return wanted.filter((version) => version !== chosen);
 }

@@ -1,7 +1,7 @@
 /**
  * Values as people type them, on a real kube-apiserver: the operator understands what is stored, and one sentence refuses the rest.
  *
- * @level core
+ * @level extended
  * @builds kubernetes, etcd-3.6
  */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';

@@ -1,7 +1,7 @@
 /**
  * The agent of a CheckPerformance at members of etcd 3.6.
  *
- * @level core
+ * @level extended
  * @builds etcd-3.6
  */
 import { checkContract } from './check.contract.ts';

@@ -1,7 +1,7 @@
 /**
  * Members go from http to https and back, one after another, as the operator does it: with our certificates and our arguments.
  *
- * @level core
+ * @level extended
  * @builds etcd-3.4, etcd-3.5, etcd-3.6, etcd-3.7
  */
 import { X509Certificate } from 'node:crypto';

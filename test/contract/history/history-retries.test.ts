@@ -1,7 +1,7 @@
 /**
  * The recorder behind an HTTP/2 proxy that fails single calls.
  *
- * @level core
+ * @level extended
  * @builds etcd-3.6
  */
 import type { ServerHttp2Stream } from 'node:http2';

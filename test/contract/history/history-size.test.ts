@@ -1,7 +1,7 @@
 /**
  * Mass deletes, large values, many leases and a slow member, at a size for each run. `npm run bench -- --only large` has the figures.
  *
- * @level core
+ * @level extended
  * @builds etcd-3.6
  */
 import { expect, jest, test } from '@jest/globals';

@@ -1,7 +1,7 @@
 /**
  * Keys from a history go back into a running etcd 3.6.
  *
- * @level core
+ * @level extended
  * @builds etcd-3.6
  */
 import { keysContract } from './history-keys.contract.ts';

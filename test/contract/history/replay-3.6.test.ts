@@ -1,7 +1,7 @@
 /**
  * The replay of a history, against etcd 3.6.
  *
- * @level core
+ * @level extended
  * @builds etcd-3.6
  */
 import { feederContract } from '../standby/etcd-feeder.contract.ts';

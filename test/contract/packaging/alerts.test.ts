@@ -1,7 +1,7 @@
 /**
  * The alerts, as Prometheus evaluates them: over the metrics of clusters in many situations, each of which lasts for three hours.
  *
- * @level core
+ * @level extended
  * @needs apt
  */
 import { execFile } from 'node:child_process';

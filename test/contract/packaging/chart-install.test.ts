@@ -1,7 +1,7 @@
 /**
  * The chart's life on a real kube-apiserver: installed, upgraded, uninstalled, and never taking a cluster with it.
  *
- * @level core
+ * @level extended
  * @builds kubernetes, etcd-3.6, helm
  * @once
  */

@@ -1,7 +1,7 @@
 /**
  * The commands and the YAML in the documents, on a real kube-apiserver. No operator works there: the test reports what a command waits for.
  *
- * @level core
+ * @level extended
  * @builds kubernetes, etcd-3.6
  * @once
  */

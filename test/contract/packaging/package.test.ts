@@ -1,7 +1,7 @@
 /**
  * The file of `npm pack`, installed outside of the checkout: what it brings, and both commands on a real kube-apiserver.
  *
- * @level core
+ * @level extended
  * @builds kubernetes, etcd-3.6
  * @once
  */

@@ -2,7 +2,7 @@
  * The first command of the README, as a process in a copy of the checkout, on a machine of a company: the registry is
  * behind a proxy, and a credential helper has no login.
  *
- * @level core
+ * @level extended
  */
 import { cp, mkdir, mkdtemp, readdir, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

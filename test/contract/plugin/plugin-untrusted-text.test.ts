@@ -1,7 +1,7 @@
 /**
  * Text of tenants that a real kube-apiserver accepts, on its way through the plugin to the real kubectl and the terminal.
  *
- * @level core
+ * @level extended
  * @builds kubernetes, etcd-3.6
  * @once
  */

@@ -1,7 +1,7 @@
 /**
  * The kubectl plugin, from its sources, with the real kubectl and a real kube-apiserver: what it changes, and which rights it needs.
  *
- * @level core
+ * @level extended
  * @builds kubernetes, etcd-3.6
  * @once
  */

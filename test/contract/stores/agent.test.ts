@@ -1,7 +1,7 @@
 /**
  * The agent as a process, with a real member and a volume: it ends by itself, and the next attempt cleans up after a killed one.
  *
- * @level core
+ * @level extended
  * @builds etcd-3.6
  */
 import { spawn, type ChildProcess } from 'node:child_process';

@@ -1,7 +1,7 @@
 /**
  * Buckets that differ from the usual one: a proxy in front of a real server refuses what they refuse. They keep the contract of Store, too.
  *
- * @level core
+ * @level extended
  * @builds versitygw
  */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';

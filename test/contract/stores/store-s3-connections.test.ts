@@ -1,7 +1,7 @@
 /**
  * The ways to a real server of S3: with TLS of an own CA, through a proxy, and with a cloud identity.
  *
- * @level core
+ * @level extended
  * @builds versitygw
  */
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';

@@ -1,7 +1,7 @@
 /**
  * The contract of Store, kept by the client of S3 against a real server.
  *
- * @level core
+ * @level extended
  * @builds versitygw
  */
 import { startS3TestEnv } from '../../support/environments/s3.ts';

@@ -1,7 +1,7 @@
 /**
  * Volumes that are no disk of the agent alone: shares that lack system calls, and shares of other users. The kernel gives the errors.
  *
- * @level core
+ * @level extended
  * @needs root, go
  */
 import { execFile } from 'node:child_process';

@@ -14,10 +14,11 @@ export type IsolationGroup = 'calm' | 'operator' | 'nodes';
 
 /**
  * Which test runs include an end-to-end scenario.
- * core: one for each capability; every run takes them.
+ * core: the main paths; every run takes them.
+ * extended: with core, one for each capability; `npm test -- --extended` takes them, as CI does.
  * full: all others; `npm test -- --all` takes them, and `--only` with their name.
  */
-export type ScenarioLevel = 'core' | 'full';
+export type ScenarioLevel = 'core' | 'extended' | 'full';
 
 /** The definition of an end-to-end test: its name, isolation group, prerequisites and body. */
 export interface Scenario {

@@ -3,6 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import { chosenKubernetes, minorOf } from '../../../../tools/build/kubernetes.mjs';
 import { selectTests, otherKubernetesVersions } from '../../../../tools/testing/selection.ts';
 import { contractTests, parseTestTags, type ContractTest } from '../../../../tools/testing/contract.ts';
+import { parseTestOptions } from '../../../../tools/testing/options.ts';
 import { formatSkipped } from '../../../../tools/testing/requirements.ts';
 import { scenarios } from '../../../e2e/scenarios.ts';
 
@@ -30,7 +31,8 @@ describe('npm test', () => {
   });
 
   test.each<[object, string[]]>([
-    [{}, ['1.30']],
+    [{}, []],
+    [{ extended: true }, ['1.30']],
     [{ only: 'crd' }, []],
     [{ all: true }, ['1.30', '1.31', '1.32', '1.33', '1.36']],
     [{ only: 'crd', all: true }, ['1.30', '1.31', '1.32', '1.33', '1.36']],
@@ -43,8 +45,15 @@ describe('npm test', () => {
     const crd = 'test/contract/crd/crd-changes.test.ts';
     const once = 'test/contract/packaging/package.test.ts';
     const repeated = (all: boolean) =>
-      selectTests({ all }, tests).repeated.filter((file) => [crd, once].includes(file));
+      selectTests({ extended: true, all }, tests).repeated.filter((file) => [crd, once].includes(file));
     expect([repeated(false), repeated(true)]).toEqual([[crd], [crd, once]]);
+  });
+
+  test('takes every level but full with --extended', async () => {
+    const tests = await contractTests();
+    const { files, scenarios: chosen } = selectTests(parseTestOptions(['--extended']), tests);
+    expect(files).toEqual(tests.filter(({ level }) => level !== 'full').map(({ file }) => file));
+    expect(chosen).toEqual(scenarios.filter(({ level }) => level !== 'full'));
   });
 
   test('takes everything with --all', () => {
@@ -158,7 +167,7 @@ describe('a contract test', () => {
   });
 
   test.each([
-    ['/** Words. */', 'a.test.ts: its first comment needs a line "@level core" or "@level full"'],
+    ['/** Words. */', 'a.test.ts: its first comment needs @level with one of core, extended, full'],
     ['/**\n * @level core\n * @builds etcd-2.0\n */', 'a.test.ts: there is no build etcd-2.0'],
   ])('without that is refused: %j', (source, words) => {
     expect(() => parseTestTags(source, 'a.test.ts')).toThrow(words);
