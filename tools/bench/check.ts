@@ -19,7 +19,7 @@ export function measureCheck(env: LocalEnv, runs: number, report: (line: string)
       return values;
     };
     return [
-      { title: 'test of a cluster: p99, ms', values: await measure('p99'), most: 100 },
+      { title: 'check: p99 latency, ms', values: await measure('p99'), most: 100 },
       { title: 'longest gap with StopLeader, ms', values: await measure('longestGap', 'StopLeader'), most: 5_000 },
       { title: 'longest gap with KillLeader, ms', values: await measure('longestGap', 'KillLeader'), most: 5_000 },
     ];

@@ -35,7 +35,7 @@ export async function measureHistory(runs: number, report: (line: string) => voi
       { title: 'recorder, % of a core', values: all.map((each) => each.cpuPercent), most: 10 },
       { title: 'recorder at its peak, MB', values: all.map((each) => each.peakMB), most: 160 },
       {
-        title: 'the member that pays most, % of a core more',
+        title: 'largest added CPU of a member with a recorder, % of a core',
         values: members.map((each) => Math.max(...each)),
         most: 2,
       },

@@ -21,7 +21,7 @@ export type RecordMeasured = (measured: StepTiming) => void;
 /** The wait before each benchmark step: etcd accepts a new member only when the voters have been connected for 5 s. */
 const connectedMs = 6_000;
 
-/** Waits until the cluster is at rest, and then performs and times one benchmark step. */
+/** Waits until the cluster is idle, and then performs and times one benchmark step. */
 export async function measureStep(run: ComparedTrial, { title, act }: Step): Promise<StepTiming> {
   await waitUntilIdle(run);
   await sleep(connectedMs);

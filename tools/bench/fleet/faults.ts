@@ -95,9 +95,9 @@ export async function measureReplicaFailover(fleet: Fleet): Promise<void> {
   const sample = sampleOf(share, 2 * faultsPerKind).map((namespace) =>
     clusters.findHealthyMember(namespace, 'follower'),
   );
-  const unwell = sample.filter((_, n) => isEven(n));
-  for (const member of unwell) kubelet.kill(member);
-  await Promise.all(unwell.map((member) => secondsUntilReportedUnhealthy(fleet, member)));
+  const degraded = sample.filter((_, n) => isEven(n));
+  for (const member of degraded) kubelet.kill(member);
+  await Promise.all(degraded.map((member) => secondsUntilReportedUnhealthy(fleet, member)));
   const signal = await local.preparePodSignal({ namespace: operatorNamespace, name });
   const before = await scrapeReplicas(api);
   const killed = (await shardOwners(fleet)).filter((owner) => podOf(owner) === name);
@@ -108,7 +108,7 @@ export async function measureReplicaFailover(fleet: Fleet): Promise<void> {
   const title = 'killed replica';
   note({ title: `${title}: others have its clusters, s`, values: [takeover], most: 15 });
   note({
-    title: `${title}: first repair in a cluster that was unwell, s`,
+    title: `${title}: first repair in a cluster that was degraded, s`,
     values: times.filter((_, n) => isEven(n)),
     most: 15,
   });

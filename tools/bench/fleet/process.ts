@@ -31,11 +31,11 @@ async function measure(fleet: Fleet, replicas: number): Promise<void> {
   await scaleTo(fleet, 1);
   await measureCreation(fleet);
   const measures = {
-    rest: () => measureIdleFleet(fleet, `${fleet.namespaces.length} clusters at rest, one replica`, true),
+    rest: () => measureIdleFleet(fleet, `${fleet.namespaces.length} idle clusters, one replica`, true),
     notice: () => measureFailureDetection(fleet),
     shares: () =>
       measureRebalance(fleet, replicas).then(() =>
-        measureIdleFleet(fleet, `at rest, each of ${replicas} replicas`, false),
+        measureIdleFleet(fleet, `idle, each of ${replicas} replicas`, false),
       ),
     kill: () => measureReplicaFailover(fleet),
   };
