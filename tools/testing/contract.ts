@@ -1,7 +1,7 @@
 // The contract tests: each file says in its first comment which level it has and which programs it needs.
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { ScenarioLevel } from '../../test/support/e2e/scenario.ts';
+import { testLevels, type TestLevel } from '../../test/support/e2e/scenario.ts';
 import { buildNames, checkout, type BuildName } from '../build/catalog.mjs';
 import { requirements, type Requirement } from './requirements.ts';
 
@@ -9,7 +9,7 @@ import { requirements, type Requirement } from './requirements.ts';
 export interface ContractTest {
   /** Below the checkout. */
   readonly file: string;
-  readonly level: ScenarioLevel;
+  readonly level: TestLevel;
   readonly builds: readonly BuildName[];
   readonly needs?: readonly Requirement[];
   /** The version of Kubernetes hardly matters to it, so only `--all` repeats it with other versions. */
@@ -18,9 +18,6 @@ export interface ContractTest {
 
 /** The folder of the contract tests. */
 const folder = 'test/contract';
-
-/** The levels that a test can have. */
-const levels: readonly ScenarioLevel[] = ['core', 'extended', 'full'];
 
 /** Finds all contract test files, and reads the tags of each. */
 export async function contractTests(): Promise<readonly ContractTest[]> {
@@ -45,12 +42,13 @@ const isRequirement = (word: string): word is Requirement => requirements.some((
 /** Reads `@level core`, `@builds etcd-3.6, helm`, `@needs root, go` and `@once`. Throws where the level is missing, or a name is unknown. */
 export function parseTestTags(source: string, file: string): Omit<ContractTest, 'file'> {
   const comment = /^\/\*\*[^]*?\*\//.exec(source)?.[0] ?? '';
-  const level = levels.find((known) => known === parseTagList(comment, 'level').join());
+  const level = testLevels.find((known) => known === parseTagList(comment, 'level').join());
   const names = parseTagList(comment, 'builds');
   const unknown = names.filter((name) => !buildNames.some((known) => known === name));
   const needs = parseTagList(comment, 'needs');
   if (!needs.every(isRequirement)) throw new Error(`${file}: @needs takes only ${requirements.join(', ')}`);
-  if (level === undefined) throw new Error(`${file}: its first comment needs @level with one of ${levels.join(', ')}`);
+  if (level === undefined)
+    throw new Error(`${file}: its first comment needs @level with one of ${testLevels.join(', ')}`);
   if (unknown.length > 0) throw new Error(`${file}: there is no build ${unknown.join(', ')}`);
   return {
     level,

@@ -1,6 +1,6 @@
 // Which tests a run takes, and what they need of the machine.
 import { scenarios } from '../../test/e2e/scenarios.ts';
-import type { ScenarioLevel, Scenario } from '../../test/support/e2e/scenario.ts';
+import type { TestLevel, Scenario } from '../../test/support/e2e/scenario.ts';
 import { buildNames, clusterBuilds, type BuildName } from '../build/catalog.mjs';
 import { kubernetesVersions } from '../build/kubernetes.mjs';
 import type { ContractTest } from './contract.ts';
@@ -31,8 +31,7 @@ export function selectTests(
   machine?: Capabilities,
 ): TestSelection {
   const takesLevel = { core: true, extended: extended === true || all === true, full: all === true };
-  const isChosen = (name: string, level: ScenarioLevel) =>
-    only === undefined ? takesLevel[level] : name.includes(only);
+  const isChosen = (name: string, level: TestLevel) => (only === undefined ? takesLevel[level] : name.includes(only));
   const foundFiles = tests.filter(({ file, level }) => isChosen(file, level));
   const found = scenarios.filter(({ name, level }) => isChosen(name, level));
   const notRun = existing === undefined ? [] : needingNodes(foundFiles, found);

@@ -13,17 +13,20 @@ import type { Api } from './api.ts';
 export type IsolationGroup = 'calm' | 'operator' | 'nodes';
 
 /**
- * Which test runs include an end-to-end scenario.
+ * The levels of scenarios and contract tests, which decide the runs that include a test.
  * core: the main paths; every run takes them.
  * extended: with core, one for each capability; `npm test -- --extended` takes them, as CI does.
  * full: all others; `npm test -- --all` takes them, and `--only` with their name.
  */
-export type ScenarioLevel = 'core' | 'extended' | 'full';
+export const testLevels = ['core', 'extended', 'full'] as const;
+
+/** The level of a scenario or contract test. */
+export type TestLevel = (typeof testLevels)[number];
 
 /** The definition of an end-to-end test: its name, isolation group, prerequisites and body. */
 export interface Scenario {
   readonly name: string;
-  readonly level: ScenarioLevel;
+  readonly level: TestLevel;
   /** Besides the programs that every scenario needs. */
   readonly builds?: readonly BuildName[];
   /** Of the machine, besides a local cluster. */
