@@ -10,10 +10,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { operatorVersion } from '../../../src/version.ts';
 import { checkout } from '../../../tools/build/catalog.mjs';
 import { npm } from '../../support/environments/npm.ts';
+
+// Each test installs and compiles the whole project, which takes five minutes on a slow machine beside the other contract tests.
+jest.setTimeout(900_000);
 
 const run = promisify(execFile);
 let folder = '';
