@@ -4,6 +4,7 @@ import { raiseFence } from '../../../src/agent/history/fence.ts';
 import { SwitchAttempt, type SwitchTools } from '../../../src/agent/standby/switch.ts';
 import { Mutex, Notifier, processClock } from '../../../src/agent/waiting.ts';
 import { attemptAlarmID } from '../../../src/etcd/fence-alarms.ts';
+import { flushTasks } from '../../support/fakes/clock.ts';
 import { SimulatedSource, sourceConnection } from './source.ts';
 
 const standbyID = '1234abcd5678ef90';
@@ -12,9 +13,6 @@ const operation = 'switch';
 const unused = (): never => {
   throw new Error('a rollback does not need this');
 };
-
-/** Resolves when all promises that wait for no I/O and no timer have settled. */
-const settle = () => new Promise((resolve) => setImmediate(resolve));
 
 /** Fences a source and orders the rollback. The test ends the feeder's two reads, or their timeout. */
 async function startRollback() {
@@ -49,7 +47,7 @@ async function startRollback() {
   };
   const attempt = new SwitchAttempt(operation, standbyID, tools);
   attempt.takeBack();
-  await settle();
+  await flushTasks();
   return { attempt, answers, reads, timeout };
 }
 
@@ -58,25 +56,25 @@ describe('the rollback of a cutover', () => {
     const { attempt, answers, reads } = await startRollback();
     expect(reads).toEqual(['users, unfenced']);
     answers.users.resolve();
-    await settle();
+    await flushTasks();
     expect(reads).toEqual(['users, unfenced', 'state, unfenced']);
     expect(attempt.phase).toBe('TakingBack');
     answers.state.resolve();
-    await settle();
+    await flushTasks();
     expect(attempt.phase).toBe('TakenBack');
   });
 
   test('ends if that read fails', async () => {
     const { attempt, answers } = await startRollback();
     answers.users.reject(new Error('no leader'));
-    await settle();
+    await flushTasks();
     expect(attempt.phase).toBe('TakenBack');
   });
 
   test('ends if that read times out', async () => {
     const { attempt, timeout } = await startRollback();
     timeout.abort();
-    await settle();
+    await flushTasks();
     expect(attempt.phase).toBe('TakenBack');
   });
 });
