@@ -30,6 +30,7 @@ const scenarioOf = (name: string, version: string, events: readonly ClusterEvent
   lane: 'calm',
   onlyLocal: true,
   timeoutSeconds: 3600,
+  weight: 2,
   prepare: installApplications,
   async run(run) {
     await createCluster(run, version);

@@ -54,10 +54,8 @@ export async function runScenarios({
   const verdicts: ScenarioVerdict[] = [];
   let stopped: string | undefined;
   const runLane = async (lane: IsolationGroup) => {
-    while (waiting.some((scenario) => scenario.lane === lane)) {
-      using _ = await turn();
-      const next = takeNext(waiting, lane);
-      if (next === undefined) return;
+    for (let next = takeNext(waiting, lane); next !== undefined; next = takeNext(waiting, lane)) {
+      using _ = await turn(next.weight);
       const { verdict, left } = stopped === undefined ? await runWithRetry(next, attempt) : notStarted(next, stopped);
       stopped ??= left;
       verdicts.push(verdict);

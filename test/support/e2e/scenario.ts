@@ -33,6 +33,8 @@ export interface Scenario {
   readonly needs?: readonly Requirement[];
   /** For a scenario that can take longer than the default. */
   readonly timeoutSeconds?: number;
+  /** As how many ordinary scenarios its CPU load counts, so that fewer run beside it. Default: 1. */
+  readonly weight?: number;
   readonly lane: IsolationGroup;
   /** Plays its faults on processes of the nodes, whatever its group, so it needs a cluster of our own. */
   readonly onlyLocal?: true;

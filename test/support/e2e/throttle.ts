@@ -2,8 +2,8 @@
 import { cpus } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-/** Waits for a free slot to run a scenario in. Dispose of the result when that scenario has ended. */
-export type AcquireSlot = () => Promise<Disposable>;
+/** Waits for a free slot for a scenario of this weight. Dispose of the result when that scenario has ended. */
+export type AcquireSlot = (weight?: number) => Promise<Disposable>;
 
 /** How many scenarios may run at once whatever the CPU load. If other work keeps the machine busy, waiting for idle time would never end. */
 const minConcurrency = 2;
@@ -11,19 +11,28 @@ const minConcurrency = 2;
 const minIdleFraction = 0.25;
 /** How long CPU idle time is measured before another scenario starts. */
 const idleSampleMs = 5000;
+/** The most weight that runs at once for each core. Idle time alone admits too much: a scenario can be quiet in its first minute. */
+const maxWeightPerCore = 2;
 
-/** Grants slots in order, each as soon as the CPUs have idle time or fewer than `minConcurrency` are taken. */
-export function createThrottle(hasRoom: () => Promise<boolean> = hasIdleTime): AcquireSlot {
-  const running = new Set<Disposable>();
+/**
+ * Grants slots in order. One is free if fewer than `minConcurrency` are taken, or if the CPUs have idle time and the
+ * total weight stays within `maxWeight`.
+ */
+export function createThrottle(
+  hasRoom: () => Promise<boolean> = hasIdleTime,
+  maxWeight = maxWeightPerCore * cpus().length,
+): AcquireSlot {
+  const running = new Map<Disposable, number>();
   let last: Promise<unknown> = Promise.resolve();
-  const begin = async (): Promise<Disposable> => {
-    while (running.size >= minConcurrency && !(await hasRoom())) continue;
+  const fits = (weight: number) => sum([...running.values(), weight]) <= maxWeight;
+  const begin = async (weight: number): Promise<Disposable> => {
+    while (running.size >= minConcurrency && !((await hasRoom()) && fits(weight))) continue;
     const turn = { [Symbol.dispose]: () => void running.delete(turn) };
-    running.add(turn);
+    running.set(turn, weight);
     return turn;
   };
-  return () => {
-    const next = last.then(begin);
+  return (weight = 1) => {
+    const next = last.then(() => begin(weight));
     last = next;
     return next;
   };
@@ -40,6 +49,7 @@ async function hasIdleTime(): Promise<boolean> {
 /** The idle time and the total time of all CPUs so far, in milliseconds. */
 function processorTimes(): { idle: number; all: number } {
   const times = cpus().map(({ times }) => times);
-  const sum = (figures: readonly number[]) => figures.reduce((a, b) => a + b, 0);
   return { idle: sum(times.map(({ idle }) => idle)), all: sum(times.flatMap((one) => Object.values(one))) };
 }
+
+const sum = (figures: readonly number[]): number => figures.reduce((a, b) => a + b, 0);

@@ -96,6 +96,21 @@ describe('lanes', () => {
   });
 });
 
+test('a scenario asks for a slot with its weight', async () => {
+  const weights: (number | undefined)[] = [];
+  await runScenarios({
+    waiting: [{ ...scenario('a', 'calm'), weight: 2 }, scenario('b', 'calm')],
+    order: calmFirst,
+    turn: (weight) => {
+      weights.push(weight);
+      return Promise.resolve({ [Symbol.dispose]: () => undefined });
+    },
+    attempt: () => Promise.resolve({}),
+    onVerdict: () => undefined,
+  });
+  expect(weights).toEqual([2, undefined]);
+});
+
 test('a broken promise weighs more than the deadline missed before it', () => {
   expect(mostSevereError([late.error, lost.error])).toBe(lost.error);
   expect(mostSevereError([late.error, new Error('x')])).toBe(late.error);
@@ -106,7 +121,7 @@ function run(waiting: Scenario[], attempt: Attempt, order: readonly IsolationGro
   return runScenarios({
     waiting,
     order,
-    turn: createThrottle(() => Promise.resolve(true)),
+    turn: createThrottle(() => Promise.resolve(true), Infinity),
     attempt,
     onVerdict: () => undefined,
   });

@@ -4,7 +4,7 @@ import { createThrottle } from '../../support/e2e/throttle.ts';
 
 test('two begin at once, the next one when there is room', async () => {
   const room = [false, false, true];
-  const turn = createThrottle(() => Promise.resolve(room.shift() ?? false));
+  const turn = createThrottle(() => Promise.resolve(room.shift() ?? false), 4);
   await turn();
   await turn();
   expect(room).toHaveLength(3);
@@ -27,7 +27,7 @@ test('without room the next one begins when another has ended', async () => {
 
 test('they begin one after another, for each changes what is left', async () => {
   const measured: (() => void)[] = [];
-  const turn = createThrottle(() => new Promise((resolve) => measured.push(() => resolve(true))));
+  const turn = createThrottle(() => new Promise((resolve) => measured.push(() => resolve(true))), 4);
   await turn();
   await turn();
   const others = Promise.all([turn(), turn()]);
@@ -38,4 +38,21 @@ test('they begin one after another, for each changes what is left', async () => 
   expect(measured).toHaveLength(2);
   measured[1]?.();
   await others;
+});
+
+test.each([
+  ['runs', [1, 2], 1],
+  ['waits', [1, 1], 2],
+])('idle time admits no scenario above the weight limit, if a heavy one %s', async (_, others, next) => {
+  let samples = 0;
+  const turn = createThrottle(async () => {
+    samples += 1;
+    if (samples === 4) first[Symbol.dispose]();
+    return true;
+  }, 4);
+  const first = await turn();
+  for (const weight of others) await turn(weight);
+  expect(samples).toBe(1);
+  await turn(next);
+  expect(samples).toBe(4);
 });
