@@ -17,6 +17,7 @@ export const checkPerformance: Scenario = {
   level: 'full',
   lane: 'calm',
   onlyLocal: true,
+  weight: 2,
   run: async (run) => {
     await createSecret(run, 'login', { password: 'the-password' });
     await applyCluster(run, 'etcd', { ...secureSpec, size: 3 });
