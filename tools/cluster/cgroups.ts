@@ -1,4 +1,4 @@
-// The cgroup folders of a run: made for its nodes, removed when the run has ended.
+// The cgroups of a local cluster, and how its Pods and its daemons share the CPU.
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, rmdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -12,6 +12,8 @@ import type { HostFacts } from './settings.ts';
 const controllers = ['cpuset', 'cpu', 'io', 'memory', 'hugetlb', 'pids'];
 /** The CPU weight of all Pods together, in cgroup v1 and v2: six times the default, as for three nodes with two cores each. */
 const cpuWeightOfPods = { 'cpu.shares': 6144, 'cpu.weight': 600 };
+/** The nice value of all daemons of one local cluster together: about 2.4 times the default CPU weight. */
+const niceOfDaemons = -4;
 
 /** Creates each kubelet's root cgroup. It must exist in every hierarchy (v2 has one), with every controller delegated to it. */
 export async function makeCgroups(run: string, found: HostFacts): Promise<void> {
@@ -28,6 +30,15 @@ export async function makeCgroups(run: string, found: HostFacts): Promise<void> 
 async function setCpuWeight(folder: string): Promise<void> {
   for (const [file, weight] of Object.entries(cpuWeightOfPods))
     if (existsSync(join(folder, file))) await writeFile(join(folder, file), String(weight));
+}
+
+/**
+ * Raises the CPU weight of this process's autogroup, which has all daemons of the cluster. By default they share the
+ * weight of one process, and the API server starves beside busy Pods.
+ */
+export async function raiseDaemonCpuWeight(): Promise<void> {
+  // The cluster also works if the kernel has no autogroups, or we lack CAP_SYS_NICE.
+  await writeFile('/proc/self/autogroup', String(niceOfDaemons)).catch(() => undefined);
 }
 
 /** Creates these cgroup v2 folders, and enables the controllers for their children. */

@@ -51,6 +51,12 @@ test('the Pods together have more CPU weight than one other process', () => {
   expect(Number(readFileSync(file, 'utf8'))).toBeGreaterThan(defaultWeight);
 });
 
+test('the daemons together have a raised CPU weight, if the kernel has autogroups', async () => {
+  const file = `/proc/${(await readRunRecord(name))?.init?.pid}/autogroup`;
+  const isRaised = existsSync(file) && readFileSync(file, 'utf8').includes('nice -');
+  expect(isRaised).toBe(existsSync('/proc/self/autogroup'));
+});
+
 test('commands inside find the cluster and its names', async () => {
   const lookup = `require('dns').promises.resolve4('kubernetes.default.svc.cluster.local').then(String).then(console.log)`;
   expect(await output(lookup)).toBe('10.96.0.1\n');
