@@ -115,7 +115,7 @@ export const workReasons = {
   Hibernating: work('The size is 0: the operator deletes the Pods and keeps the PVCs.'),
   RemovingVoter: work('The operator removes a voter that is lost, was replaced, or is not needed.'),
   ReconnectingMember: work(
-    'Two members take each other for disconnected. The operator restarts one, so that etcd accepts new members again.',
+    'Two members take each other for disconnected. The operator restarts one, so that etcd adds and removes members again.',
   ),
   MovingLeader: work('Leadership moves to another member before the leader restarts or leaves. No write fails.'),
   KeepingMembers: work('A member that was to be removed stays.'),

@@ -25,7 +25,7 @@ import { deletePod } from '../../steps/pod.ts';
 export const leadershipRule: Rule = {
   name: 'leadership',
   does: 'Moves leadership away from wrong data, from cordoned nodes, and from a leader that takes healthy members for disconnected. Moves it as an EtcdOperation asks.',
-  avoids: 'A drain causes an election, or etcd accepts no new members.',
+  avoids: 'A drain causes an election, or etcd refuses to add or remove members.',
   decide(o) {
     const leader = leaderOf(o);
     if (leader === undefined || leader.pod?.deleting === true || !canTransferLeadership(o, leader)) return undefined;
@@ -86,20 +86,27 @@ function falseDisconnectCause(o: Observed, leader: ObservedMember): string | und
 }
 
 /**
- * Restarts a voter that the leader wrongly reports as disconnected. If no voter sees all others as connected, another leader does not help, and etcd
- * refuses new members for ever. Only a restart makes new connections. With two voters it costs quorum for some seconds, which no PodDisruptionBudget
+ * Restarts a voter that the leader wrongly reports as disconnected. If no candidate sees all others as connected, another leader does not help, and etcd
+ * refuses to add or remove members for ever. Only a restart makes new connections. With two voters it costs quorum for some seconds, which no PodDisruptionBudget
  * allows: so this is a deletion, not an eviction.
  */
 function restartToReconnect(o: Observed, leader: ObservedMember) {
-  if (o.refused?.plan !== 'AddingLearner') return undefined;
+  if (!isMembershipChangeRefused(o)) return undefined;
   const peer = healthyVoters(o).find((m) => !isInMemory(o, m) && leaderSeesAsInactive(o, leader, m, reconnectAfterMs));
   if (peer === undefined || leaderCandidates(o, leader).some((m) => isConnectedToAll(o, m))) return undefined;
   const message =
-    `The operator restarts ${peer.name} for new connections: no member reports all others as connected, ` +
-    'so etcd accepts no new members.';
+    `The operator restarts ${peer.name} for new connections: ${leader.name} wrongly reports it as disconnected, ` +
+    'so etcd refuses to change the membership.';
   const outage = voterCount(o) === 2 ? { next: 'The cluster accepts no writes for some seconds.' } : {};
   return actIfAny('ReconnectingMember', message, deletePod(peer), outage);
 }
+
+/**
+ * Whether the last attempt at a membership change has failed, for which etcd counts the leader's connections. It removes a disconnected voter without
+ * counting, so a restart does not help to remove one of two.
+ */
+const isMembershipChangeRefused = (o: Observed): boolean =>
+  o.refused?.plan === 'AddingLearner' || (o.refused?.plan === 'RemovingVoter' && voterCount(o) > 2);
 
 /** How long the leader must wrongly report a voter as disconnected before that voter is restarted. */
 const reconnectAfterMs = 30_000;

@@ -106,6 +106,7 @@ testRuleTable(leadershipRule, {
     given: observed(members(a, b, c), timerRunningFor('apart b1 c1', 2_000)),
   },
   ...bothMisjudge(),
+  ...refusedRemoval(),
 });
 
 /** Two voters that report each other as disconnected, and a new member that etcd refuses. */
@@ -135,5 +136,21 @@ function bothMisjudge() {
         long,
       ),
     },
+  } as const;
+}
+
+/** A scale-down that etcd refuses: only the voter that leaves reports all others as connected. */
+function refusedRemoval() {
+  const refused: Modifier = (o) => ({ ...o, refused: { plan: 'RemovingVoter', message: 'unhealthy cluster' } });
+  const leaving = member('b', voter(), connectedTo('a', 'c'), latched({ removed: 'Scaled' }));
+  const peer = member('c', voter(), connectedTo('b'));
+  const stuck = [withSpec({ size: 1 }), refused, timerRunningFor('apart a1 c1', 30_000)];
+  return {
+    'etcd refuses a removal, and no other voter can lead: the voter that counts as disconnected restarts': {
+      given: observed(members(a, leaving, peer), ...stuck),
+      expected: { kind: 'act', reason: 'ReconnectingMember', steps: ['DeletePod shop-ccccc'] },
+    },
+    'no restart for a removal while a voter is down': { given: observed(members(a, downVoter('b'), peer), ...stuck) },
+    'no restart for the removal of one of two voters': { given: observed(members(a, peer), ...stuck) },
   } as const;
 }
