@@ -317,6 +317,7 @@ test/unit/controllers/cluster/rules/deletion.test.ts:
   - a PVC with wrong data is not deleted with the cluster
 test/unit/controllers/cluster/rules/departures-serving.test.ts:
   - those that stay are connected before one goes
+  - a voter returns into the PodDisruptionBudget when its refused removal waits for voters
   - of those that are too many the unhealthy go first
   - of those that are too many the leader goes last
   - zones stay evenly filled
@@ -369,6 +370,7 @@ test/unit/controllers/cluster/rules/latches.test.ts:
   - who answers is of this cluster
 test/unit/controllers/cluster/rules/leadership.test.ts:
   - data in memory is no price for a connection
+  - during a restart for new connections, all other voters are in the PodDisruptionBudget
   - nobody is started anew for a connection while etcd refuses nothing
   - leadership does not go from one cordoned node to another
   - leadership stays where one that has just started finds it

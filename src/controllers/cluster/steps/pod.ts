@@ -131,6 +131,10 @@ export const deletePod = ({ name, pod }: ObservedMember): PodStep[] =>
 export const evictPod: typeof deletePod = ({ name, pod }) =>
   pod === undefined || pod.deleting ? [] : [{ kind: 'EvictPod', member: name, uid: pod.uid }];
 
+/** The step that labels the member's Pod as voter or learner. None if it has that label, or is being deleted. */
+export const setRole = ({ name, pod }: ObservedMember, role: Role): PodStep[] =>
+  pod === undefined || pod.deleting || pod.role === role ? [] : [{ kind: 'SetRole', member: name, uid: pod.uid, role }];
+
 /** The step that annotates a member's Pod with the time, so that the kubelet reads its ticket (startup ConfigMap) at once. */
 export const touchPod = (o: Observed, m: ObservedMember): PodStep[] =>
   m.pod === undefined ? [] : [{ kind: 'TouchPod', member: m.name, uid: m.pod.uid, at: String(o.now) }];

@@ -46,6 +46,7 @@ import { isQuarantined } from '../../observed/latch.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { latchStep } from '../../steps/claim.ts';
+import { setRole } from '../../steps/pod.ts';
 import type { Step } from '../../steps/step.ts';
 
 /** The rule that removes lost, corrupt, replaced and surplus voters from the membership. */
@@ -55,11 +56,11 @@ export const departuresRule: Rule = {
   avoids: 'A removal costs quorum, or data is given up before its replacement has it.',
   decide(o) {
     if (!o.membership.known) return undefined;
-    return (
+    const verdict =
       cancelRemovals(o) ??
       removeLostVoter(o) ??
-      (corruptVoters(o).length > 0 ? removeCorruptVoter(o) : removeServingVoter(o))
-    );
+      (corruptVoters(o).length > 0 ? removeCorruptVoter(o) : removeServingVoter(o));
+    return verdict?.kind === 'act' ? verdict : (relabelAsVoters(o) ?? verdict);
   },
 };
 
@@ -250,9 +251,15 @@ function removeVoter(o: Observed, m: ObservedMember): RuleVerdict {
 /**
  * Takes the member out of the PodDisruptionBudget and of the Services before its removal. While its process ends, the
  * budget would count it as a ready voter, and allow one eviction too many. If etcd refuses the
- * removal, the member stays out until the operator keeps it.
+ * removal, the member stays out while the operator retries.
  */
-function relabelAsLearner(m: ObservedMember): Step[] {
-  if (m.pod === undefined || m.pod.deleting || m.pod.role !== 'voter' || !isHealthy(m)) return [];
-  return [{ kind: 'SetRole', member: m.name, uid: m.pod.uid, role: 'learner' }];
+const relabelAsLearner = (m: ObservedMember): Step[] =>
+  m.pod?.role === 'voter' && isHealthy(m) ? setRole(m, 'learner') : [];
+
+/** Returns leaving voters into the PodDisruptionBudget when a refused removal must wait. Otherwise a drain could evict them while quorum needs them. */
+function relabelAsVoters(o: Observed): RuleVerdict | undefined {
+  const outside = healthyVoters(o).filter((m) => m.pod?.role === 'learner' && leavingMembers(o).has(m));
+  const steps = outside.flatMap((m) => setRole(m, 'voter'));
+  const message = `The operator labels ${formatMemberNames(outside)} as voter again, because the removal must wait.`;
+  return actIfAny('UpdatingPods', message, steps);
 }

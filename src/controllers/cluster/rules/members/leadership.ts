@@ -1,5 +1,6 @@
 // Transfers leadership away from unsuitable members. A transfer takes milliseconds, and an election stops writes for about a second.
 // Why a leader that is mistaken about a voter hands over: docs/decisions/0006-when-a-member-is-connected.md
+import { unhealthyClusterMessage } from '../../../../etcd/quorum.ts';
 import { votersWithRightData } from '../../assess/comparison.ts';
 import { leaderSeesAsInactive, reportsConnection } from '../../assess/connections.ts';
 import { isInMemory } from '../../assess/medium.ts';
@@ -19,7 +20,7 @@ import { act, actIfAny, withLowPriority, type Rule } from '../../gates/rule.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { moveLeaderTo } from '../../steps/etcd.ts';
-import { deletePod } from '../../steps/pod.ts';
+import { deletePod, setRole } from '../../steps/pod.ts';
 
 /** The rule that transfers raft leadership away from an unsuitable member, or as an EtcdOperation asks. */
 export const leadershipRule: Rule = {
@@ -92,21 +93,27 @@ function falseDisconnectCause(o: Observed, leader: ObservedMember): string | und
  */
 function restartToReconnect(o: Observed, leader: ObservedMember) {
   if (!isMembershipChangeRefused(o)) return undefined;
-  const peer = healthyVoters(o).find((m) => !isInMemory(o, m) && leaderSeesAsInactive(o, leader, m, reconnectAfterMs));
+  const peer = healthyVoters(o).find(
+    (m) => m.pod?.deleting === false && !isInMemory(o, m) && leaderSeesAsInactive(o, leader, m, reconnectAfterMs),
+  );
   if (peer === undefined || leaderCandidates(o, leader).some((m) => isConnectedToAll(o, m))) return undefined;
   const message =
     `The operator restarts ${peer.name} for new connections: ${leader.name} wrongly reports it as disconnected, ` +
     'so etcd refuses to change the membership.';
   const outage = voterCount(o) === 2 ? { next: 'The cluster accepts no writes for some seconds.' } : {};
-  return actIfAny('ReconnectingMember', message, deletePod(peer), outage);
+  // A refused removal has left its voter outside the PodDisruptionBudget, and quorum needs that voter during the restart.
+  // The deletion comes first: otherwise the budget would allow an eviction in between.
+  const relabel = healthyVoters(o).flatMap((m) => (m === peer ? [] : setRole(m, 'voter')));
+  return actIfAny('ReconnectingMember', message, [...deletePod(peer), ...relabel], outage);
 }
 
 /**
- * Whether the last attempt at a membership change has failed, for which etcd counts the leader's connections. It removes a disconnected voter without
- * counting, so a restart does not help to remove one of two.
+ * Whether etcd has refused the last membership change because the leader lacks connections. It removes a disconnected voter without
+ * counting them, so a restart does not help to remove one of two.
  */
 const isMembershipChangeRefused = (o: Observed): boolean =>
-  o.refused?.plan === 'AddingLearner' || (o.refused?.plan === 'RemovingVoter' && voterCount(o) > 2);
+  o.refused?.message.includes(unhealthyClusterMessage) === true &&
+  (o.refused.plan === 'AddingLearner' || (o.refused.plan === 'RemovingVoter' && voterCount(o) > 2));
 
 /** How long the leader must wrongly report a voter as disconnected before that voter is restarted. */
 const reconnectAfterMs = 30_000;

@@ -16,10 +16,10 @@ import {
   listedMembers,
   formatMemberNames,
 } from '../../assess/members.ts';
-import type { Role } from '../../desired/names.ts';
 import { actIfAny, wait, type Rule, type RuleVerdict } from '../../gates/rule.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
+import { setRole } from '../../steps/pod.ts';
 import { stepTargetOf, type Step } from '../../steps/step.ts';
 import { staysWithdrawn } from '../../assess/withdrawal.ts';
 
@@ -55,11 +55,10 @@ function waitForConnections(o: Observed): RuleVerdict | undefined {
 
 /** The step that labels the member's Pod as voter or learner, if its label differs. */
 function roleLabelSteps(m: ObservedMember): Step[] {
-  if (m.pod === undefined || m.pod.deleting || m.listed === undefined) return [];
+  if (m.listed === undefined) return [];
   // The rule `departures` has relabeled a voter that it is removing.
-  const isLeaving = m.latch.removed !== undefined && m.pod.role === 'learner';
-  const role: Role = m.listed.isLearner || isLeaving ? 'learner' : 'voter';
-  return m.pod.role === role ? [] : [{ kind: 'SetRole', member: m.name, uid: m.pod.uid, role }];
+  const isLeaving = m.latch.removed !== undefined && m.pod?.role === 'learner';
+  return setRole(m, m.listed.isLearner || isLeaving ? 'learner' : 'voter');
 }
 
 /** The step that opens or closes the readiness gate of the member's Pod, if it must change. */

@@ -51,6 +51,14 @@ testRuleTable(departuresRule, {
       steps: ['Latch shop-ccccc', 'SetRole shop-ccccc', 'RemoveVoter shop-ccccc'],
     },
   },
+  'after a refused removal, the voter returns into the PodDisruptionBudget if another is down': {
+    given: observed(members(a, b, downVoter('d'), voterOnDeletedClaim('c', pod({ role: 'learner' })))),
+    expected: { kind: 'act', reason: 'UpdatingPods', steps: ['SetRole shop-ccccc'] },
+  },
+  'after a refused removal, the voter returns into the PodDisruptionBudget if its replacement is gone': {
+    given: observed(members(a, b, voterOnDeletedClaim('c', pod({ role: 'learner' })))),
+    expected: { kind: 'act', reason: 'UpdatingPods', steps: ['SetRole shop-ccccc'] },
+  },
   'a voter stays while the others are not connected to each other': {
     given: observed(
       members(

@@ -142,13 +142,19 @@ function bothMisjudge() {
 /** A scale-down that etcd refuses: only the voter that leaves reports all others as connected. */
 function refusedRemoval() {
   const refused: Modifier = (o) => ({ ...o, refused: { plan: 'RemovingVoter', message: 'unhealthy cluster' } });
-  const leaving = member('b', voter(), connectedTo('a', 'c'), latched({ removed: 'Scaled' }));
+  const leaving = member('b', voter(), connectedTo('a', 'c'), latched({ removed: 'Scaled' }), pod({ role: 'learner' }));
   const peer = member('c', voter(), connectedTo('b'));
   const stuck = [withSpec({ size: 1 }), refused, timerRunningFor('apart a1 c1', 30_000)];
   return {
     'etcd refuses a removal, and no other voter can lead: the voter that counts as disconnected restarts': {
       given: observed(members(a, leaving, peer), ...stuck),
-      expected: { kind: 'act', reason: 'ReconnectingMember', steps: ['DeletePod shop-ccccc'] },
+      expected: { kind: 'act', reason: 'ReconnectingMember', steps: ['DeletePod shop-ccccc', 'SetRole shop-bbbbb'] },
+    },
+    'no restart if the removal has failed for another cause': {
+      given: {
+        ...observed(members(a, leaving, peer), ...stuck),
+        refused: { plan: 'RemovingVoter', message: 'pods "shop-bbbbb" is forbidden' },
+      },
     },
     'no restart for a removal while a voter is down': { given: observed(members(a, downVoter('b'), peer), ...stuck) },
     'no restart for the removal of one of two voters': { given: observed(members(a, peer), ...stuck) },
