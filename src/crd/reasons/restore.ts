@@ -54,7 +54,7 @@ export const restoreReasons = {
   ),
   SnapshotUnclear: person(
     'The newest data has fewer revisions than older data, as of a cluster that was created again empty. Or several histories have the target.',
-    'Name the snapshot that you want: `manifest` with `source: Location`, or `snapshotName` with `source: Snapshot`.',
+    'Name the snapshot that you want: `manifest` with `source: Location`, or `snapshotName` with `source: Snapshot`. If you have, choose another `target`.',
   ),
   MomentNotCovered: person(
     'The history lacks the recovery target: it is too old, in the future or in an interruption, or only a revision can name it.',

@@ -27,6 +27,22 @@ test('a restore of the newest data that finds a gap names the command that accep
   );
 });
 
+test('an ambiguous restore that already names its snapshot gets other advice than to name one', async () => {
+  const c = await startDrivenCluster({ size: 1 });
+  c.env.kubelet.brokenRestore = agentExitStatus(
+    'fetch',
+    { ok: false, reason: 'SnapshotUnclear', message: 'No.' },
+    'Failed',
+  );
+  await createOperation(c.env, 'back', {
+    type: 'Restore',
+    clusterID: c.clusterID,
+    restore: { ...fromSnapshot, target: 'Newest' },
+  });
+  await c.until(({ plan }) => plan?.reason === 'SnapshotUnclear');
+  expect((await c.status()).plan?.action).toMatch(/^Choose another `target`/);
+});
+
 test('a restore that is too new for a downgraded spec names the command for the next minor', async () => {
   const c = await startDrivenCluster({ size: 1, version: '3.5.37' });
   c.env.kubelet.brokenRestore = agentExitStatus(

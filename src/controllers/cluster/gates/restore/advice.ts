@@ -27,13 +27,19 @@ function requestedRestoreAdvice(
   { restore, version }: Bootstrap,
 ): string {
   if (reason === 'SnapshotTooNew' && !isNewerFormatMessage(message)) return newerVersionAdvice(o, version);
-  if (reason === 'SnapshotUnclear') return 'Name the snapshot that you want: set `location.manifest`.';
+  if (reason === 'SnapshotUnclear') return ambiguousRestoreAdvice(restore);
   if (reason === 'MomentNotCovered') return uncoveredTargetAdvice(o, restore);
   if (reason === 'SnapshotLacksAuth')
     return 'Use a later snapshot, or restore into a new cluster without `auth.delegations`.';
   const isOfStore = reason === 'StoreRefused' || reason === 'StoreUnreachable';
   return `Fix what the message names. ${isOfStore && restore?.source !== 'Location' ? destinationEditAdvice(o) : ''}`.trim();
 }
+
+/** Tells how to choose between several backups that have the target. */
+const ambiguousRestoreAdvice = (restore: Bootstrap['restore']): string =>
+  (restore?.snapshotName ?? restore?.location?.manifest) === undefined
+    ? 'Name the snapshot that you want: set `location.manifest`.'
+    : 'Choose another `target`, or another snapshot. The target Snapshot needs no history, but loses all later writes.';
 
 /** Tells how to go on if the history lacks the target. For the newest data in place, that is a command: the status can have advised this restore. */
 function uncoveredTargetAdvice(o: Observed, restore: Bootstrap['restore']): string {
