@@ -1027,5 +1027,7 @@ test/unit/controllers/cluster/rules/growth.test.ts:
   - a due defragmentation goes before growth
 test/unit/controllers/cluster/restore-pod-exit.test.ts:
   - no restore Pod with a process is deleted without a grace period
+test/unit/agent/replay/choose-wrong-clock.test.ts:
+  - a late completion time does not make a recorded snapshot of an earlier timeline the newest data
 test/unit/controllers/cluster/stale-alarm.test.ts:
   - the stale alarm of one member does not make a restore of the newest data drop writes

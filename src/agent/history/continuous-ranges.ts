@@ -118,6 +118,18 @@ function timelineOfSnapshot(manifest: SnapshotManifest, all: readonly RangeWitho
   return onlyTimeline(possible) ?? onlyTimeline(possible.filter(observing));
 }
 
+/**
+ * Whether a snapshot was taken before the volumes of its cluster went back in time. Its start tells, which has the time of the operator: the clock of its
+ * agent can date its completion into the next timeline. Both timelines must agree, because the clock of either recorder can have been wrong.
+ */
+export function isOfEarlierTimeline(manifest: SnapshotManifest, all: readonly ContinuousRange[]): boolean {
+  const start = parseTimeMs(manifest.startTime);
+  const timelines = all.map(({ timeline }) => timeline).filter(({ clusterID }) => clusterID === manifest.cluster.id);
+  const current = timelines.at(-1);
+  if (current === undefined || beganSince(manifest, Math.min(current.from, current.until))) return false;
+  return timelines.some((each) => each !== current && start <= each.until && BigInt(manifest.revision) <= each.last);
+}
+
 /** The timeline that all these ranges of the continuous backup share. Undefined if they have several, or none. */
 function onlyTimeline([first, ...others]: readonly RangeWithoutBases[]): Timeline | undefined {
   return others.every(({ timeline }) => timeline === first?.timeline) ? first?.timeline : undefined;

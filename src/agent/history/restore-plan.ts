@@ -66,12 +66,19 @@ function isPossiblyNewer(other: ContinuousRange, newest: ContinuousRange): boole
   const theirs = other.timeline;
   const ours = newest.timeline;
   // Revisions went back, and the segments that said so are gone.
-  if (theirs === ours) return other.bases.length > 0 && other.since > newest.times.until;
+  if (theirs === ours) return other.bases.length > 0 && wasRecordedAfter(other, newest);
   if (theirs.clusterID !== ours.clusterID)
     return spansOverlap(widenSpan(theirs, -1), ours) && !isSuccessor(ours, theirs);
   const endedMeanwhile = spanContains({ from: ours.begin, until: recencyOf(ours) }, recencyOf(theirs));
   return endedMeanwhile && (theirs.begin > ours.begin || theirs.last > ours.last);
 }
+
+/**
+ * Whether a range of the continuous backup began after another one of the same cluster ID had ended. The time of its first segment alone proves nothing,
+ * because that clock can have been ahead. So the order of the generations, or the times of all its segments, must agree.
+ */
+const wasRecordedAfter = (range: ContinuousRange, other: ContinuousRange): boolean =>
+  (range.part.begin > other.part.begin ? range.since : range.times.from) > other.times.until;
 
 /** The most that the timelines of a cluster and its successor can overlap. Clocks that differ by more make `BackedUp` False. */
 export const maxHandoverMs = 30_000;

@@ -5,6 +5,7 @@ import { AgentError } from '../failure.ts';
 import {
   completionUpperBound,
   continuousRangesOf,
+  isOfEarlierTimeline,
   trustedSnapshots,
   type HistoryListing,
   type ListedSnapshot,
@@ -68,7 +69,9 @@ function chooseForRestore(
     );
   if (isTargetAfterRequest(replay)) throw futureTargetError(ranges);
   if (replay.target !== 'Newest') return { snapshot: restorePlan.base, restorePlan };
-  return chooseNewest(restorePlan, ranges, ranges.at(-1) === ofCluster.at(-1) ? trustedSnapshots(listing) : [], replay);
+  const upToChosen = ofCluster.slice(0, ofCluster.indexOf(restorePlan.range) + 1);
+  const current = trustedSnapshots(listing).filter(({ manifest }) => !isOfEarlierTimeline(manifest, upToChosen));
+  return chooseNewest(restorePlan, ranges, ranges.at(-1) === ofCluster.at(-1) ? current : [], replay);
 }
 
 /** Narrows a listing of the continuous backup to the segments and snapshots of one etcd cluster ID. */
@@ -123,12 +126,15 @@ function newestSnapshotAlone(
   const chosen = clusters.findLast(({ snapshots }) => snapshots.length > 0);
   const snapshot = chosen?.snapshots[0];
   if (chosen === undefined || snapshot === undefined) return undefined;
-  const hasAllWrites =
-    hasHistory && chosen === clusters.at(-1) && chosen.revision === BigInt(snapshot.manifest.revision);
+  const hasAllWrites = hasHistory && chosen === clusters.at(-1) && hasNewestData(snapshot, chosen.revision, listing);
   if (acceptLoss !== true && !hasAllWrites) return undefined;
   assertContinuesOthers(chosen, clusters);
   return { snapshot, warning: 'Only the snapshot was restored: no writes in the store continue it.' };
 }
+
+/** Whether a snapshot has the highest revision of its cluster ID, in the current timeline. */
+const hasNewestData = ({ manifest }: ListedSnapshot, highest: bigint, listing: HistoryListing): boolean =>
+  highest === BigInt(manifest.revision) && !isOfEarlierTimeline(manifest, continuousRangesOf(listing));
 
 /** Chooses the named snapshot alone if it is the target, or with a warning if the restore accepts less. Otherwise throws `why`. */
 function fallBackToSnapshot(why: AgentError, replay: ReplayOptions, named: ListedSnapshot | undefined): RestoreChoice {

@@ -8,7 +8,7 @@ import type { HistoryState } from '../../../../src/agent/protocol/record-task.ts
 import { HistoryCatalog } from '../../../../src/agent/history/catalog.ts';
 import type { HistoryListing, ListedSnapshot } from '../../../../src/agent/history/continuous-ranges.ts';
 import { chooseRestore } from '../../../../src/agent/replay/choose.ts';
-import type { ReplayTarget } from '../../../../src/agent/protocol/replay-task.ts';
+import type { ReplayOptions, ReplayTarget } from '../../../../src/agent/protocol/replay-task.ts';
 import { fetchFirstUsableBase } from '../../../../src/agent/replay/usable-base.ts';
 import { flattenBatches, atSecond } from '../../../support/builders/histories.ts';
 import { keepMs, minuteMs, SimulatedBackup, type SimulatedRecorder } from '../../../support/loop/simulated-backup.ts';
@@ -34,6 +34,11 @@ const event = fc.oneof(
     skewMs: fc.option(skewMs, { nil: 0, freq: 2 }),
   }),
   fc.record({ kind: kind('wrong clock'), skewMs, isBusy, restarts: fc.boolean(), takesSnapshot: fc.boolean() }),
+  fc.record({
+    kind: kind('generation with a wrong clock'),
+    skewMs,
+    cause: fc.constantFrom('restore', 'compaction'),
+  }),
   fc.record({ kind: kind('snapshot with a wrong clock'), skewMs }),
   fc.record({ kind: kind('delete'), which: fc.nat() }),
   fc.record({ kind: kind('version'), version: fc.constantFrom('3.5.37', '3.6.18', '3.7.5') }),
@@ -88,6 +93,7 @@ class Story {
       },
       'stale recorder': (each) => this.#staleRecorder(each),
       'wrong clock': (each) => this.#wrongClock(each),
+      'generation with a wrong clock': (each) => this.#beginWithWrongClock(each),
       delete: ({ which }) => {
         const names = [...world.history.store.objects.keys()].filter((name) => !name.includes('_keys_'));
         world.history.store.objects.delete(names[which % names.length] ?? '');
@@ -113,6 +119,21 @@ class Story {
     if (takesSnapshot) world.snapshot();
     await world.advanceMinutes(2, isBusy, stale, this.recorder);
     await world.advanceMinutes(1, true, this.recorder);
+  }
+
+  /**
+   * A recorder with a wrong clock writes the first segments of a generation. The base follows when the clock is right. Not after volumes went back:
+   * that is in docs/open-findings.md.
+   */
+  async #beginWithWrongClock({ skewMs, cause }: Of<'generation with a wrong clock'>): Promise<void> {
+    const { world } = this;
+    const from = world.now;
+    await world.advanceMinutes(1, true);
+    this.#unobserved.push({ from, until: world.now });
+    if (cause === 'restore') world.replace();
+    else world.compacted = world.data.revision;
+    await this.#wrongClock({ kind: 'wrong clock', skewMs, isBusy: true, restarts: true, takesSnapshot: false });
+    world.snapshot();
   }
 
   /** For two minutes, in a new recorder or in the one that runs. Its retention runs, too. */
@@ -149,7 +170,7 @@ class Restorer {
   }
 
   /** The writes of the result, or the refusal. */
-  async restore(target: ReplayTarget, version = this.#world.version) {
+  async restore(target: ReplayTarget & Pick<ReplayOptions, 'lineage'>, version = this.#world.version) {
     const open = async ({ manifest }: ListedSnapshot): Promise<void> => {
       assertRestorable(manifest, { version, quota: Infinity, acceptsAuth: true });
       if (!manifest.object.recipients.some((key) => this.#world.keys.includes(key)))
@@ -194,6 +215,14 @@ function timesToTry({ states, now }: SimulatedBackup): readonly number[] {
   return [...regular, ...states.flatMap(({ since }) => [since - 500, since + 500]), now];
 }
 
+const lineageOf = ({ task: { earlierIDs, cluster } }: SimulatedBackup) => [...earlierIDs, cluster.id];
+
+/** If a wrong clock makes a cluster overlap with its successor, only a restore in place knows their order: docs/backups.md#clocks. */
+function newestTarget(world: SimulatedBackup, events: readonly Event[]) {
+  const mayOverlap = events.some(({ kind }) => kind === 'generation with a wrong clock');
+  return { target: 'Newest', ...(mayOverlap ? { lineage: lineageOf(world) } : {}) } as const;
+}
+
 /** For a longer search: SEED=2 RUNS=2000 npx jest recovery-windows */
 const settings = {
   includeErrorInReport: true,
@@ -227,7 +256,7 @@ test('the newest moment and each revision are exact or are refused, and a new ba
     const { world, recorder } = await Story.of(events);
     await recorder.state();
     const restorer = new Restorer(world);
-    const { writes = world.data.writes, warning = '' } = await restorer.restore({ target: 'Newest' });
+    const { writes = world.data.writes, warning = '' } = await restorer.restore(newestTarget(world, events));
     const admitsLoss = warning.includes('later writes');
     expect(writes).toEqual(world.data.writes.slice(0, admitsLoss ? writes.length : undefined));
     for (const [revision, states] of Map.groupBy(world.states, ({ data }) => data.revision)) {
@@ -240,10 +269,20 @@ test('the newest moment and each revision are exact or are refused, and a new ba
       await world.advanceMinutes(5, true, recorder);
     }
     expect(await recorder.state()).not.toHaveProperty('needsBaseSince');
-    const newest = await new Restorer(world).restore({ target: 'Newest' });
+    const newest = await new Restorer(world).restore(newestTarget(world, events));
     // If only the segments of a wrong clock are left of an earlier cluster, it looks like one that ran at the same time.
     const isUnclear = newest.refusal?.startsWith('SnapshotUnclear') && events.some(({ kind }) => kind === 'delete');
     expect(newest).toEqual(isUnclear ? { refusal: newest.refusal } : { writes: world.data.writes });
+  });
+  await fc.assert(property, settings);
+});
+
+test('with a new base, a restore in place is never ambiguous, unless objects are missing or volumes went back', async () => {
+  const isOrdinary = (each: Event) => !['delete', 'volumes go back'].includes(each.kind);
+  const property = fc.asyncProperty(stories, async (events) => {
+    const { world } = await Story.of([...events.filter(isOrdinary), { kind: 'snapshot', isForOfflineKey: false }]);
+    const { refusal = '' } = await new Restorer(world).restore({ target: 'Newest', lineage: lineageOf(world) });
+    expect(refusal).not.toContain('SnapshotUnclear');
   });
   await fc.assert(property, settings);
 });
