@@ -83,7 +83,8 @@ test('a restore that fails is repeated, and no member starts before', async () =
 });
 
 test('a person names the snapshot, if the store has those of two etcd clusters', async () => {
-  const env = await begin();
+  const location = { destination: foundSnapshot.location.destination, cluster: { namespace: 'prod', name: 'old' } };
+  const env = await begin({ source: 'Location', location });
   const operator = new TestOperator(env);
   const message = 'The newest snapshot has revision 1.';
   await failFetching(env, operator, 'SnapshotUnclear', message);
