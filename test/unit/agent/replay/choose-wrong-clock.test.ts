@@ -66,6 +66,17 @@ describe('after volumes went back in time', () => {
     expect(await newestOf(await rolledBack())).toBe('MomentNotCovered');
   });
 
+  test('without a base for the new timeline, the newest snapshot of the earlier one is chosen', async () => {
+    const history = new HistoryBuilder();
+    const first = await history.beginTimeline(0, 10);
+    history.snapshot(5, 11);
+    await first.appendUpTo(20, 20);
+    history.snapshot(40, 28, { completionTime: rfc3339(atSecond(640)) });
+    await history.beginTimeline(60, 30, { cause: 'Compacted' });
+    await history.beginTimeline(100, 29, { cause: 'Diverged' });
+    expect(await newestOf(history)).toBe(28);
+  });
+
   test.each([115, 130])(
     'a snapshot with more writes at second %i counts, although the earlier timeline is dated later',
     async (second) => {
