@@ -87,8 +87,9 @@ export class RaftTransport implements Disposable {
     // Two messages of protobuf in a row are one message, so the entries for all members are encoded once.
     const body = [encodeRaftMessage(message), ...entries];
     const answer = await this.#request(new URL('/raft', peerURL), { method: 'POST', headers }, body);
-    // After a refusal, etcd ends the connection in the middle of its answer.
-    await readBody(answer).catch(() => undefined);
+    // Drops the body of a refusal: etcd never ends it, and can leave the connection open. In a cutover, waiting for it would prolong the outage.
+    if (answer.statusCode === 204) await readBody(answer).catch(() => undefined);
+    else answer.destroy();
     return answer.statusCode ?? 0;
   }
 

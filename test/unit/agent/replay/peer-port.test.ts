@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { createServer } from 'node:net';
+import { createServer } from 'node:http';
 import { expect, test } from '@jest/globals';
 import { RaftTransport } from '../../../../src/agent/replay/raft-transport.ts';
 import type { ClientIdentity } from '../../../../src/etcd/credentials.ts';
@@ -29,4 +29,18 @@ test('a port shows a renewed certificate, trusts a new CA, and keeps no large me
   own = renewed;
   expect([await send(renewed, 3n), await send(renewed, 4n, 2 ** 21)]).toEqual([204, 204]);
   expect(heard).toEqual([1n, 3n]);
+});
+
+test('a refusal is reported at once, although etcd never ends its body', async () => {
+  await using member = createServer(({ url }, response) => {
+    if (url === '/members') response.end('[]');
+    else response.writeHead(500).write('error processing raft message\n');
+  }).listen(0, '127.0.0.1');
+  await once(member, 'listening');
+  const url = `http://127.0.0.1:${Object(member.address()).port}`;
+  using port = new RaftTransport({ ownURLs: [] }, () => true);
+  const sent = port.send(url, {});
+  await once(member, 'request');
+  await port.members(url);
+  expect(await Promise.race([sent, Promise.resolve('still waiting')])).toBe(500);
 });
