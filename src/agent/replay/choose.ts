@@ -11,7 +11,7 @@ import {
   type ListedSnapshot,
   type ContinuousRange,
 } from '../history/continuous-ranges.ts';
-import { backupsByCluster } from '../history/inventory.ts';
+import { backupsByCluster, type ClusterBackups } from '../history/inventory.ts';
 import {
   restorableBounds,
   planRestore,
@@ -69,6 +69,7 @@ function chooseForRestore(
     );
   if (isTargetAfterRequest(replay)) throw futureTargetError(ranges);
   if (replay.target !== 'Newest') return { snapshot: restorePlan.base, restorePlan };
+  // Ignores later timelines: they have no base, and must not rule out a newer snapshot of the chosen one.
   const upToChosen = ofCluster.slice(0, ofCluster.indexOf(restorePlan.range) + 1);
   const current = trustedSnapshots(listing).filter(({ manifest }) => !isOfEarlierTimeline(manifest, upToChosen));
   return chooseNewest(restorePlan, ranges, ranges.at(-1) === ofCluster.at(-1) ? current : [], replay);
@@ -126,15 +127,15 @@ function newestSnapshotAlone(
   const chosen = clusters.findLast(({ snapshots }) => snapshots.length > 0);
   const snapshot = chosen?.snapshots[0];
   if (chosen === undefined || snapshot === undefined) return undefined;
-  const hasAllWrites = hasHistory && chosen === clusters.at(-1) && hasNewestData(snapshot, chosen.revision, listing);
+  const hasAllWrites = hasHistory && chosen === clusters.at(-1) && hasNewestData(snapshot, chosen);
   if (acceptLoss !== true && !hasAllWrites) return undefined;
   assertContinuesOthers(chosen, clusters);
   return { snapshot, warning: 'Only the snapshot was restored: no writes in the store continue it.' };
 }
 
 /** Whether a snapshot has the highest revision of its cluster ID, in the current timeline. */
-const hasNewestData = ({ manifest }: ListedSnapshot, highest: bigint, listing: HistoryListing): boolean =>
-  highest === BigInt(manifest.revision) && !isOfEarlierTimeline(manifest, continuousRangesOf(listing));
+const hasNewestData = ({ manifest }: ListedSnapshot, { revision, ranges }: ClusterBackups): boolean =>
+  revision === BigInt(manifest.revision) && !isOfEarlierTimeline(manifest, ranges);
 
 /** Chooses the named snapshot alone if it is the target, or with a warning if the restore accepts less. Otherwise throws `why`. */
 function fallBackToSnapshot(why: AgentError, replay: ReplayOptions, named: ListedSnapshot | undefined): RestoreChoice {

@@ -11,6 +11,7 @@ import { memberSelector } from '../../desired/services.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { isEtcdClusterOwner, type SourcePod } from '../../observed/standby/source-objects.ts';
 import type { SwitchStatus } from '../../../../crd/schema/switch.ts';
+import { setRole } from '../../steps/pod.ts';
 import type { Step } from '../../steps/step.ts';
 import type { MoveService } from '../../steps/standby/switch.ts';
 import { unmovableServiceObstacle } from './source-objects.ts';
@@ -20,14 +21,12 @@ import { unmovableServiceObstacle } from './source-objects.ts';
  * would first ask each member for its connections, but the feeder (replication agent) has just compared all of them.
  */
 export const admitClients = (o: Observed): readonly Step[] =>
-  standbyMembers(o).flatMap(({ name: member, pod }): Step[] => {
+  standbyMembers(o).flatMap((m): Step[] => {
+    const { name: member, pod } = m;
     if (pod === undefined || pod.deleting || pod.container.state !== 'running') return [];
     const { uid } = pod;
     const gate = { inQuorum: true, reason: 'Voter', message: 'The member has taken over.', at: rfc3339(o.now) };
-    return [
-      ...(pod.role === 'voter' ? [] : [{ kind: 'SetRole', member, uid, role: 'voter' } as const]),
-      ...(pod.inQuorum ? [] : [{ kind: 'SetInQuorum', member, uid, ...gate } as const]),
-    ];
+    return [...setRole(m, 'voter'), ...(pod.inQuorum ? [] : [{ kind: 'SetInQuorum', member, uid, ...gate } as const])];
   });
 
 /**
