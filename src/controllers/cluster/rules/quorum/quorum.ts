@@ -247,5 +247,6 @@ function stallOnQuorumLoss(o: Observed, count: QuorumCount): Held {
 function giveUpMembersAdvice(o: Observed): string {
   const left = dataLeft(o);
   const command = left.away.length === 0 ? undefined : recoverQuorumCommand(o, left, { givenUp: left.away });
-  return command === undefined ? '' : ` Only if ${formatShortList(left.away)} never come back, run ${command}.`;
+  const verb = left.away.length === 1 ? 'comes' : 'come';
+  return command === undefined ? '' : ` Only if ${formatShortList(left.away)} never ${verb} back, run ${command}.`;
 }
