@@ -51,7 +51,8 @@ interface Connection {
 export async function rawApi(kubeconfig: string): Promise<RawApi> {
   const { clusters, users }: Kubeconfig = parse(await readFile(kubeconfig, 'utf8'));
   const { server, 'certificate-authority': authority } = clusters[0].cluster;
-  const agent = new Agent({ keepAlive: true, ca: await readFile(authority) });
+  // Closes idle connections before kube-apiserver does: a request at that moment would fail.
+  const agent = new Agent({ keepAlive: true, timeout: 30_000, ca: await readFile(authority) });
   const connection = { server, token: users[0].user.token, agent };
   const ask = (method: string, path: string, body?: unknown, type = 'application/json') =>
     call(connection, method, path, type, body);
