@@ -33,14 +33,20 @@ test.concurrent.each(realApplications.filter(({ name }) => ['Vault', 'Traefik', 
 );
 
 test.concurrent(
-  "Debian's Patroni demotes PostgreSQL when a member restarts, and recovers",
+  "Debian's Patroni can demote PostgreSQL when a member restarts, and recovers",
   async () => {
     await using member = await SingleMemberSite.of(debianPatroni.guide);
     await using patroni = await debianPatroni.start(member, secretOf(debianPatroni.user));
-    await waitUntilWorking(patroni, 'at first');
-    await member.restart();
-    const look = () => patroni.log().then((seen) => (debianPatroni.disruption?.test(seen) ? { is: seen } : { seen }));
-    expect(await until('a demotion', look, 60)).toMatch(/invalid auth token/i);
+    // Restarts until Patroni demotes, which depends on a race between its threads. The one that fills its cache logs in again when its token is invalid.
+    // The one that renews its lease does not recognize that error, and gives up the leader lock.
+    const restartMember = async () => {
+      await waitUntilWorking(patroni, 'before a restart');
+      await member.restart();
+      await waitUntilWorking(patroni, 'after a restart');
+      const seen = await patroni.log();
+      return debianPatroni.disruption?.test(seen) ? { is: seen } : { seen };
+    };
+    expect(await until('a demotion', restartMember, 300)).toMatch(/Unknown error.*invalid auth token/);
     await waitUntilWorking(patroni, 'after its demotion');
   },
   withinMs,
