@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import { quorumRule } from '../../../../../src/controllers/cluster/rules/quorum/quorum.ts';
 import type { Restore } from '../../../../../src/crd/schema/restore.ts';
 import { rfc3339 } from '../../../../../src/values/time.ts';
-import { lostVoter } from '../../../../support/builders/leaving-members.ts';
+import { lostVoter, nodeIs } from '../../../../support/builders/leaving-members.ts';
 import { fromSnapshot } from '../../../../support/builders/from-snapshot.ts';
 import {
   claim,
@@ -202,6 +202,16 @@ testRuleTable(quorumRule, {
     expected: { kind: 'stalled', reason: 'QuorumLost', holds: rulesNeedingQuorum },
     names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
     commands: ['kubectl -n prod exec shop-aaaaa -- etcdctl get "" --prefix --consistency=s -w json'],
+  },
+  'one volume is lost, and one node is down: how to give up its member': {
+    given: observed(
+      members(waits('a'), member('b', voter(), unreachable()), lostVoter('c')),
+      nodeIs('b', { ready: false }),
+      withoutQuorum,
+    ),
+    expected: { kind: 'stalled', reason: 'QuorumLost', holds: rulesNeedingQuorum },
+    commands: [recoverQuorumCommand('b')],
+    printed: true,
   },
   'a volume without its PVC can come back': {
     given: observed(
