@@ -44,16 +44,16 @@ export async function measureStandby(minutes: number, report: (line: string) => 
   await move.put('first', {}, move.member);
   const gapMs = performance.now() - writer.acknowledged.time;
   await move.endFeeder();
-  if (writer.acknowledged.revision > BigInt(revision)) throw new Error('the copy lacks an acknowledged write');
+  if (writer.acknowledged.revision > BigInt(revision)) throw new Error('the standby lacks an acknowledged write');
   const rate = Math.round(count / seconds);
   report(
     `standby: ${rate} writes a second for ${minutes} min. All members have the hash of the source at revision ${revision}`,
   );
   return [
-    { title: 'copy behind its source at most, s', values: [behindMs / 1000], most: 5 },
+    { title: 'replication lag at most, s', values: [behindMs / 1000], most: 5 },
     { title: 'feeder, % of a core', values: [cpuPercent], most: 20 },
     { title: 'feeder at its peak, MB', values: [await peakMB], most: 200 },
-    { title: 'from the last write of the source to the first of the copy, s', values: [gapMs / 1000], most: 2 },
+    { title: 'from the last write of the source to the first of the standby, s', values: [gapMs / 1000], most: 2 },
   ];
 }
 

@@ -16,7 +16,7 @@ export async function migrate(run: LifecycleRun): Promise<void> {
   await api.patch(etcdClusters, source, { spec: { paused: true } });
   const members = () => secureMemberURLs(run, clusterName);
   const writer = await startWriter(run, sourceName, { secret: tlsSecret, members });
-  await monitor.measure('copy', () => createStandby(run), describePause(writer));
+  await monitor.measure('standby', () => createStandby(run), describePause(writer));
   const { clusterID } = (await getCluster(run, clusterName)).status ?? {};
   await monitor.measure('cutover', () => runOperation(run, 'Switch', { clusterID }), describePause(writer));
   await writer.verify(1);
