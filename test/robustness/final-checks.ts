@@ -46,7 +46,6 @@ async function leftovers({ api, namespace, name }: Subject, members: readonly st
     api.list(etcdClusters, { namespace }),
     api.list(claimKind, { namespace }),
   ]);
-  const expected = [...members, ...namesOf(clusters).map((cluster) => `${cluster}-recorder`), 's3', 'traffic'];
   // A rotation gives applications 20 minutes. The source of a migration stays paused.
   const open = [...operations.filter(({ spec }) => spec.type !== 'RotateCertificates'), ...snapshots].filter(
     ({ spec, status }) => spec.clusterName === name && status?.result === undefined,
@@ -56,12 +55,24 @@ async function leftovers({ api, namespace, name }: Subject, members: readonly st
       metadata.deletionTimestamp !== undefined || metadata.finalizers?.includes('etcdoperator.dev/switch'),
   );
   return [
-    ...namesOf(pods)
-      .filter((pod) => !expected.includes(pod))
-      .map((pod) => `the Pod ${pod} is left`),
+    ...leftoverPods(namesOf(pods), members, namesOf(clusters)).map((pod) => `the Pod ${pod} is left`),
     ...open.map(({ metadata, status }) => `${metadata.name} has not ended: ${status?.message}`),
     ...held.map(({ metadata }) => `${metadata.name} has the finalizers ${metadata.finalizers?.join()}`),
   ];
+}
+
+/**
+ * The Pods other than the members, those of the test, and one recorder for each cluster.
+ * A recorder has a number in its name if its predecessor was on an unreachable node.
+ */
+export function leftoverPods(
+  pods: readonly string[],
+  members: readonly string[],
+  clusters: readonly string[],
+): readonly string[] {
+  const recorders = clusters.map((cluster) => pods.find((pod) => pod.replace(/-\d+$/, '') === `${cluster}-recorder`));
+  const expected = new Set([...members, ...recorders, 's3', 'traffic']);
+  return pods.filter((pod) => !expected.has(pod));
 }
 
 async function fenceParts(subject: Subject): Promise<readonly string[]> {

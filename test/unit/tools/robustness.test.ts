@@ -4,6 +4,7 @@ import * as fc from 'fast-check';
 import { unreachableVersionMessage } from '../../../src/etcd/upgrade-path.ts';
 import { commandIn, commandToFollow, versionCorrection } from '../../robustness/administrator.ts';
 import { offeredTimes, replacedEpoch } from '../../robustness/claims.ts';
+import { leftoverPods } from '../../robustness/final-checks.ts';
 import { parseRobustnessArguments } from '../../robustness/options.ts';
 import {
   actionNames,
@@ -76,4 +77,14 @@ test.each([
 test('the administrator corrects a downgrade by two minors', () => {
   const action = unreachableVersionMessage(['3.7.0'], '3.5.37') ?? '';
   expect(versionCorrection('a', 'b', { action })).toMatch(/^kubectl -n a patch etcdclusters b .*"version":"3\.6\./);
+});
+
+test.each([
+  ['one recorder for each cluster', ['etcd-recorder', 'store-recorder'], []],
+  ['a recorder that replaced one on an unreachable node', ['etcd-recorder-2', 'store-recorder'], []],
+  ['two recorders of one cluster', ['store-recorder', 'store-recorder-2'], ['store-recorder-2']],
+  ['the recorder of a deleted cluster', ['gone-recorder'], ['gone-recorder']],
+  ['a former member and a feeder', ['store-bbbbb', 'store-feeder'], ['store-bbbbb', 'store-feeder']],
+])('the check for leftover Pods: %s', (_, pods, left) => {
+  expect(leftoverPods(['s3', 'traffic', 'store-aaaaa', ...pods], ['store-aaaaa'], ['etcd', 'store'])).toEqual(left);
 });
