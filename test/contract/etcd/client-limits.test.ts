@@ -13,6 +13,8 @@ import { waitUntilWorking } from '../../support/connect/site.ts';
 import { until } from '../../support/e2e/wait.ts';
 
 const withinMs = 600_000;
+const maxRestarts = 30;
+const hasDemoted = (log: string) => debianPatroni.disruption?.test(log);
 
 // connect.test.ts has kube-apiserver.
 test.concurrent.each(realApplications.filter(({ name }) => ['Vault', 'Traefik', 'etcd3 for Node'].includes(name)))(
@@ -39,14 +41,15 @@ test.concurrent(
     await using patroni = await debianPatroni.start(member, secretOf(debianPatroni.user));
     // Restarts until Patroni demotes, which depends on a race between its threads. The one that fills its cache logs in again when its token is invalid.
     // The one that renews its lease does not recognize that error, and gives up the leader lock.
-    const restartMember = async () => {
+    for (let restarts = 0; restarts < maxRestarts; restarts++) {
       await waitUntilWorking(patroni, 'before a restart');
       await member.restart();
       await waitUntilWorking(patroni, 'after a restart');
-      const seen = await patroni.log();
-      return debianPatroni.disruption?.test(seen) ? { is: seen } : { seen };
-    };
-    expect(await until('a demotion', restartMember, 300)).toMatch(/Unknown error.*invalid auth token/);
+      if (hasDemoted(await patroni.log())) break;
+    }
+    const log = await patroni.log();
+    expect(log).toMatch(/Unknown error.*invalid auth token/);
+    expect(hasDemoted(log)).toBe(true);
     await waitUntilWorking(patroni, 'after its demotion');
   },
   withinMs,
