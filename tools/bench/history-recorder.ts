@@ -17,6 +17,8 @@ import type { WriteLoad, HistoryBenchContext } from './history-context.ts';
 export interface RecorderFigures {
   readonly cpuPercent: number;
   readonly peakMB: number;
+  /** The CPU of each member without a recorder. */
+  readonly baselinePercents: readonly number[];
   /** What each member needs more than without a recorder. */
   readonly memberPercents: readonly number[];
   /** From the oldest acknowledged write that is missing until the loss. */
@@ -55,13 +57,12 @@ export async function measureRecorder(around: HistoryBenchContext): Promise<Reco
   await Promise.all(recording.members.map((place) => env.stop(place)));
   const { revision } = (await recording.replay(undefined, join(around.root, identitiesFolder))).hash;
   const [cpuPercent = 0, ...beside] = recorded.result;
+  const baselinePercents = before.map((percent, at) => (percent + (after[at] ?? 0)) / 2);
   return {
     cpuPercent,
     peakMB: await recorded.peakMB,
-    memberPercents: extraCpuPercents(
-      before.map((percent, at) => (percent + (after[at] ?? 0)) / 2),
-      beside,
-    ),
+    baselinePercents,
+    memberPercents: extraCpuPercents(baselinePercents, beside),
     lostMs: lost - (writer.acknowledged.find((each) => each.revision > revision)?.time ?? lost),
   };
 }

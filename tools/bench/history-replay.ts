@@ -7,7 +7,7 @@ import { realEtcd, type RealTestEnv } from '../../test/support/environments/etcd
 import { ManualHistory } from '../../test/support/environments/manual-history.ts';
 import { runRestore, runTool, startStandaloneEtcd } from '../../test/support/environments/restores.ts';
 import { task } from '../../test/support/builders/snapshot-task.ts';
-import { runAgent } from './agent.ts';
+import { cpuSeconds, runAgent } from './agent.ts';
 import type { HistoryBenchContext } from './history-context.ts';
 
 /** The seconds between two backup segments: the default of a cluster. */
@@ -15,14 +15,25 @@ const segmentIntervalSeconds = 2;
 /** The seconds between two compactions of etcd: the default of a cluster. */
 const compactionIntervalSeconds = 300;
 
-/** Resolves, for each run, to the milliseconds that a restore with one hour of continuous backup takes longer than one of its snapshot alone. */
-export async function measureReplay(around: HistoryBenchContext, runs: number): Promise<readonly number[]> {
+/** The duration of a restore, and what the two processes of its replay use: 0 without a replay. */
+interface RestoreFigures {
+  readonly ms: number;
+  readonly agentCpuSeconds: number;
+  readonly agentPeakMB: number;
+  readonly etcdCpuSeconds: number;
+}
+
+/** Resolves, for each run, to what a restore with one hour of continuous backup costs more than one of its snapshot alone. */
+export async function measureReplay(around: HistoryBenchContext, runs: number): Promise<readonly RestoreFigures[]> {
   const env = await realEtcd('3.6');
   try {
     await storeOneHour(env, around);
-    const all: number[] = [];
-    for (let run = 0; run < runs; run += 1)
-      all.push((await timeRestore(env, around, 'Newest')) - (await timeRestore(env, around, 'Snapshot')));
+    const all: RestoreFigures[] = [];
+    for (let run = 0; run < runs; run += 1) {
+      const replayed = await measureOneRestore(env, around, 'Newest');
+      const snapshotOnly = await measureOneRestore(env, around, 'Snapshot');
+      all.push({ ...replayed, ms: replayed.ms - snapshotOnly.ms });
+    }
     return all;
   } finally {
     await env.close();
@@ -51,12 +62,12 @@ async function storeOneHour(env: RealTestEnv, { load, recipients, store }: Histo
   for (const [name, bytes] of source.store.objects) await store.write(name, Readable.from([bytes]), bytes.length);
 }
 
-/** Restores the snapshot alone or the newest point of a continuous backup, with the commands of a restore Pod. Resolves to the milliseconds. */
-async function timeRestore(
+/** Restores the snapshot alone or the newest point of a continuous backup, with the commands of a restore Pod. */
+async function measureOneRestore(
   env: RealTestEnv,
   around: HistoryBenchContext,
   target: 'Snapshot' | 'Newest',
-): Promise<number> {
+): Promise<RestoreFigures> {
   const { version } = env;
   const { name, host, peerURL } = env.place('restored');
   const volume = join(env.folder, name);
@@ -68,13 +79,15 @@ async function timeRestore(
   await mkdir(volume);
   const startedAt = performance.now();
   await runAgent(around, { ...both, kind: 'Fetch', ...(target === 'Newest' && { replay: { target, copy } }) });
+  let usage = { agentCpuSeconds: 0, agentPeakMB: 0, etcdCpuSeconds: 0 };
   if (target === 'Newest') {
     await runTool('3.6', replayPrepareCommand({ version, folder, copy }), host);
-    await using _ = await startStandaloneEtcd('3.6', replayCommand({ copy }), host);
-    await runAgent({ ...around, host }, { ...both, kind: 'Replay', copy });
+    await using etcd = await startStandaloneEtcd('3.6', replayCommand({ copy }), host);
+    const agent = await runAgent({ ...around, host }, { ...both, kind: 'Replay', copy });
+    usage = { agentCpuSeconds: agent.cpuSeconds, agentPeakMB: agent.mb, etcdCpuSeconds: await cpuSeconds(etcd.pid) };
   }
   await runRestore('3.6', { version, name, peerURL, folder, token: name, revisionJump: 1e9 });
   const ms = performance.now() - startedAt;
   await rm(volume, { recursive: true });
-  return ms;
+  return { ms, ...usage };
 }

@@ -34,6 +34,7 @@ export async function measureHistory(runs: number, report: (line: string) => voi
     return [
       { title: 'recorder, % of a core', values: all.map((each) => each.cpuPercent), most: 10 },
       { title: 'recorder at its peak, MB', values: all.map((each) => each.peakMB), most: 160 },
+      { title: 'a member without a recorder, % of a core', values: all.flatMap((each) => each.baselinePercents) },
       {
         title: 'largest added CPU of a member with a recorder, % of a core',
         values: members.map((each) => Math.max(...each)),
@@ -44,7 +45,10 @@ export async function measureHistory(runs: number, report: (line: string) => voi
         values: all.map((each) => each.lostMs / 1000),
         most: 3,
       },
-      { title: 'restore of one hour, s more than its snapshot', values: replays.map((ms) => ms / 1000), most: 120 },
+      { title: 'restore of one hour, s more than its snapshot', values: replays.map(({ ms }) => ms / 1000), most: 120 },
+      { title: 'replay of one hour: agent, CPU s', values: replays.map((each) => each.agentCpuSeconds) },
+      { title: 'replay of one hour: agent at its peak, MB', values: replays.map((each) => each.agentPeakMB) },
+      { title: 'replay of one hour: etcd, CPU s', values: replays.map((each) => each.etcdCpuSeconds) },
     ];
   } finally {
     await rm(app, { recursive: true, force: true });
