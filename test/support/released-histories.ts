@@ -1,10 +1,20 @@
-// The continuous backups that the recorder of bc0428a2 wrote, and what the recorded etcd contained.
+// The continuous backups that the recorders of earlier releases wrote, and what the recorded etcd contained.
 import { parse } from 'yaml';
 import { openStore } from '../../src/stores/open.ts';
 import { releasedPath, releasedText } from './released.ts';
 
+/** The release that recorded each fixture. */
+const recordedBy = {
+  plain: 'bc0428a2',
+  encrypted: 'bc0428a2',
+  replaced: 'bc0428a2',
+  voided: 'bc0428a2',
+  rekeyed: '492795a5',
+  'clock-step': '492795a5',
+} as const;
+
 /** The name of a continuous backup fixture that an earlier release recorded. */
-export type HistoryName = 'plain' | 'encrypted' | 'replaced' | 'voided';
+export type HistoryName = keyof typeof recordedBy;
 
 /** What the recorded etcd contained at one revision and time: keys, leases, users and roles. */
 interface PointInTime {
@@ -20,15 +30,14 @@ interface RecordedHistory {
   readonly newest: PointInTime;
 }
 
-/** The expected etcd contents for each continuous backup fixture of bc0428a2. */
-const recordedContents: Readonly<Record<HistoryName, RecordedHistory>> = parse(
-  releasedText('histories/contents.yaml', 'bc0428a2'),
-);
-
-/** Opens a continuous backup fixture that bc0428a2 recorded: its store, its decryption keys, and the expected etcd contents. */
+/** Opens a continuous backup fixture: its store, its decryption keys, and the expected etcd contents. */
 export async function releasedHistory(name: HistoryName) {
-  const volume = releasedPath(`histories/${name}`, 'bc0428a2');
+  const release = recordedBy[name];
+  const recordedContents: Record<HistoryName, RecordedHistory> = parse(
+    releasedText('histories/contents.yaml', release),
+  );
+  const volume = releasedPath(`histories/${name}`, release);
   const store = await openStore({ type: 'VolumeClaim' }, { volume, credentials: '', ca: '' });
-  const identities = name === 'encrypted' ? releasedPath('histories/identities', 'bc0428a2') : '';
+  const identities = ['encrypted', 'rekeyed'].includes(name) ? releasedPath('histories/identities', release) : '';
   return { ...recordedContents[name], store, identities };
 }

@@ -1,9 +1,9 @@
-// Rebuilds the simulated clusters in which bc0428a2 ran an EtcdOperation, by repeating each recorded call. So the status, the annotations
-// and the Pods with their tasks are exactly those that the old operator wrote.
+// Rebuilds the simulated clusters in which an earlier release ran an EtcdOperation, by repeating each recorded call. So
+// the status, the annotations and the Pods with their tasks are exactly those that the old operator wrote.
 import { etcdOperations } from '../../src/crd/kinds.ts';
 import { listAll, nextTick } from './loop/lifecycle.ts';
 import { TestEnv } from './loop/loop.ts';
-import { releasedLines } from './released.ts';
+import { releasedLines, type Release } from './released.ts';
 
 /** One recorded method call on the test environment or one of its fakes, from a fixture of an earlier release. */
 interface RecordedCall {
@@ -25,11 +25,11 @@ export interface InterruptedOperation {
 }
 
 /** Replays an EtcdOperation that an earlier release recorded. Returns a copy of the test environment after each call, from the operation's creation on. */
-export async function interruptedOperations(name: string): Promise<readonly InterruptedOperation[]> {
+export async function interruptedOperations(name: string, release: Release): Promise<readonly InterruptedOperation[]> {
   const env = new TestEnv();
   env.kubelet.nodes = 4;
   const copies: InterruptedOperation[] = [];
-  for (const [index, line] of releasedLines(`operations/${name}.jsonl.zst`, 'bc0428a2').entries()) {
+  for (const [index, line] of releasedLines(`operations/${name}.jsonl.zst`, release).entries()) {
     const { now, to, call, args }: RecordedCall = JSON.parse(line, withBigints);
     env.now = now;
     await Object(to === 'ground' ? env : env[to])[call](...args);

@@ -1,5 +1,5 @@
 /**
- * Point-in-time recovery from the continuous backups that bc0428a2 wrote, with a real etcd.
+ * Point-in-time recovery from the continuous backups that earlier releases wrote, with a real etcd.
  *
  * @level core
  * @builds etcd-3.6
@@ -30,6 +30,10 @@ test.each([
   ['encrypted', 'Time'],
   ['encrypted', 'Newest'],
   ['voided', 'Revision'],
+  ['rekeyed', 'Time'],
+  ['rekeyed', 'Newest'],
+  ['clock-step', 'Time'],
+  ['clock-step', 'Newest'],
 ] as const)('the %s history gives the keys, leases, users and roles of the target %s', async (name, target) => {
   const { store, identities, middle, newest } = await releasedHistory(name);
   const { revision, time, contents } = target === 'Newest' ? newest : middle;

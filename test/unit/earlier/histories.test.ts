@@ -1,5 +1,6 @@
 // Continuous backups of format 1 still open, with a task as bc0428a2 wrote it. test/contract/history/history-earlier.test.ts restores them.
 import { expect, test } from '@jest/globals';
+import { historyFolderOf, parseHistoryIndex } from '../../../src/agent/history/names.ts';
 import { listKeyChanges } from '../../../src/agent/keys/list-changes.ts';
 import { tasks } from '../../fixtures/bc0428a2/agents.ts';
 import { releasedHistory, type HistoryName } from '../../support/released-histories.ts';
@@ -35,4 +36,11 @@ test('the search reports its progress', async () => {
   const lines: object[] = [];
   await changesIn('plain', (line) => lines.push(line));
   expect(lines).toContainEqual({ done: expect.any(Number), unit: 'Revisions' });
+});
+
+test('the markers of 492795a5 name each encryption key, the oldest first', async () => {
+  const { store } = await releasedHistory('rekeyed');
+  const folder = historyFolderOf(stored.destination, stored.cluster);
+  const { keyChanges } = parseHistoryIndex((await store.list(folder)).map(({ name }) => name.slice(folder.length)));
+  expect(keyChanges.map(({ keys }) => keys)).toEqual([['db976286'], ['82e4793a']]);
 });

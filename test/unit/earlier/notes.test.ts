@@ -1,31 +1,36 @@
-// What bc0428a2 left on PVCs, in ConfigMaps and in its Lease is still understood, and so is the log of its recorder.
+// What earlier releases left in annotations, ConfigMaps and Leases is still understood, and so are their recorders.
 import { expect, test } from '@jest/globals';
 import { ClusterMemory } from '../../../src/controllers/cluster/memory.ts';
+import { findTrustedCAs } from '../../../src/controllers/cluster/observed/certificates.ts';
 import { latchAnnotations, latchOf } from '../../../src/controllers/cluster/observed/latch.ts';
+import { stopTimeOf } from '../../../src/controllers/history/recorder.ts';
 import { parseHistoryNote } from '../../../src/crd/helpers/history-note.ts';
-import { annotations } from '../../../src/crd/labels.ts';
+import { annotations, isDataMissing } from '../../../src/crd/labels.ts';
 import type { Lease } from '../../../src/kube/objects.ts';
 import { replicaOwning, parseHeartbeats } from '../../../src/kube/sharding/shard-table.ts';
 import { rfc3339 } from '../../../src/values/time.ts';
+import { recorderLines as laterLines } from '../../fixtures/492795a5/agents.ts';
 import { recorderLines } from '../../fixtures/bc0428a2/agents.ts';
 import { historyJustEnabled } from '../../support/loop/history.ts';
-import { releasedLines, releasedText } from '../../support/released.ts';
+import { laterReleases, releasedLines, releasedText } from '../../support/released.ts';
 
-test('each latch on a PVC is read', () => {
-  for (const line of releasedLines('notes/pvc-annotations.jsonl', 'bc0428a2')) {
+test.each(laterReleases)('each latch of %s on a PVC is read', (release) => {
+  for (const line of releasedLines('notes/pvc-annotations.jsonl', release)) {
     const { [annotations.storageHash]: _, ...latches }: Record<string, string> = JSON.parse(line);
     expect(latchAnnotations(latchOf({ metadata: { annotations: latches } }))).toMatchObject(latches);
   }
 });
 
-test('the ConfigMap of a history is read', () => {
-  for (const line of releasedLines('notes/history-configmaps.jsonl', 'bc0428a2')) {
+test.each(laterReleases)('the ConfigMap of a history of %s is read', (release) => {
+  for (const line of releasedLines('notes/history-configmaps.jsonl', release)) {
     const configMap = JSON.parse(line);
     expect(parseHistoryNote(configMap)).toMatchObject(JSON.parse(configMap.data['history.json']));
   }
 });
 
-const withBase = recorderLines.map(({ history }) => history).filter(({ newestBase }) => newestBase !== undefined);
+const withBase = [...recorderLines, ...laterLines]
+  .map(({ history }) => history)
+  .filter(({ newestBase }) => newestBase !== undefined);
 
 test.each(withBase)('the line of the recorder from $time gives the range that can be restored', async (state) => {
   const { env, histories } = await historyJustEnabled();
@@ -50,4 +55,11 @@ test('the timers of a member that is down continue', () => {
   const memory = new ClusterMemory(() => true);
   memory.inherit(note, 0);
   expect(JSON.parse(memory.handoverNote(0) ?? '')).toEqual(JSON.parse(note));
+});
+
+test('the notes of a CA rotation, of missing data and of a recorder out of memory are read', () => {
+  const { trust, snapshot, recorder } = JSON.parse(releasedText('notes/annotated.json', '492795a5'));
+  expect(findTrustedCAs('shop', [trust])?.notice?.reason).toBe('CAReloadDue');
+  expect(isDataMissing(snapshot)).toBe(true);
+  expect(stopTimeOf(recorder)).toBe('2026-01-01T00:00:00Z');
 });

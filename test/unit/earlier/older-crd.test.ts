@@ -1,4 +1,4 @@
-// An operator that cannot read CRDs can run on those of the previous release, which refuse a status with any newer field.
+// An operator that cannot read CRDs can run on those of bc0428a2, which refuse a status with any newer field.
 import { expect, test } from '@jest/globals';
 import { withoutNewerFields } from '../../../src/controllers/cluster/report/older-crd.ts';
 import { clusterStatusSchema } from '../../../src/crd/schema/status.ts';
@@ -22,7 +22,7 @@ function pathsOf(value: unknown, path: string): readonly string[] {
   return [path, ...fields.flatMap(([name, each]) => pathsOf(each, `${path}.${name}`))];
 }
 
-test('the fallback of the status has only fields that the previous release declares', () => {
+test('the fallback of the status has only fields that bc0428a2 declares', () => {
   const declared = new Set(releasedLines('crd/etcdclusters.jsonl', 'bc0428a2').map((line) => JSON.parse(line)[0]));
   const undeclared = (status: unknown) => pathsOf(status, 'v1alpha1.status').filter((path) => !declared.has(path));
   const full = Object(withAllFields(clusterStatusSchema));

@@ -1,4 +1,4 @@
-// An EtcdOperation that bc0428a2 has begun succeeds under this version, whichever write was the last one of the old operator.
+// An EtcdOperation that an earlier release has begun succeeds under this version, whichever was its last write.
 import { expect, test } from '@jest/globals';
 import { labels } from '../../../src/crd/labels.ts';
 import { serviceKind } from '../../../src/kube/objects.ts';
@@ -9,13 +9,18 @@ import { at, TestOperator, type TestEnv } from '../../support/loop/loop.ts';
 import { withOperations, operationOf, OperationControllerHarness } from '../../support/loop/operations.ts';
 import { sourceRef } from '../../support/loop/ready-standby.ts';
 import { interruptedOperations } from '../../support/released-operations.ts';
+import { laterReleases, type Release } from '../../support/released.ts';
 import { sampleOf } from '../../support/sampling.ts';
 
 const slowMachine = 240_000;
 
 /** Runs the current controllers from each point of the recording to the end, and then the check. */
-async function finishEach(name: string, check: (env: TestEnv, after: string) => Promise<void>): Promise<void> {
-  const interrupted = await interruptedOperations(name);
+async function finishEach(
+  release: Release,
+  name: string,
+  check: (env: TestEnv, after: string) => Promise<void>,
+): Promise<void> {
+  const interrupted = await interruptedOperations(name, release);
   expect(interrupted).not.toEqual([]);
   for (const { env, after } of sampleOf(interrupted)) {
     const operator = new TestOperator(env);
@@ -42,22 +47,25 @@ async function expectReplaced(env: TestEnv, after: string, entries: readonly obj
   expect({ after, logs }).toEqual({ after, logs: Array(3).fill(expect.arrayContaining([...entries])) });
 }
 
-test(
-  'a Restore in place',
-  () => finishEach('restore', (env, after) => expectReplaced(env, after, snapshotEntries)),
+test.each(laterReleases)(
+  'a Restore in place of %s',
+  (release) => finishEach(release, 'restore', (env, after) => expectReplaced(env, after, snapshotEntries)),
   slowMachine,
 );
 
-test(
-  'a RecoverQuorum',
-  () => finishEach('recover-quorum', (env, after) => expectReplaced(env, after, [{ type: 'write', key: 'key-1' }])),
+test.each(laterReleases)(
+  'a RecoverQuorum of %s',
+  (release) =>
+    finishEach(release, 'recover-quorum', (env, after) =>
+      expectReplaced(env, after, [{ type: 'write', key: 'key-1' }]),
+    ),
   slowMachine,
 );
 
-test(
-  'a Switch',
-  () =>
-    finishEach('switch', async (env, after) => {
+test.each(laterReleases)(
+  'a Switch of %s',
+  (release) =>
+    finishEach(release, 'switch', async (env, after) => {
       const { isFenced, isPromoted, violations } = env.feeders.switch;
       const serves = (await env.others.get(serviceKind, sourceRef)).spec?.selector?.[labels.cluster];
       const end = { after, isFenced, isPromoted, violations, serves };
