@@ -100,7 +100,7 @@ Options
   --minutes M         for how long actions begin (default: 10, at most 120). The start and the
                       checks take a few minutes more
   --replay FILE       instead of --seed: play this schedule.yaml, which you can edit
-  --previous-release  test the operator of the previous release, which has known faults
+  --previous-release  test the operator of the previous release
   --print             only print the schedule
 
 ${localClusterNeeds}

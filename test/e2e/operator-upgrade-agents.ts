@@ -1,6 +1,7 @@
 // This version replaces the previous release while the agents of that release work: a recorder, a feeder, or the Pod of a restore.
 import { labels } from '../../src/crd/labels.ts';
-import { buildEarlierRelease } from '../support/e2e/earlier-release.ts';
+import { imageReference } from '../../tools/build/images.ts';
+import { buildEarlierRelease, type PinnedRelease } from '../support/e2e/earlier-release.ts';
 import { applyCluster, getCluster, waitUntilSettled } from '../support/e2e/etcdcluster.ts';
 import { assertInvariant } from '../support/e2e/failures.ts';
 import {
@@ -49,25 +50,29 @@ const common = {
 
 const clusters = ['etcd', 'old', standbyName];
 
-/** `etcd` has a continuous backup and an EtcdUser. `old` is the source of a migration. */
+/** An upgrade, a rollback and a second upgrade. The rollback changes only the image, as docs/upgrade.md says. */
 export const upgradeWithAgents: Scenario = {
   ...common,
   name: 'operator-upgrade-with-agents',
   level: 'extended',
   run: async (run) => {
-    const oldImage = await installEarlierRelease(run, 'previous-release');
-    const [backup, migration] = await Promise.all([beginBackup(run), beginMigration(run)]);
-    const starts = await restartFingerprints(run, clusters);
-    await expectOldAgents(run, oldImage);
+    const { oldImage, newImage, changeImage, backup, migration } = await beginWith(run, 'previous-release');
+    await changeImage(oldImage, newImage);
+    await changeImage(newImage, oldImage);
+    await backup.restoresAllWrites('rolled-back');
+    await changeImage(oldImage, newImage);
+    await Promise.all([backup.restores(), migration.switches()]);
+  },
+};
 
-    await replaceOperator(run);
-    await waitUntilObserved(run, clusters);
-    await until('the new operator to replace the old agents', async () => {
-      const left = await agentsWith(run, oldImage);
-      return left.length === 0 ? { is: true } : { seen: left.join(', ') };
-    });
-    await Promise.all([backup.continues(), migration.follows()]);
-    await expectNoRestarts(starts, await restartFingerprints(run, clusters));
+export const upgradeFromSecondRelease: Scenario = {
+  ...common,
+  name: 'operator-upgrade-second-release',
+  level: 'full',
+  prepare: (report) => buildEarlierRelease(report, 'second-release'),
+  run: async (run) => {
+    const { oldImage, newImage, changeImage, backup, migration } = await beginWith(run, 'second-release');
+    await changeImage(oldImage, newImage);
     await Promise.all([backup.restores(), migration.switches()]);
   },
 };
@@ -84,7 +89,7 @@ export const upgradeWithOldAgents: Scenario = {
     await waitUntilObserved(run, clusters);
     await Promise.all([backup.continues(), migration.follows()]);
     await waitForBackedUp(run, 'True HistoryOnTime', Date.now());
-    await expectOldAgents(run, agentImage);
+    await expectAgents(run, agentImage);
     await migration.switches();
   },
 };
@@ -119,6 +124,26 @@ export const upgradeDuringRestore: Scenario = {
   },
 };
 
+/** Under this release, `etcd` gets a continuous backup and an EtcdUser, and `old` becomes the source of a migration. */
+async function beginWith(run: ScenarioRun, release: PinnedRelease) {
+  const oldImage = await installEarlierRelease(run, release);
+  const [backup, migration] = await Promise.all([beginBackup(run), beginMigration(run)]);
+  const starts = await restartFingerprints(run, clusters);
+  /** Runs another image with the CRDs and roles of this checkout, and expects that nothing is interrupted. */
+  const changeImage = async (from: string, image: string) => {
+    await expectAgents(run, from);
+    await replaceOperator(run, { image });
+    await waitUntilObserved(run, clusters);
+    await until(`the operator to replace the agents with ${from}`, async () => {
+      const left = await agentsWith(run, from);
+      return left.length === 0 ? { is: true } : { seen: left.join(', ') };
+    });
+    await Promise.all([backup.continues(), migration.follows()]);
+    await expectNoRestarts(starts, await restartFingerprints(run, clusters));
+  };
+  return { oldImage, newImage: await imageReference('operator'), changeImage, backup, migration };
+}
+
 async function createWithBackup(run: ScenarioRun, size: number): Promise<void> {
   await Promise.all([createBackupClaim(run), createSecret(run, 'login', { password: 'the-password' })]);
   await applyCluster(run, 'etcd', { ...secureSpec, size, backup: { destination: volumeDestination, history: {} } });
@@ -139,13 +164,15 @@ async function beginBackup(run: ScenarioRun) {
       const state = await waitUntilRecorded(run);
       assertInvariant(state.interruptions.length === 0, `the recorder says ${JSON.stringify(state)}`);
     },
+    restoresAllWrites: (name: string) => restoresAllWrites(run, writer, name),
     async restores() {
       await applyCluster(run, 'before', { ...secureSpec, bootstrap: { restore: pointInTime(run, time) } });
-      await restoresAcrossUpgrade(run, writer);
+      await expectServedThroughout(writer, 1);
+      await restoresAllWrites(run, writer, 'after');
       await waitUntilSettled(run, 'before');
       await expectBeforeMistake(run, 'before', written);
       const now = await waitForBackedUp(run, 'True HistoryOnTime');
-      // The previous release counted a base from the second in which it ended, which is one too early.
+      // The second release counted a base from the second in which it ended, which is one too early.
       const startsAlike = Date.parse(now.from ?? '') - Date.parse(from ?? '') <= 1_000;
       assertInvariant(startsAlike && now.interruptions === undefined, `the backup is ${JSON.stringify(now)}`);
     },
@@ -153,15 +180,15 @@ async function beginBackup(run: ScenarioRun) {
 }
 
 /** The only base snapshot is older than the upgrade, so this restore replays all writes during the upgrade. */
-async function restoresAcrossUpgrade(run: ScenarioRun, writer: Writer): Promise<void> {
-  await expectServedThroughout(writer, 1);
+async function restoresAllWrites(run: ScenarioRun, writer: Writer, name: string): Promise<void> {
+  const written = await writer.acknowledged();
   // The last segment can have writes behind its own time. So the time to restore is one at which the store had them all.
   await waitUntilRecorded(run);
   const time = Date.now();
   await putAsAdmin(run, 'later', 'made');
-  await applyCluster(run, 'after', { ...secureSpec, bootstrap: { restore: pointInTime(run, time) } });
-  await waitUntilSettled(run, 'after');
-  await expectAllWrites(run, 'after', await writer.acknowledged(), adminUserFlag);
+  await applyCluster(run, name, { ...secureSpec, bootstrap: { restore: pointInTime(run, time) } });
+  await waitUntilSettled(run, name);
+  await expectAllWrites(run, name, written, adminUserFlag);
 }
 
 /** Resolves to the checks for the time after the upgrade. */
@@ -201,7 +228,7 @@ async function agentsWith({ api, namespace }: ScenarioRun, image: string): Promi
     .map(({ metadata }) => metadata.name);
 }
 
-async function expectOldAgents(run: ScenarioRun, image: string): Promise<void> {
+async function expectAgents(run: ScenarioRun, image: string): Promise<void> {
   const agents = await agentsWith(run, image);
   const missing = ['etcd-recorder', `${standbyName}-feeder`].filter(
     (name) => !agents.some((pod) => pod.startsWith(name)),

@@ -34,7 +34,12 @@ import { operatorKilled, operatorKilledOften } from './operator-killed.ts';
 import { operatorReplicas } from './operator-replicas.ts';
 import { operatorSettings } from './operator-settings.ts';
 import { operatorUpgrade } from './operator-upgrade.ts';
-import { upgradeDuringRestore, upgradeWithAgents, upgradeWithOldAgents } from './operator-upgrade-agents.ts';
+import {
+  upgradeDuringRestore,
+  upgradeFromSecondRelease,
+  upgradeWithAgents,
+  upgradeWithOldAgents,
+} from './operator-upgrade-agents.ts';
 import { orphaned } from './orphaned.ts';
 import { passwordOnly, passwordOnlyChange } from './password-only.ts';
 import { paused } from './paused.ts';
@@ -189,6 +194,7 @@ export const scenarios: readonly Scenario[] = [
   operatorSettings,
   operatorUpgrade,
   upgradeWithAgents,
+  upgradeFromSecondRelease,
   upgradeWithOldAgents,
   upgradeDuringRestore,
   ...helmUpgrades,

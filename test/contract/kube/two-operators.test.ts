@@ -1,6 +1,6 @@
 /**
  * Two installations for all namespaces, as processes on a real kube-apiserver. The first begins when its CRDs are there. The second
- * changes nothing, and its /readyz names the first. A third one is the previous release.
+ * changes nothing, and its /readyz names the first. A third one is the second release.
  *
  * @level extended
  * @builds kubernetes, etcd-3.6
@@ -107,8 +107,8 @@ test('the first operator takes no Lease until its CRDs fit. The second changes n
   expect(second.log()).not.toContain('"msg":"decided"');
 }, 120_000);
 
-test('with the Lease in default, the previous release works beside them, and never in the same namespace', async () => {
-  const earlier = join(await buildEarlierRelease(() => undefined, 'previous-release'), 'bundle/main.js');
+test('with the Lease in default, the second release works beside them, and never in the same namespace', async () => {
+  const earlier = join(await buildEarlierRelease(() => undefined, 'second-release'), 'bundle/main.js');
   const lease = '/apis/coordination.k8s.io/v1/namespaces/default/leases/all-namespaces.etcdoperator.dev';
   expect((await api.patch(lease, { spec: { holderIdentity: 'three/etcd-operator' } })).message).toBe('');
   const third = await startOperator('three', earlier);

@@ -21,7 +21,7 @@ export interface EarlierRelease {
 }
 
 /** Which earlier release of the operator a test upgrades from: a key of tools/versions.json. */
-export type PinnedRelease = 'first-release' | 'previous-release';
+export type PinnedRelease = 'first-release' | 'second-release' | 'previous-release';
 
 /** Builds an earlier release of the operator unless it is cached, and returns its image archives and manifests. */
 export async function prepareEarlierRelease(
@@ -51,7 +51,8 @@ export async function earlierChart(folder: string): Promise<string> {
 /** Builds an earlier release of the operator from its commit, which is slow, unless it is cached. Resolves to its folder in the cache. */
 export async function buildEarlierRelease(report: Report, release: PinnedRelease = 'first-release'): Promise<string> {
   const commit = await commitOf(versions[release]);
-  const folder = join(cacheFolder(), 'earlier', `release-${commit.slice(0, 12)}`);
+  // Each release has its own name, because the cache keeps only two entries of a name.
+  const folder = join(cacheFolder(), 'earlier', `${release}-${commit.slice(0, 12)}`);
   if (!existsSync(folder)) await buildReleaseCommit(commit, folder, report);
   await touchAndPrune(folder);
   return folder;

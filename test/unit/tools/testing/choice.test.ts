@@ -121,6 +121,7 @@ describe('npm test', () => {
       'operator-upgrade',
       'operator-upgrade-with-agents',
       'operator-upgrade-old-agents',
+      'operator-upgrade-second-release',
       'operator-upgrade-during-restore',
       'helm-upgrade',
       'helm-upgrade-old-crds',
