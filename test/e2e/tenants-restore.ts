@@ -53,7 +53,10 @@ export const tenantsRestore: Scenario = {
 
 async function isClosed({ etcdctl }: TenantClient): Promise<Observation<true>> {
   const seen = await etcdctl(['get', '/of-the-owner', '--print-value-only']);
-  return seen === 'private' ? { seen } : { is: true };
+  if (seen === 'private') return { seen };
+  // Only a refusal shows that the key is closed: etcdctl also fails while no member runs.
+  if (!/permission denied|authentication failed/.test(seen)) throw new Error(`etcd has not refused: ${seen}`);
+  return { is: true };
 }
 
 async function restores(run: ScenarioRun, tenant: TenantClient): Promise<void> {

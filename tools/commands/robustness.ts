@@ -21,7 +21,8 @@ async function runSchedules(schedules: readonly Schedule[]): Promise<void> {
   const scenarios = schedules.map(robustnessScenario);
   const builds = scenarios[0]?.builds ?? [];
   await ensureBinaries(builds, console.log);
-  const result = await runE2e({}, { scenarios, builds }, console.log);
+  // As with `--all`, a pass on a retry fails: a second run of a seed has another timing.
+  const result = await runE2e({ all: true }, { scenarios, builds }, console.log);
   console.log(`${result.details}\n${formatSummary(result)}`);
   process.exitCode = result.failed > 0 ? 1 : 0;
 }

@@ -19,13 +19,29 @@ type ChosenScenarios = Pick<TestSelection, 'scenarios' | 'builds'>;
 export async function runE2e(options: TestOptions, choice: ChosenScenarios, log: Report): Promise<StepResult> {
   const verdicts: ScenarioVerdict[] = [];
   const problem = await runOnClusters(options, choice, verdicts, log).catch((error: unknown) => formatError(error));
-  const passed = verdicts.filter((verdict) => verdict.passed).length;
-  const failed = choice.scenarios.length - passed;
+  return e2eResult(options, choice.scenarios, verdicts, problem);
+}
+
+/** Counts the verdicts. With `--all`, a pass on a retry is a failure. `problem`: that of the test environment. */
+export function e2eResult(
+  { all }: TestOptions,
+  chosen: readonly Pick<Scenario, 'name'>[],
+  verdicts: readonly ScenarioVerdict[],
+  problem?: string,
+): StepResult {
+  const passed = verdicts.filter((one) => one.passed && !(all === true && one.flaky));
+  const failed = chosen.filter(({ name }) => !passed.some((one) => one.name === name));
+  const flaky = verdicts.filter((one) => one.flaky).map(({ name }) => name);
   const lines = [
     ...verdicts.filter((one) => !one.passed || one.flaky).map(formatVerdict),
     ...(problem ? [problem] : []),
+    ...(flaky.length > 0 ? [`passed only on a retry: ${flaky.join(', ')}`] : []),
   ];
-  return { passed, failed: failed === 0 && problem ? 1 : failed, details: lines.join('\n') };
+  return {
+    passed: passed.length,
+    failed: Math.max(failed.length, problem ? 1 : 0),
+    details: lines.join('\n'),
+  };
 }
 
 /** Runs the scenarios on clusters side by side: one that mostly waits leaves the machine to the other. Each takes the next waiting scenario. */
@@ -83,6 +99,6 @@ function formatError(error: unknown): string {
 
 /** The output lines for one end-to-end scenario: ok, failed or flaky, its duration, and details. */
 function formatVerdict({ name, passed, flaky, seconds, details }: ScenarioVerdict): string {
-  const line = passed ? `ok     ${name} ${seconds.toFixed(1)} s` : `FAILED ${name} ${seconds.toFixed(1)} s`;
-  return [...(flaky ? [`flaky: ${name}`] : []), line, ...(details === '' ? [] : [indent(details)])].join('\n');
+  const line = `${flaky ? 'FLAKY ' : passed ? 'ok    ' : 'FAILED'} ${name} ${seconds.toFixed(1)} s`;
+  return details === '' ? line : `${line}\n${indent(details)}`;
 }

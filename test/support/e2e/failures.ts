@@ -1,4 +1,4 @@
-// The two ways in which a scenario fails. The class alone decides whether it may run once more.
+// The two ways in which a scenario fails. Only a missed deadline allows a retry.
 
 /** The error for an expected state that was not reached in time. A busy machine can cause it, so the scenario may be retried once. */
 export class DeadlineMissed extends Error {

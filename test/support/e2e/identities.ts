@@ -53,19 +53,30 @@ async function watch(run: ScenarioRun, identities: IdentityTracker, signal: Abor
   ]);
 }
 
-/** Watches one kind in the scenario's namespace, and calls `see` for each object and each change. Reconnects until the signal aborts. */
+/**
+ * Watches one kind in the scenario's namespace, and calls `see` for each object and each change. Reconnects until the
+ * signal aborts, and throws then if no watch has worked.
+ */
 export async function watchEachObject<T extends KubeObject>(
   { api, namespace }: ScenarioRun,
   kind: Kind<T>,
   signal: AbortSignal,
   see: (object: Stored<T>) => void,
 ): Promise<void> {
+  let hasWorked = false;
+  let lastError: unknown;
   while (!signal.aborted) {
     try {
-      for await (const { object } of api.watch(kind, { namespace }, signal)) see(object);
-    } catch {
+      for await (const { object } of api.watch(kind, { namespace }, signal)) {
+        see(object);
+        hasWorked = true;
+      }
+      hasWorked = true;
+    } catch (error) {
       // A server that does not answer for a moment is what other waits complain about.
+      lastError = error;
     }
     await sleep(rewatchDelayMs, undefined, { signal }).catch(() => undefined);
   }
+  if (!hasWorked) throw new Error(`every watch of ${kind.plural} failed: ${String(lastError)}`);
 }

@@ -17,6 +17,8 @@ export interface AttemptOutcome {
   readonly error?: unknown;
   readonly diagnostics?: string;
   readonly left?: string;
+  /** The clusters that were `Stalled` during the attempt. */
+  readonly stalled?: string;
 }
 
 /** Runs a scenario once in a namespace of its own, checks what must hold at the end, saves diagnostics, cleans up. Never throws. */
@@ -81,11 +83,15 @@ interface ScenarioResult {
   readonly left?: string | undefined;
 }
 
-/** Runs a scenario, and retries it once if it missed a deadline and left nothing behind. */
+/** Whether a slow machine can explain the failure. It explains no stall. */
+const isRetryable = ({ error, left, stalled }: AttemptOutcome): boolean =>
+  error instanceof DeadlineMissed && left === undefined && stalled === undefined;
+
+/** Runs a scenario, with at most one retry. */
 async function runWithRetry(scenario: Scenario, attempt: Attempt): Promise<ScenarioResult> {
   const startedAt = performance.now();
   let outcome = await attempt(scenario);
-  const missed = outcome.error instanceof DeadlineMissed && outcome.left === undefined ? outcome : undefined;
+  const missed = isRetryable(outcome) ? outcome : undefined;
   if (missed !== undefined) outcome = await attempt(scenario);
   const passed = outcome.error === undefined && outcome.left === undefined;
   const failures = [missed, passed ? undefined : outcome].flatMap((one) =>
@@ -108,10 +114,11 @@ function notStarted({ name }: Scenario, stopped: string): ScenarioResult {
 }
 
 /** Describes a failed attempt at a scenario: its error, what it left behind, and where its diagnostics are. */
-function formatOutcome({ error, diagnostics, left }: AttemptOutcome): string {
+function formatOutcome({ error, diagnostics, left, stalled }: AttemptOutcome): string {
   const why = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
   return [
     ...(error === undefined ? [] : [why]),
+    ...(stalled === undefined ? [] : [`was Stalled: ${stalled}`]),
     ...(left === undefined ? [] : [`left behind: ${left}`]),
     ...(diagnostics === undefined ? [] : [`diagnostics: ${diagnostics}`]),
   ].join('\n');

@@ -58,14 +58,14 @@ export async function expectStays(
   look: () => Promise<Observation<unknown>>,
 ): Promise<void> {
   const end = Date.now() + seconds * 1000;
-  while (Date.now() < end) {
+  do {
     const sight = await look();
     if ('seen' in sight) throw new InvariantViolation(`${what} does not stay: ${sight.seen}`);
     await sleep(fastPollIntervalMs);
-  }
+  } while (Date.now() < end);
 }
 
-/** Polls while the work runs, and fails at the first observation that is not `is`. One that throws is ignored. */
+/** Polls while the work runs, and fails at the first observation that is not `is`, or if every poll throws. */
 export async function expectThroughout<T>(
   what: string,
   work: Promise<T>,
@@ -74,24 +74,34 @@ export async function expectThroughout<T>(
   const ended = new AbortController();
   const watching = pollInvariant(what, look, ended.signal);
   try {
-    return await Promise.race([work, watching.then(() => work)]);
+    const [result] = await Promise.all([work.finally(() => ended.abort()), watching]);
+    return result;
   } finally {
     ended.abort();
+    // The first error is thrown already.
     await watching.catch(() => undefined);
   }
 }
 
-/** Polls until the signal aborts, and throws `InvariantViolation` as soon as the condition does not hold. A poll that throws is ignored. */
+/** Polls until the signal aborts. Single polls can throw, because the work disrupts what they read. */
 async function pollInvariant(
   what: string,
   look: () => Promise<Observation<unknown>>,
   signal: AbortSignal,
 ): Promise<void> {
+  let hasWorked = false;
+  let lastError = '';
   while (!signal.aborted) {
-    const sight = await look().catch(() => ({ is: 'unknown' }));
-    if ('seen' in sight) throw new InvariantViolation(`${what} did not hold: ${sight.seen}`);
+    try {
+      const sight = await look();
+      if ('seen' in sight) throw new InvariantViolation(`${what} did not hold: ${sight.seen}`);
+      hasWorked = true;
+    } catch (error) {
+      lastError = observationOfError(error).seen;
+    }
     await sleep(fastPollIntervalMs, undefined, { signal }).catch(() => undefined);
   }
+  if (!hasWorked) throw new Error(`${what} was never checked, because every poll failed: ${lastError}`);
 }
 
 /** The `DeadlineMissed` error for a wait that timed out, with what was last seen. */

@@ -7,7 +7,7 @@ import { parse } from 'yaml';
 import type { EtcdCluster } from '../../../src/crd/schema/etcdcluster.ts';
 import { checkout } from '../../../tools/build/catalog.mjs';
 import { conditionOf, getCluster, waitUntilSettled } from '../e2e/etcdcluster.ts';
-import { DeadlineMissed, assertInvariant } from '../e2e/failures.ts';
+import { DeadlineMissed, InvariantViolation, assertInvariant } from '../e2e/failures.ts';
 import { etcdClusters, etcdOperations } from '../e2e/kinds.ts';
 import { memberURLs, secureMemberURLs } from '../e2e/members.ts';
 import type { ScenarioRun } from '../e2e/scenario.ts';
@@ -119,6 +119,15 @@ export const requestSwitch = (scenarioRun: ScenarioRun): Promise<string> =>
     90,
   );
 
+/**
+ * The error for a cutover that was rolled back. Only its timeout allows a retry. The status has the cause only as a
+ * text, so after a change of that text nothing is retried.
+ */
+export function rollbackError(cause: string): Error {
+  const Failure = cause.startsWith('The switch was not complete within ') ? DeadlineMissed : InvariantViolation;
+  return new Failure(`the switch is taken back: ${cause}`);
+}
+
 /** Waits until the cutover has succeeded and the new cluster is settled. `stopSource`: what the user does where the operator cannot stop the old members. */
 export async function waitForSwitch(
   scenarioRun: ScenarioRun,
@@ -132,7 +141,7 @@ export async function waitForSwitch(
     (cluster) => isAsked(cluster) && (phaseOf(cluster) === 'TakenOver' || cluster.status?.switch?.cause !== undefined),
   );
   const cause = (await getCluster(scenarioRun, standbyName)).status?.switch?.cause;
-  if (cause !== undefined) throw new DeadlineMissed(`the switch is taken back: ${cause}`);
+  if (cause !== undefined) throw rollbackError(cause);
   await stopSource?.();
   await untilMigration(
     scenarioRun,

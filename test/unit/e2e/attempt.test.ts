@@ -26,6 +26,25 @@ describe('a run', () => {
     expect(namespaces()).toEqual([]);
   });
 
+  test.each([
+    [['False'], undefined],
+    [['True', 'False'], 'etcd (Bug)'],
+  ])('whose cluster had Stalled %j reports %s', async (states, stalled) => {
+    const clusters = states.map((status) => ({
+      metadata: { name: 'etcd' },
+      status: { conditions: [{ type: 'Stalled', status, reason: 'Bug' }] },
+    }));
+    expect((await attempt(() => undefined, 5, watchOf(clusters))).outcome).toEqual({ stalled });
+  });
+
+  test('fails if no watch for its checks has worked', async () => {
+    const broken = () => {
+      throw new TypeError('a mistake');
+    };
+    const { outcome } = await attempt(() => undefined, 5, broken);
+    expect(String(outcome.error)).toMatch(/every watch of \w+ failed: TypeError: a mistake/);
+  });
+
   test('that takes too long has missed a deadline', async () => {
     const { outcome } = await attempt(() => new Promise(() => undefined), 0);
     expect(outcome.error).toEqual(new DeadlineMissed('not done in 0 s'));
@@ -62,6 +81,7 @@ test('the cleanup deletes a Pod that a controller creates after the first deleti
 async function attempt(
   run: (trial: ScenarioRun, present: () => string[]) => Promise<void> | void,
   seconds = 5,
+  watch?: Api['watch'],
 ): Promise<{ outcome: Awaited<ReturnType<ReturnType<typeof scenarioAttemptOn>>>; namespaces: () => string[] }> {
   const present = new Set<string>();
   const namespaces = () => [...present];
@@ -71,12 +91,17 @@ async function attempt(
     lane: 'calm',
     run: async (trial) => run(trial, namespaces),
   };
-  const env = { api: apiOf(present), kubectl: () => Promise.resolve(''), kubeconfig: '', writerImage: 'writer' };
+  const env = { api: apiOf(present, watch), kubectl: () => Promise.resolve(''), kubeconfig: '', writerImage: 'writer' };
   const save = (_trial: ScenarioRun, name: string) => Promise.resolve(`saved ${name}`);
   return { outcome: await scenarioAttemptOn(env, () => undefined, { save, seconds })(scenario), namespaces };
 }
 
-function apiOf(namespaces: Set<string>): Api {
+const watchOf = (objects: readonly object[]): Api['watch'] =>
+  async function* () {
+    for (const object of objects) yield { type: 'MODIFIED', object: Object(object) };
+  };
+
+function apiOf(namespaces: Set<string>, watch = watchOf([])): Api {
   const refuse = () => Promise.reject(new Error('not expected'));
   return {
     create: (_kind, object) => {
@@ -90,9 +115,7 @@ function apiOf(namespaces: Set<string>): Api {
     apply: refuse,
     patch: refuse,
     raw: () => Promise.resolve(''),
-    watch: () => {
-      throw new Error('not expected');
-    },
+    watch,
     [Symbol.asyncDispose]: () => Promise.resolve(),
   };
 }

@@ -1,4 +1,5 @@
 // Waits of scenarios: they end at their deadline and say what they last saw.
+import { setImmediate } from 'node:timers/promises';
 import { describe, expect, test } from '@jest/globals';
 import { DeadlineMissed, InvariantViolation } from '../../support/e2e/failures.ts';
 import { expectStays, expectThroughout, until, untilWatched } from '../../support/e2e/wait.ts';
@@ -68,6 +69,16 @@ describe('throughout', () => {
     const endless = new Promise(() => undefined);
     const watching = expectThroughout('three voters', endless, () => Promise.resolve({ seen: 'two' }));
     await expect(watching).rejects.toThrow(new InvariantViolation('three voters did not hold: two'));
+  });
+
+  test('fails if every poll throws', async () => {
+    const watching = expectThroughout('peace', Promise.resolve(3), () => Promise.reject(new TypeError('a mistake')));
+    await expect(watching).rejects.toThrow('every poll failed: a mistake');
+  });
+
+  test('fails by a poll that answers after the end of the work', async () => {
+    const watching = expectThroughout('three voters', Promise.resolve(3), () => setImmediate({ seen: 'two' }));
+    await expect(watching).rejects.toThrow('did not hold: two');
   });
 
   test('fails with the work', async () => {

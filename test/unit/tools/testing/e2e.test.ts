@@ -1,9 +1,12 @@
-// On how many clusters scenarios run.
+// On how many clusters scenarios run, and how their results count.
 import { describe, expect, test } from '@jest/globals';
 import { scenarios } from '../../../e2e/scenarios.ts';
-import { calmFirst, disruptiveFirst } from '../../../support/e2e/runner.ts';
+import { calmFirst, disruptiveFirst, runScenarios, type AttemptOutcome } from '../../../support/e2e/runner.ts';
+import { DeadlineMissed } from '../../../support/e2e/failures.ts';
+import { createThrottle } from '../../../support/e2e/throttle.ts';
+import { rollbackError } from '../../../support/move-in/steps.ts';
 import type { Scenario } from '../../../support/e2e/scenario.ts';
-import { laneOrdersFor } from '../../../../tools/testing/e2e.ts';
+import { e2eResult, laneOrdersFor } from '../../../../tools/testing/e2e.ts';
 
 const existing = { operator: 'r/o:1', writer: 'r/w:1' };
 
@@ -25,5 +28,39 @@ describe('clusters', () => {
 
   test('one that is not ours has to do for all', () => {
     expect(laneOrdersFor({ existing }, scenarios)).toEqual([calmFirst]);
+  });
+});
+
+describe('a scenario that fails once', () => {
+  const hang = { error: new DeadlineMissed('not done in 5 s') };
+
+  async function resultOf(first: AttemptOutcome, all: boolean) {
+    const scenario: Scenario = { name: 'it', level: 'core', lane: 'calm', run: () => Promise.resolve() };
+    const outcomes = [first];
+    const verdicts = await runScenarios({
+      waiting: [scenario],
+      order: calmFirst,
+      turn: createThrottle(),
+      attempt: () => Promise.resolve(outcomes.shift() ?? {}),
+      onVerdict: () => undefined,
+    });
+    return e2eResult({ all }, [scenario], verdicts);
+  }
+
+  test.each([
+    ['a hang', hang],
+    ['a cutover that timed out', { error: rollbackError('The switch was not complete within 10 s.') }],
+  ])('by %s is named in the last line, and fails with --all', async (_, first) => {
+    const details = expect.stringMatching(/passed only on a retry: it$/);
+    expect(await resultOf(first, false)).toMatchObject({ passed: 1, failed: 0, details });
+    expect(await resultOf(first, true)).toMatchObject({ passed: 0, failed: 1, details });
+  });
+
+  test.each([
+    ['a hang after a stall', { ...hang, stalled: 'etcd (Bug)' }],
+    ['another rollback of a cutover', { error: rollbackError('The feeder has given up.') }],
+    ['an exception', { error: new TypeError('a mistake') }],
+  ])('by %s gets no retry', async (_, first) => {
+    expect(await resultOf(first, false)).toMatchObject({ passed: 0, failed: 1 });
   });
 });
