@@ -52,10 +52,13 @@ After a failure, test/e2e/diagnostics/ has observations, Events and logs.
 With --existing, the command skips tests that need the nodes themselves, and lists them.
 
 Options
-  --extended          what CI runs: also the level extended, more simulated clusters, and the
+  --extended          for .ci/run: also the level extended, more simulated clusters, and the
                       oldest version of Kubernetes
-  --all               all that, the level full, the mutants, and the other versions of Kubernetes
-  --only NAME         only tests whose file or name contains NAME, of any level
+  --all               all that, the level full, the mutants, and the other versions of Kubernetes.
+                      A scenario that passes only on a retry fails
+  --shard I/N         only part I of N of --all. All parts together are --all
+  --only NAME         only tests whose file or name contains NAME, of any level. Can be repeated.
+                      An ID, as a failed run prints it, names exactly one: e2e:restore, step:lint
 ${existing}
 
 ${localClusterNeeds}
@@ -63,8 +66,8 @@ ${existingNeeds}; Go for the contract tests.
 
 Examples
   npm test
-  npm test -- --all
-  npm test -- --only scale
+  npm test -- --all --shard 3/8
+  npm test -- --only scale --only drain
   npm test -- --existing --operator-image registry.example.com/etcd-operator:0.1.0 \\
     --writer-image registry.example.com/etcd-writer:0.1.0`,
   },

@@ -1,4 +1,5 @@
 // The program behind `npm test`: check, contract tests, end-to-end tests; every stage, also after one that failed.
+import { globSync } from 'node:fs';
 import { errorMessage } from '../../src/errors.ts';
 import { ensurePrograms } from '../build/binaries.ts';
 import { buildNames, checkout } from '../build/catalog.mjs';
@@ -6,17 +7,18 @@ import { hasPrebuilt } from '../build/conda.mjs';
 import { availableKubernetes, chosenKubernetes, minorOf } from '../build/kubernetes.mjs';
 import { kubernetesRecipe, needsGo, recipeOf } from '../build/recipe.mjs';
 import { checkMachine, machineCapabilities } from '../preflight/machine.mjs';
-import { orRefuse } from '../preflight/refusal.mjs';
+import { orRefuse, Refusal } from '../preflight/refusal.mjs';
 import { checkSteps } from '../testing/check.ts';
-import { selectTests, otherKubernetesVersions, type TestSelection } from '../testing/selection.ts';
+import { selectTests, type TestSelection } from '../testing/selection.ts';
 import { contractTests } from '../testing/contract.ts';
 import { runE2e } from '../testing/e2e.ts';
 import { runMutants } from '../testing/mutants.ts';
-import { parseTestOptions, type TestOptions } from '../testing/options.ts';
+import { parseTestOptions, rerunCommand, type TestOptions } from '../testing/options.ts';
 import { runJest } from '../testing/programs.ts';
 import { formatSkipped, type Capabilities, type SkippedTest } from '../testing/requirements.ts';
 import { runSteps, type Step, type Steps } from '../testing/stage.ts';
 import { formatSummary } from '../testing/tally.ts';
+import { testID } from '../testing/test-list.ts';
 
 const printLine = (line: string) => console.log(line);
 // The end of a parent that reads our lines must not hide how it ended.
@@ -31,10 +33,12 @@ const stepCounts = await runSteps(chosenSteps, printLine);
 formatSkipped(skipped).forEach(printLine);
 /** The final numbers of passed and failed tests. In CI a skipped test counts as failed: CI must not pass with fewer tests. */
 const total = { ...stepCounts, failed: stepCounts.failed + (process.env['CI'] === 'true' ? skipped.length : 0) };
-if (total.passed + total.failed === 0)
-  console.error(`no test that can run here has "${options.only}" in its file or name`);
+/** With more shards than tests, some have nothing to do. Any other run must pass a test. */
+const isEmptyShard = options.shard !== undefined && skipped.length === 0 && chosenSteps.flat().length === 0;
+if (total.passed + total.failed === 0) console.error('this run has no test that can run here');
+if (total.rerun.length > 0) printLine(`To repeat only the failures:\n${rerunCommand(options, total.rerun)}`);
 printLine(formatSummary(total));
-process.exitCode = total.failed > 0 || total.passed === 0 ? 1 : 0;
+process.exitCode = total.failed > 0 || (total.passed === 0 && !isEmptyShard) ? 1 : 0;
 
 /** Detects what this machine offers to tests, such as root, Go and micromamba, and which binaries it must compile. */
 function capabilities(): Capabilities {
@@ -46,7 +50,9 @@ function capabilities(): Capabilities {
 async function prepare(options: TestOptions): Promise<{ steps: Steps; skipped: readonly SkippedTest[] }> {
   const machine = capabilities();
   const choice = selectTests(options, await contractTests(), machine);
-  const wanted = choice.repeated.length === 0 ? [] : otherKubernetesVersions(options, chosenKubernetes());
+  const unknown = choice.unmatched.find((name) => unitTestsWith([name]).length === 0);
+  if (unknown !== undefined) throw new Refusal(`no test has "${unknown}" in its file or name`);
+  const wanted = choice.repeats.map(({ version }) => version);
   const available = availableKubernetes(machine.micromamba).filter(
     (one) => machine.go || !needsGo(kubernetesRecipe(one)),
   );
@@ -71,39 +77,46 @@ async function prepare(options: TestOptions): Promise<{ steps: Steps; skipped: r
 
 /** The steps of `npm test` for the selected tests, in order: checks, mutants, contract tests, end-to-end tests, other Kubernetes versions. */
 function buildSteps(options: TestOptions, choice: TestSelection, others: readonly string[]): Steps {
-  const { only, all } = options;
-  const repeat = (version: string) =>
-    contractSteps(`on ${minorOf(version)}`, choice.repeated, { ETCD_OPERATOR_KUBERNETES: version });
-  const e2e: Step = { name: 'e2e', run: () => runE2e(options, choice, printLine) };
-  // Nothing runs beside the scenarios: they check deadlines, and two local clusters keep two cores busy.
-  const rest: Steps = [choice.scenarios.length > 0 ? [e2e] : [], ...others.map(repeat)];
-  if (only !== undefined) {
-    const named = ['--passWithNoTests', '--testPathPatterns', unitTestsWith(only), ...choice.files.map(escapeRegExp)];
-    return [{ name: 'files', run: () => runJest([], named) }, ...rest];
-  }
   const mutants: Step = { name: 'mutants', run: () => runMutants({}, printLine) };
+  const isChosen = ({ name }: Step) => choice.steps.includes(name);
+  const checks = [...checkSteps(false), mutants].map((group) => [group].flat().filter(isChosen));
+  const named = jestSteps('files', unitTestsWith(options.only ?? []), (file) => file);
   // Side by side, because tests of etcd mostly wait, and API servers mostly work.
   const without = choice.files.filter((file) => !choice.ofKubernetes.includes(file));
+  const idIn = (stage: string) => (name: string) => testID(stage, name);
   const contracts = [
-    contractSteps('contract', without),
-    contractSteps(`on ${minorOf(chosenKubernetes())}`, choice.ofKubernetes),
+    ...jestSteps('contract', without, idIn('contract')),
+    ...jestSteps(`on ${minorOf(chosenKubernetes())}`, choice.ofKubernetes, idIn('contract')),
   ];
-  return [...checkSteps(false), ...(all === true ? [mutants] : []), contracts.flat(), ...rest];
+  // Nothing runs beside the scenarios: they check deadlines, and two local clusters keep two cores busy.
+  const tests = choice.scenarios.map(({ name }) => testID('e2e', name));
+  const e2e = tests.length === 0 ? [] : [{ name: 'e2e', tests, run: () => runE2e(options, choice, printLine) }];
+  const repeats = choice.repeats
+    .filter(({ version }) => others.includes(version))
+    .map(({ version, files }) =>
+      jestSteps(`on ${minorOf(version)}`, files, idIn(minorOf(version)), { ETCD_OPERATOR_KUBERNETES: version }),
+    );
+  return [...checks, named, contracts, e2e, ...repeats];
 }
 
-/** The step that runs these contract tests. None without files: Jest would then run all tests. */
-function contractSteps(name: string, files: readonly string[], env: NodeJS.ProcessEnv = {}): Step[] {
-  const run = () => runJest(files, ['--maxWorkers=3', '--runTestsByPath'], env);
-  return files.length === 0 ? [] : [{ name, run }];
+/** The step that runs these files. None without files: Jest would then run all tests. */
+function jestSteps(
+  name: string,
+  files: readonly string[],
+  idOf: (file: string) => string,
+  env: NodeJS.ProcessEnv = {},
+): Step[] {
+  const run = async () => {
+    const { rerun = [], ...result } = await runJest(files, ['--maxWorkers=3', '--runTestsByPath'], env);
+    return { ...result, rerun: rerun.map(idOf) };
+  };
+  return files.length === 0 ? [] : [{ name, run, tests: files.map(idOf) }];
 }
 
-/** A path pattern for the tests outside test/contract with this name. The checkout's own path must not match. */
-function unitTestsWith(name: string): string {
-  return `${escapeRegExp(checkout)}(?=test/(?!contract/)).*${escapeRegExp(name)}`;
-}
-
-function escapeRegExp(text: string): string {
-  return text.replace(/[^\w/-]/g, '\\$&');
+/** The files of unit tests and simulations whose path contains one of these names. */
+function unitTestsWith(names: readonly string[]): readonly string[] {
+  const files = globSync('test/{unit,simulation}/**/*.test.ts', { cwd: checkout });
+  return files.filter((file) => names.some((name) => file.includes(name.toLowerCase())));
 }
 
 /** Parses the arguments of `npm test`. Prints the error and exits with 2 if one is invalid. */

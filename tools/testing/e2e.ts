@@ -9,6 +9,7 @@ import { Refusal } from '../preflight/refusal.mjs';
 import type { TestSelection } from './selection.ts';
 import type { TestOptions } from './options.ts';
 import { indent, type StepResult } from './stage.ts';
+import { testID } from './test-list.ts';
 
 /** A callback that prints one line of progress. */
 type Report = (line: string) => void;
@@ -41,6 +42,7 @@ export function e2eResult(
     passed: passed.length,
     failed: Math.max(failed.length, problem ? 1 : 0),
     details: lines.join('\n'),
+    rerun: failed.map(({ name }) => testID('e2e', name)),
   };
 }
 

@@ -1,14 +1,18 @@
 // Which tests a run takes, and what they need of the machine.
 import { scenarios } from '../../test/e2e/scenarios.ts';
-import type { TestLevel, Scenario } from '../../test/support/e2e/scenario.ts';
+import type { Scenario } from '../../test/support/e2e/scenario.ts';
 import { buildNames, clusterBuilds, type BuildName } from '../build/catalog.mjs';
-import { kubernetesVersions } from '../build/kubernetes.mjs';
+import { chosenKubernetes, kubernetesVersions, minorOf } from '../build/kubernetes.mjs';
+import { checkSteps } from './check.ts';
 import type { ContractTest } from './contract.ts';
 import type { TestOptions } from './options.ts';
 import { skipReason, type Capabilities, type SkippedTest, type TestNeeds } from './requirements.ts';
+import { matches, takeTests, type ListedTest } from './test-list.ts';
 
 /** The contract tests and scenarios that `npm test` runs, those that it leaves out, and the binaries that they need. */
 export interface TestSelection {
+  /** The names of the steps of `npm run check`, and `mutants`. */
+  readonly steps: readonly string[];
   /** The files of contract tests. */
   readonly files: readonly string[];
   readonly scenarios: readonly Scenario[];
@@ -20,20 +24,23 @@ export interface TestSelection {
   readonly localCluster: boolean;
   /** Those of the files that need Kubernetes. */
   readonly ofKubernetes: readonly string[];
-  /** Those of them that run with other versions of Kubernetes as well. */
-  readonly repeated: readonly string[];
+  /** The files that run with further versions of Kubernetes. */
+  readonly repeats: readonly { readonly version: string; readonly files: readonly string[] }[];
+  /** The values of `--only` that find no step, scenario or contract test. */
+  readonly unmatched: readonly string[];
 }
 
 /** Selects the tests of a run. A name finds tests of any level. Without `machine`, no test is skipped. */
 export function selectTests(
-  { only, extended, all, existing }: TestOptions,
+  options: TestOptions,
   tests: readonly ContractTest[],
   machine?: Capabilities,
 ): TestSelection {
-  const takesLevel = { core: true, extended: extended === true || all === true, full: all === true };
-  const isChosen = (name: string, level: TestLevel) => (only === undefined ? takesLevel[level] : name.includes(only));
-  const foundFiles = tests.filter(({ file, level }) => isChosen(file, level));
-  const found = scenarios.filter(({ name, level }) => isChosen(name, level));
+  const { existing, only = [] } = options;
+  const taken = takeTests(options, listTests(options, tests));
+  const foundFiles = tests.filter(({ file }) => taken.some(({ name }) => name === file));
+  const namesIn = (stage: string) => taken.filter((test) => test.stage === stage).map(({ name }) => name);
+  const found = scenarios.filter(({ name }) => namesIn('e2e').includes(name));
   const notRun = existing === undefined ? [] : needingNodes(foundFiles, found);
   const skipped = machine === undefined ? [] : skippedOn(machine, foundFiles, existing === undefined ? found : []);
   const runs = (name: string): boolean => !notRun.includes(name) && !skipped.some((each) => each.name === name);
@@ -43,18 +50,40 @@ export function selectTests(
     ...contract.flatMap(({ builds }) => builds),
     ...chosen.flatMap(({ builds = [] }) => (existing === undefined ? [...clusterBuilds, ...builds] : [])),
   ]);
-  const ofKubernetes = contract.filter(({ builds }) => builds.includes('kubernetes'));
+  const files = namesIn('contract').filter(runs);
   return {
-    files: filesOf(contract),
+    steps: namesIn('step'),
+    files,
     scenarios: chosen,
     notRun,
     skipped,
     builds: buildNames.filter((name) => needed.has(name)),
     localCluster: contract.some(startsNodes) || (existing === undefined && chosen.length > 0),
-    ofKubernetes: filesOf(ofKubernetes),
-    repeated: filesOf(ofKubernetes.filter(({ level, once }) => level !== 'full' && (all === true || once !== true))),
+    ofKubernetes: filesOf(contract.filter(needsKubernetes)).filter((file) => files.includes(file)),
+    repeats: kubernetesVersions
+      .map((version) => ({ version, files: namesIn(minorOf(version)).filter(runs) }))
+      .filter((repeat) => repeat.files.length > 0),
+    unmatched: only.filter((each) => !taken.some((test) => matches(each, test))),
   };
 }
+
+/** All tests, also those that this machine skips. The longest are neighbors: unit tests, mutants, other versions. */
+function listTests(options: TestOptions, tests: readonly ContractTest[]): readonly ListedTest[] {
+  const repeated = tests
+    .filter(needsKubernetes)
+    .filter(({ level, once }) => level !== 'full' && (options.all === true || once !== true));
+  const minors = otherKubernetesVersions(options, chosenKubernetes()).map(minorOf);
+  const checks = checkSteps(false).flat();
+  return [
+    ...checks.map(({ name }): ListedTest => ({ stage: 'step', name, level: 'core' })),
+    { stage: 'step', name: 'mutants', level: 'full' },
+    ...minors.flatMap((stage) => repeated.map(({ file, level }) => ({ stage, name: file, level, group: stage }))),
+    ...scenarios.map(({ name, level }) => ({ stage: 'e2e', name, level })),
+    ...tests.map(({ file, level }) => ({ stage: 'contract', name: file, level })),
+  ];
+}
+
+const needsKubernetes = ({ builds }: ContractTest): boolean => builds.includes('kubernetes');
 
 /** The file paths of these contract tests. */
 const filesOf = (tests: readonly ContractTest[]): readonly string[] => tests.map(({ file }) => file);

@@ -50,9 +50,16 @@ export function countOfJest(result: JestResult): TestCount {
 /** Every test that did not pass, and every file that could not be run, by name. */
 export function failedJestTests({ testResults }: Pick<JestResult, 'testResults'>): readonly string[] {
   return testResults.flatMap(({ name, status, assertionResults }) => {
-    const file = name.slice(name.lastIndexOf('/test/') + 1);
+    const file = relativePath(name);
     const notPassed = assertionResults.filter((one) => one.status !== 'passed');
     if (notPassed.length === 0 && status === 'failed') return [`${file}: could not be run`];
     return notPassed.map((one) => `${file}: ${one.fullName} (${one.status})`);
   });
 }
+
+/** The files that have a test that did not pass, or could not be run. */
+export const failedJestFiles = ({ testResults }: Pick<JestResult, 'testResults'>): readonly string[] =>
+  testResults.filter((one) => failedJestTests({ testResults: [one] }).length > 0).map(({ name }) => relativePath(name));
+
+/** The path of a test file below the checkout. */
+const relativePath = (path: string): string => path.slice(path.lastIndexOf('/test/') + 1);

@@ -27,15 +27,15 @@ describe('npm test', () => {
     ['the test of the local cluster', 'local-cluster', true],
     ['a scenario', 'create-3-7', true],
   ])('asks for root only if nodes run: %s', async (_, only, localCluster) => {
-    expect(selectTests({ only }, await contractTests())).toMatchObject({ localCluster });
+    expect(selectTests({ only: [only] }, await contractTests())).toMatchObject({ localCluster });
   });
 
   test.each<[object, string[]]>([
     [{}, []],
     [{ extended: true }, ['1.30']],
-    [{ only: 'crd' }, []],
+    [{ only: ['crd'] }, []],
     [{ all: true }, ['1.30', '1.31', '1.32', '1.33', '1.36']],
-    [{ only: 'crd', all: true }, ['1.30', '1.31', '1.32', '1.33', '1.36']],
+    [{ only: ['crd'], all: true }, ['1.30', '1.31', '1.32', '1.33', '1.36']],
   ])('with %j repeats contract tests on Kubernetes %j', (options, minors) => {
     expect(otherKubernetesVersions(options, chosenKubernetes('', true)).map(minorOf)).toEqual(minors);
   });
@@ -45,7 +45,7 @@ describe('npm test', () => {
     const crd = 'test/contract/crd/crd-changes.test.ts';
     const once = 'test/contract/packaging/package.test.ts';
     const repeated = (all: boolean) =>
-      selectTests({ extended: true, all }, tests).repeated.filter((file) => [crd, once].includes(file));
+      selectTests({ extended: true, all }, tests).repeats[0]?.files.filter((file) => [crd, once].includes(file));
     expect([repeated(false), repeated(true)]).toEqual([[crd], [crd, once]]);
   });
 
@@ -62,14 +62,14 @@ describe('npm test', () => {
   });
 
   test('finds a name at any level', () => {
-    expect(selectTests({ only: 'etcd-3.4' }, contract).files).toEqual(['test/contract/etcd/etcd-3.4.test.ts']);
-    expect(namesOf(selectTests({ only: 'create-3-7' }, contract).scenarios)).toEqual(['create-3-7']);
+    expect(selectTests({ only: ['etcd-3.4'] }, contract).files).toEqual(['test/contract/etcd/etcd-3.4.test.ts']);
+    expect(namesOf(selectTests({ only: ['create-3-7'] }, contract).scenarios)).toEqual(['create-3-7']);
   });
 
   test('builds only what the chosen tests need', () => {
-    expect(selectTests({ only: 'etcd-3.4' }, contract).builds).toEqual(['etcd-3.4']);
-    expect(selectTests({ only: 'planner' }, contract).builds).toEqual([]);
-    const { builds } = selectTests({ only: 'create-3-7' }, contract);
+    expect(selectTests({ only: ['etcd-3.4'] }, contract).builds).toEqual(['etcd-3.4']);
+    expect(selectTests({ only: ['planner'] }, contract).builds).toEqual([]);
+    const { builds } = selectTests({ only: ['create-3-7'] }, contract);
     expect(builds).toEqual(expect.arrayContaining(['kubernetes', 'etcd-3.6', 'etcd-3.7']));
     expect(builds).not.toContain('etcd-3.4');
   });

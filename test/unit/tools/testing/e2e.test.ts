@@ -53,7 +53,7 @@ describe('a scenario that fails once', () => {
   ])('by %s is named in the last line, and fails with --all', async (_, first) => {
     const details = expect.stringMatching(/passed only on a retry: it$/);
     expect(await resultOf(first, false)).toMatchObject({ passed: 1, failed: 0, details });
-    expect(await resultOf(first, true)).toMatchObject({ passed: 0, failed: 1, details });
+    expect(await resultOf(first, true)).toMatchObject({ passed: 0, failed: 1, details, rerun: ['e2e:it'] });
   });
 
   test.each([

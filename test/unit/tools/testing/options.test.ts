@@ -21,11 +21,20 @@ describe('npm test', () => {
   });
 
   test('takes a path as a shell completes it', () => {
-    expect(parseTestOptions(['--only', './test/unit/etcd'])).toEqual({ only: 'test/unit/etcd' });
+    expect(parseTestOptions(['--only', './test/unit/etcd'])).toEqual({ only: ['test/unit/etcd'] });
   });
 
   test('refuses an empty name, which would find all tests of all levels', () => {
     expect(() => parseTestOptions(['--only', ''])).toThrow('--only needs');
+  });
+
+  test.each(['0/8', '9/8', '1/0', '3', '1/2/3', '1.5/2', '-1/2', ''])('refuses the shard "%s"', (shard) => {
+    expect(() => parseTestOptions([`--shard=${shard}`])).toThrow('--shard is I/N');
+  });
+
+  test('takes a shard only of all tests', () => {
+    expect(parseTestOptions(['--shard', '2/3'])).toEqual({ all: true, shard: { index: 2, count: 3 } });
+    expect(() => parseTestOptions(['--shard', '2/3', '--only', 'tls'])).toThrow('only one of');
   });
 
   test('refuses what it does not know', () => {

@@ -9,7 +9,7 @@ test('a step that throws has failed, and those after it run all the same', async
     { name: 'passes', run: () => Promise.resolve({ passed: 2, failed: 0, details: '' }) },
   ];
   const total = await runSteps(steps, (line) => lines.push(line));
-  expect(total).toEqual({ passed: 2, failed: 1 });
+  expect(total).toEqual({ passed: 2, failed: 1, rerun: ['step:throws'] });
   expect(lines[0]).toMatch(/^FAILED throws +\d+\.\d s\n +Error: no such program/);
   expect(lines[1]).toMatch(/^ok +passes +\d+\.\d s$/);
 });
@@ -41,4 +41,13 @@ test('those in a list of their own run side by side, and those after them once a
   const total = await runSteps([[step('waits', promise), step('does not')], step('last')], (line) => lines.push(line));
   expect([ended, total.passed]).toEqual([['does not', 'waits', 'last'], 3]);
   expect(lines.at(-1)?.match(/waits|does not|last/g)).toEqual(['waits', 'does not', 'last']);
+});
+
+test.each([
+  [0, [], []],
+  [1, ['b'], ['b']],
+  [1, [], ['a', 'b']],
+])('a step with %i failures that names %j is repeated as %j', async (failed, rerun, expected) => {
+  const run = () => Promise.resolve({ passed: 1, failed, details: '', rerun });
+  expect((await runSteps([{ name: 'files', tests: ['a', 'b'], run }], () => undefined)).rerun).toEqual(expected);
 });
