@@ -44,7 +44,7 @@ const following = (urls: readonly string[], service: string) => ({
 
 const fromBitnami: Scenario = {
   name: 'move-in-bitnami',
-  level: 'full',
+  level: 'extended',
   builds: ['etcd-3.5'],
   lane: 'calm',
   onlyLocal: true,

@@ -1,7 +1,7 @@
 /**
  * `bootstrap.fromBackup` through the agent and the commands of the restore Pod, with a real etcd.
  *
- * @level full
+ * @level extended
  * @builds etcd-3.4, etcd-3.5, etcd-3.6, etcd-3.7
  */
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';

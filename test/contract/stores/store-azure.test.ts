@@ -1,7 +1,7 @@
 /**
  * The contracts of Store, kept by the client of Azure Blob Storage against Azurite.
  *
- * @level full
+ * @level extended
  */
 import { ContainerSASPermissions, generateBlobSASQueryParameters } from '@azure/storage-blob';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';

@@ -1,7 +1,7 @@
 /**
  * The contracts of Store, kept by the client of Google Cloud Storage against a server with its API, with the cloud identity of a Pod.
  *
- * @level full
+ * @level extended
  * @builds fake-gcs-server
  */
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
