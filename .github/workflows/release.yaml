@@ -29,6 +29,12 @@ jobs:
       - run: npm ci --ignore-scripts
       - run: npm run check
 
+  full:
+    needs: check
+    permissions:
+      contents: read
+    uses: ./.github/workflows/full.yaml
+
   build:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
@@ -65,7 +71,7 @@ jobs:
           if-no-files-found: error
 
   publish:
-    needs: [check, build]
+    needs: [check, full, build]
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     permissions:

@@ -8,7 +8,10 @@ import { parse } from 'yaml';
 interface Job {
   readonly needs?: string | readonly string[];
   readonly permissions?: Readonly<Record<string, string>>;
-  readonly steps: readonly { readonly run?: string }[];
+  readonly uses?: string;
+  readonly with?: { readonly command?: string };
+  readonly strategy?: { readonly matrix: { readonly shard?: readonly number[] } };
+  readonly steps?: readonly { readonly run?: string }[];
 }
 
 interface Workflow {
@@ -19,7 +22,10 @@ interface Workflow {
 
 const files = globSync('.github/workflows/*');
 const read = (file: string): Workflow => parse(readFileSync(file, 'utf8'));
-const scriptOf = ({ steps }: Job): string => steps.map(({ run = '' }) => run).join('\n');
+const scriptOfFile = (file: string): string => Object.values(read(file).jobs).map(scriptOf).join('\n');
+/** The commands of a job, with those of the workflow that it calls. */
+const scriptOf = ({ steps = [], uses, with: inputs }: Job): string =>
+  [...steps.map(({ run }) => run), inputs?.command, uses && scriptOfFile(uses)].join('\n');
 const canWrite = ({ permissions = {} }: Job): boolean => Object.values(permissions).includes('write');
 
 describe.each(files)('%s', (file) => {
@@ -28,7 +34,8 @@ describe.each(files)('%s', (file) => {
   test('runs only actions that are pinned by their commit', () => {
     const actions = [...readFileSync(file, 'utf8').matchAll(/uses: (.*)$/gm)].map(([, action = '']) => action);
     expect(actions.length).toBeGreaterThan(0);
-    expect(actions.filter((action) => !/^[\w-]+\/[\w-]+@[0-9a-f]{40} # v\d/.test(action))).toEqual([]);
+    const foreign = actions.filter((action) => !action.startsWith('./.github/workflows/'));
+    expect(foreign.filter((action) => !/^[\w-]+\/[\w-]+@[0-9a-f]{40} # v\d/.test(action))).toEqual([]);
   });
 
   test('runs no npm and no container in a job that can write or sign', () => {
@@ -49,6 +56,8 @@ describe('the job that pushes a release', () => {
 
   test.each([
     ['the checks', /^npm run check$/m],
+    ['the shards', /^npm test -- --all --shard /m],
+    ['the README on kind', /kind create cluster.* README.md/],
     ['a build that verifies the images of etcd and the Node of the plugin', /^npm run release -- --verify --stage /m],
     ['a start of the image', /^docker run .* --version$/m],
     ['a check of IPv6 certificates with the Node of the image', /^docker run .*\n.*checkServerIdentity\("fd00::1"/m],
@@ -63,6 +72,25 @@ describe('the job that pushes a release', () => {
     const { metafile } = await build({ ...options, entryPoints });
     expect(Object.keys(metafile.inputs).filter((input) => input.includes('node_modules'))).toEqual([]);
   }, 60_000);
+});
+
+test.each([
+  ['check', /^npm test$/m],
+  ['nightly', /^npm test -- --all --shard /m],
+  ['nightly', /kind create cluster/],
+  ['nightly', /^WORLDS=all /m],
+  ['nightly', /^npm run robustness -- --seed .*run_number/m],
+])('the workflow %s runs %s', (name, command) => {
+  expect(scriptOfFile(`.github/workflows/${name}.yaml`)).toMatch(command);
+});
+
+test.each([
+  ['full', 'shards'],
+  ['nightly', 'simulation'],
+])('in the workflow %s, the job %s leaves out no shard', (workflow, name) => {
+  const job = read(`.github/workflows/${workflow}.yaml`).jobs[name] ?? {};
+  const length = Number(/matrix\.shard }}\/(\d+)/.exec(scriptOf(job))?.[1]);
+  expect(job.strategy?.matrix.shard).toEqual(Array.from({ length }, (_, index) => index + 1));
 });
 
 test('a workflow audits the npm packages on a schedule, with those of the agent', () => {

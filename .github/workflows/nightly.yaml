@@ -1,0 +1,44 @@
+# The tests that take too long for a pull request.
+name: nightly
+on:
+  schedule:
+    - cron: '43 1 * * *'
+  workflow_dispatch:
+
+permissions: {}
+
+jobs:
+  full:
+    permissions:
+      contents: read
+    uses: ./.github/workflows/full.yaml
+
+  # Each run has a new seed, above those in the docs.
+  robustness:
+    permissions:
+      contents: read
+    uses: ./.github/workflows/as-root.yaml
+    with:
+      name: robustness
+      command: npm run robustness -- --seed $((10000 + ${{ github.run_number }})) --minutes 30
+
+  # Jest directly, because `npm run check` ends it after two hours.
+  simulation:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 360
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1, 2, 3, 4]
+    permissions:
+      contents: read
+    steps:
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@53b83947a5a98c8d113130e565377fae1a50d02f # v6.3.0
+        with:
+          node-version: 24
+          package-manager-cache: false
+      - run: npm ci --ignore-scripts
+      - run: WORLDS=all npx jest --ci --shard ${{ matrix.shard }}/4 test/unit/ test/simulation/
