@@ -102,6 +102,6 @@ test('takes over what kubectl has installed', async () => {
   await expect(helm('install', 'etcd-operator', chart, ...imageFlags)).rejects.toThrow('cannot be imported');
   await helm('install', 'etcd-operator', chart, '--take-ownership', ...imageFlags);
   expect((await api.get(deployment)).object).toMatchObject({
-    spec: { template: { spec: { containers: [{ image: 'registry.example.com/etcd-operator:0.1.0' }] } } },
+    spec: { template: { spec: { containers: [{ image: 'registry.example.com/etcd-operator:0.2.0' }] } } },
   });
 }, 120_000);

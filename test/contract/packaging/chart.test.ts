@@ -235,7 +235,7 @@ describe('values', () => {
       'defaultVersion=3.6.16,clusterDomain=example.internal,logLevel=debug',
     ];
     const deployment = text(find(await renderChart(helm, chart, '--set', values.join(',')), 'Deployment'));
-    expect(deployment).toContain(`"image":"registry.example.com/etcd-operator:0.1.0@${digest}"`);
+    expect(deployment).toContain(`"image":"registry.example.com/etcd-operator:0.2.0@${digest}"`);
     const args = [
       '--default-version=3.6.16',
       '--cluster-domain=example.internal',

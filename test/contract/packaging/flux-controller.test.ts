@@ -132,7 +132,7 @@ test('the HelmRelease is ready when the operator is', async () => {
   await apply(operator);
   const { manifest, layers } = await packagedChart({ repository: 'registry.example.com/team/etcd-operator' });
   const chart = Buffer.concat(layers.flatMap(({ pieces }) => pieces));
-  await download('ocirepositories', 'etcd-operator', `0.1.0@${manifest.digest}`, chart);
+  await download('ocirepositories', 'etcd-operator', `0.2.0@${manifest.digest}`, chart);
   await says('helmreleases', 'etcd-operator', "Running 'install' action");
   const place = '--namespace=etcd-operator-system';
   await kubectl(['wait', '--for=create', 'deployments/etcd-operator', place]);
