@@ -45,7 +45,7 @@ export const releaseFiles: Scenario = {
     );
     const images = running.flatMap(({ spec }) => spec?.containers.map(({ image }) => image) ?? []);
     assertInvariant(
-      images.includes(`localhost/etcd-operator:${operatorVersion}`),
+      images.some((image) => image?.startsWith(`localhost/etcd-operator:${operatorVersion}-`)),
       `the operator runs ${images.join()}`,
     );
   },

@@ -12,6 +12,8 @@ import { tar, withFolders, type TarEntry } from '../build/tar.ts';
 export interface ReleasedImage {
   /** Without tag and digest. */
   readonly repository: string;
+  /** Default: the version. */
+  readonly tag?: string;
   /** Absent for an image that is in no registry. */
   readonly digest?: string | undefined;
 }
@@ -70,9 +72,10 @@ export function withAddresses(about: string, github: string | undefined): string
 }
 
 /** Sets the image in values.yaml, and keeps the comments. */
-export function withImage(values: string, { repository, digest }: ReleasedImage): string {
+export function withImage(values: string, { repository, tag, digest }: ReleasedImage): string {
   const document = parseDocument(values);
   document.setIn(['image', 'repository'], repository);
+  if (tag !== undefined) document.setIn(['image', 'tag'], tag);
   if (digest !== undefined) document.setIn(['image', 'digest'], digest);
   return document.toString({ lineWidth: 0, flowCollectionPadding: false });
 }

@@ -4,12 +4,14 @@ import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { operatorVersion } from '../../src/version.ts';
 import type { Report } from '../build/binaries.ts';
+import { checkout } from '../build/catalog.mjs';
 import { archiveOf } from '../build/oci.ts';
 import { operatorObjects, withImages, yamlOf } from '../install.ts';
 import { openBaseImage } from './base.ts';
 import { packagedChart, packagedCRDs, type ReleasedImage } from './chart.ts';
 import { allArchitectures, releaseImages, type MultiPlatformImage } from './images.ts';
 import { krewManifest } from './krew.ts';
+import { localTag } from './local-tag.ts';
 import { nameWithDigest, publish, type Publication } from './publish.ts';
 import { billOfMaterials } from './sbom.ts';
 import { stagedFolder, writeStaged } from './staged.ts';
@@ -73,7 +75,9 @@ async function build(
   report('building the charts, install.yaml and the bill of materials');
   // No registry on the internet has the name localhost, so a node without the image never gets a foreign one.
   const registry = options.push ?? 'localhost';
-  const image = { repository: `${registry}/etcd-operator`, digest: options.push && images.index.digest };
+  const { digest } = images.index;
+  const pin = options.push === undefined ? { tag: localTag(digest, checkout) } : { digest };
+  const image = { repository: `${registry}/etcd-operator`, ...pin };
   const charts = Object.entries({
     'etcd-operator': await packagedChart(image, options.github),
     'etcd-operator-crds': await packagedCRDs(options.github),
@@ -116,8 +120,8 @@ async function writeChecksums(folder: string, options: ReleaseOptions): Promise<
 }
 
 /** The operator's image as tar archives, for nodes without a registry. One for each architecture, because Docker reads only such archives. */
-function imageArchivesOf({ images }: MultiPlatformImage, { repository }: ReleasedImage): Files {
-  const name = `${repository}:${operatorVersion}`;
+function imageArchivesOf({ images }: MultiPlatformImage, { repository, tag = operatorVersion }: ReleasedImage): Files {
+  const name = `${repository}:${tag}`;
   return Object.fromEntries(
     images.map(({ platform, image }) => [
       `etcd-operator-${operatorVersion}-image-${platform.architecture}.tar`,
@@ -127,8 +131,8 @@ function imageArchivesOf({ images }: MultiPlatformImage, { repository }: Release
 }
 
 /** Everything that `kubectl apply -k manifests` creates, in one file. */
-async function installManifest({ repository, digest }: ReleasedImage): Promise<string> {
-  const image = `${repository}:${operatorVersion}${digest === undefined ? '' : `@${digest}`}`;
+async function installManifest({ repository, tag = operatorVersion, digest }: ReleasedImage): Promise<string> {
+  const image = `${repository}:${tag}${digest === undefined ? '' : `@${digest}`}`;
   return yamlOf((await operatorObjects()).map((object) => withImages(object, { image })));
 }
 

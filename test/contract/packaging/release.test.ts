@@ -153,13 +153,12 @@ test('without --push, the archives have an image that no registry has', async ()
   const contents = base.images.flatMap(({ manifest, config, layers }) => [manifest, config, ...layers]);
   for (const { digest, pieces } of contents) await writeFile(join(layout, 'blobs', digest.replace(':', '/')), pieces);
   await makeRelease(join(folder, 'archives'), { base: layout }, writePlugin);
-  expect(imagesIn(await readFile(join(folder, 'archives/install.yaml'), 'utf8'))).toEqual([
-    `localhost/etcd-operator:${operatorVersion}`,
-  ]);
+  const images = imagesIn(await readFile(join(folder, 'archives/install.yaml'), 'utf8'));
+  expect(images).toEqual([expect.stringMatching(`^localhost/etcd-operator:${operatorVersion}(-[0-9a-f]{8})+$`)]);
   for (const architecture of ['amd64', 'arm64']) {
     const archive = join(folder, `archives/etcd-operator-${operatorVersion}-image-${architecture}.tar`);
     const { stdout } = await run('tar', ['--extract', '--to-stdout', '--file', archive, 'manifest.json']);
-    expect(JSON.parse(stdout)).toMatchObject([{ RepoTags: [`localhost/etcd-operator:${operatorVersion}`] }]);
+    expect(JSON.parse(stdout)).toMatchObject([{ RepoTags: images }]);
   }
 }, 60_000);
 
