@@ -3,7 +3,7 @@
 import { open, type FileHandle } from 'node:fs/promises';
 import { childPageOf, elementOffset, leafEntries, readBucket, readPageHeader, type BoltMeta } from './bbolt.ts';
 import { bucketFacts, keyBucket, maxRevision, mergeFacts } from './bucket-facts.ts';
-import { readRootBucketPages, readNewestMeta, readPage } from './database-file.ts';
+import { readBuckets, readNewestMeta, readPage } from './database-file.ts';
 import type { SnapshotManifest } from '../protocol/task.ts';
 
 /** The revision, etcd version and flags that a database file has. */
@@ -18,10 +18,7 @@ export interface DatabaseFileInfo {
 export async function inspectDatabaseFile(path: string): Promise<DatabaseFileInfo> {
   await using file = await open(path);
   const meta = await readNewestMeta(file);
-  const lists = await readRootBucketPages(file, meta);
-  const buckets = new Map(
-    lists.flatMap(({ bytes }) => leafEntries(bytes)).map(([name, value]) => [String(name), value]),
-  );
+  const buckets = await readBuckets(file, meta);
   const keys = buckets.get(keyBucket);
   const cluster = buckets.get('cluster');
   if (keys === undefined || !buckets.has('meta')) throw new Error('it is a database of another program than etcd');

@@ -1,6 +1,14 @@
 // Finds the pages of a bucket in a database file that no process uses.
 import type { FileHandle } from 'node:fs/promises';
-import { childPageOf, elementOffset, metaBytes, readPageHeader, readMeta, type BoltMeta } from './bbolt.ts';
+import {
+  childPageOf,
+  elementOffset,
+  leafEntries,
+  metaBytes,
+  readPageHeader,
+  readMeta,
+  type BoltMeta,
+} from './bbolt.ts';
 
 export interface BoltPage {
   /** Where the page begins in the file. */
@@ -18,6 +26,12 @@ export async function readNewestMeta(file: FileHandle): Promise<BoltMeta> {
 /** Reads the bbolt leaf pages that list the top-level buckets: one, or several if one is too small. */
 export const readRootBucketPages = (file: FileHandle, meta: BoltMeta): Promise<readonly BoltPage[]> =>
   readLeafPages(file, meta, meta.root);
+
+/** Reads the top-level buckets of a bbolt file: for each name, the value that `readBucket` parses. */
+export async function readBuckets(file: FileHandle, meta: BoltMeta): Promise<ReadonlyMap<string, Buffer>> {
+  const lists = await readRootBucketPages(file, meta);
+  return new Map(lists.flatMap(({ bytes }) => leafEntries(bytes)).map(([name, value]) => [String(name), value]));
+}
 
 /** Reads all bbolt leaf pages in the subtree under this page, in the order of their keys. */
 export async function readLeafPages(file: FileHandle, meta: BoltMeta, number: number): Promise<readonly BoltPage[]> {

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { BinaryReader, BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
 import { AgentError } from '../failure.ts';
 import type { LastRaftEntry } from '../protocol/task.ts';
+import { updateCrc32c } from './crc32c.ts';
 
 /** What a scan of a member's WAL has found: member ID, last entry, hard state, snapshot record and end position. */
 interface WalSummary {
@@ -228,18 +229,4 @@ export function encodeProtoFields(fields: ProtoFields): Uint8Array {
     else if (value !== undefined) writer.tag(Number(number), WireType.LengthDelimited).bytes(value);
   }
   return writer.finish();
-}
-
-/** The lookup table for CRC-32C (Castagnoli), the checksum of etcd's WAL. Node.js has only the CRC-32 of zip files. */
-const crc32cTable = Uint32Array.from({ length: 256 }, (_, byte) => {
-  let value = byte;
-  for (let bit = 0; bit < 8; bit += 1) value = value & 1 ? (value >>> 1) ^ 0x82f63b78 : value >>> 1;
-  return value;
-});
-
-/** The checksum of all bytes so far. `checksum`: of the bytes before these, at first 0. */
-export function updateCrc32c(checksum: number, bytes: Uint8Array): number {
-  let value = ~checksum;
-  for (const byte of bytes) value = (crc32cTable[(value ^ byte) & 255] ?? 0) ^ (value >>> 8);
-  return ~value >>> 0;
 }

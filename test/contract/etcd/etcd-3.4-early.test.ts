@@ -16,6 +16,7 @@ import { earlyPatchEtcd, type MemberSite, type RealTestEnv } from '../../support
 import { runRestore, startForceNewCluster } from '../../support/environments/restores.ts';
 import { secureMember } from '../../support/environments/secure-member.ts';
 import { argumentsContract, started } from './etcd-arguments.contract.ts';
+import { fileHashContract } from './etcd-file-hash.contract.ts';
 import { tokensContract } from './etcd-tokens.contract.ts';
 
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
@@ -28,6 +29,7 @@ async function call({ host }: MemberSite, path: string, body: object) {
 describe('an early patch of 3.4', () => {
   argumentsContract(versions.prebuilt.etcd, earlyPatchEtcd);
   tokensContract('3.4', earlyPatchEtcd);
+  fileHashContract(versions.prebuilt.etcd, earlyPatchEtcd);
 
   describe('a member', () => {
     let env: RealTestEnv;

@@ -1,6 +1,6 @@
 // Writes a write-ahead log as etcd does: frames with a length and padding, and a checksum over all records before.
 import { BinaryReader, BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
-import { updateCrc32c } from '../../../src/agent/formats/raft-log.ts';
+import { updateCrc32c } from '../../../src/agent/formats/crc32c.ts';
 
 /** The fields of a protobuf message, by field number. */
 type Fields = Readonly<Record<number, number | bigint | Uint8Array>>;

@@ -3,7 +3,8 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { updateCrc32c, commitAllEntries, readWal } from '../../../../src/agent/formats/raft-log.ts';
+import { updateCrc32c } from '../../../../src/agent/formats/crc32c.ts';
+import { commitAllEntries, readWal } from '../../../../src/agent/formats/raft-log.ts';
 import {
   entryRecord,
   numbersIn,
