@@ -721,6 +721,13 @@ test/contract/history/history-faults.contract.ts:
   - a recorder whose memory is full takes only a few answers of its watch ahead
   - a history never continues on volumes that went back in time
   - a recorder whose store is away stops reading before its memory is full
+test/contract/history/history-catch-up.test.ts:
+  - no member is asked for a backlog beyond the limits, in revisions or in bytes
+  - a stalled watch does not resume with a backlog beyond the limits
+  - a backlog under which two members have died is given up
+  - a large backlog is read at a follower
+test/unit/agent/history/backlog.test.ts:
+  - earlier releases can restore the writes after a backlog
 test/contract/history/history-size.test.ts:
   - a mass delete never makes a member split a watch response
   - a slow member is not asked for its backlog again

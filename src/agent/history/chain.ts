@@ -5,7 +5,7 @@ import {
   followsClockStep,
   hourAt,
   hourFolder,
-  hourMarker,
+  hourMarkers,
   noHash,
   segmentName,
   type Generation,
@@ -53,7 +53,7 @@ export class SegmentChain {
   /** Uploads a segment, in the order of `pack`. After an error, call it again: the store has possibly taken the segment, and then has it once. */
   async upload({ segment, bytes }: PackedSegment): Promise<SegmentRun> {
     const hour = { part: this.part, hour: hourAt(segment.time) };
-    if (hour.hour !== this.#markedHour) await writeMarker(this.#catalog, hourMarker(hour));
+    if (hour.hour !== this.#markedHour) for (const name of hourMarkers(hour)) await writeMarker(this.#catalog, name);
     this.#markedHour = hour.hour;
     await writeIdempotently(this.#catalog, `${hourFolder(hour)}${segmentName(segment)}`, bytes);
     return runOf(hour, { ...segment, size: bytes.length });

@@ -43,8 +43,15 @@ export const nextHour = ({ part, hour }: HourPartition): HourPartition => ({
   hour: hourAt(Date.parse(hour.replace(/(....)(..)(.*)/, '$1-$2-$3:00Z')) + 3_600_000 || 0),
 });
 
+/**
+ * The cause in the names of a generation. Earlier releases skip a generation with a cause that they do not know, so
+ * `Backlog` is stored as `Compacted`, with a second marker.
+ */
+const storedCause = (cause: InterruptionCause): InterruptionCause => (cause === 'Backlog' ? 'Compacted' : cause);
+
 /** The folder name of a generation of backup segments: cluster ID, start time and cause. */
-export const generationName = ({ clusterID, begin, cause }: Generation): string => `${clusterID}/${begin}-${cause}`;
+export const generationName = ({ clusterID, begin, cause }: Generation): string =>
+  `${clusterID}/${begin}-${storedCause(cause)}`;
 
 /** The folder of an hour's backup segments. This and all other names are relative to the folder of the history. */
 export const hourFolder = ({ part, hour }: HourPartition): string => `${generationName(part)}/${hour}/`;
@@ -131,7 +138,14 @@ export const indexFolder = 'index/';
 
 /** The name of the index object that marks an hour with backup segments. It is written before the first segment of the hour, and deleted after the last one. */
 export const hourMarker = ({ part: { clusterID, begin, cause }, hour }: HourPartition): string =>
-  `${indexFolder}${[historyFormat, clusterID, 'hour', begin, cause, hour].join('_')}`;
+  `${indexFolder}${[historyFormat, clusterID, 'hour', begin, storedCause(cause), hour].join('_')}`;
+
+/** The name of the index object that gives an hour the cause `Backlog`. */
+const backlogMarker = (hour: HourPartition): string => `${hourMarker(hour)}_backlog`;
+
+/** The names of all index objects of an hour, in the order in which they are written and deleted. */
+export const hourMarkers = (hour: HourPartition): readonly string[] =>
+  hour.part.cause === 'Backlog' ? [backlogMarker(hour), hourMarker(hour)] : [hourMarker(hour)];
 
 /** The name of the index object that marks the data of a divergent member as invalid. */
 export const invalidationMarker = ({ clusterID, time, id, equalRevision, name }: Invalidation): string =>
@@ -159,7 +173,12 @@ export function parseHistoryIndex(names: readonly string[]): HistoryIndex {
       const found = pattern.exec(name);
       return found === null ? [] : [read(found.slice(1))];
     });
-  const hours = all(/^index\/1_([\da-f]+)_hour_(\d+)_(\w+)_(\d{8}T\d\d)$/, parseHourMarker).flat();
+  const present = new Set(names);
+  const withCause = (hour: HourPartition): HourPartition =>
+    present.has(backlogMarker(hour)) ? { ...hour, part: { ...hour.part, cause: 'Backlog' } } : hour;
+  const hours = all(/^index\/1_([\da-f]+)_hour_(\d+)_(\w+)_(\d{8}T\d\d)$/, parseHourMarker)
+    .flat()
+    .map(withCause);
   return {
     hours: hours.sort((a, b) => a.part.begin - b.part.begin || (hourFolder(a) < hourFolder(b) ? -1 : 1)),
     voids: all(/^index\/1_([\da-f]+)_void_(\d+)_([\da-f]+)_(\d+)_(.*)$/, parseInvalidationMarker),
@@ -168,7 +187,7 @@ export function parseHistoryIndex(names: readonly string[]): HistoryIndex {
   };
 }
 
-/** The causes for which the recorder begins a new generation of segments. */
+/** The causes that the names of a generation can have. */
 const generationCauses: readonly InterruptionCause[] = ['NewCluster', 'Compacted', 'Diverged', 'RevisionSkipped'];
 
 /** Parses the name fields of an index object into an hour partition. Empty for an unknown cause. */

@@ -111,6 +111,7 @@ export interface Interruption {
 export type InterruptionCause =
   | 'NewCluster' // the cluster has another ID, as after a restore
   | 'Compacted' // etcd had forgotten revisions before the recorder read them
+  | 'Backlog' // the recorder was so far behind that catching up would have harmed the cluster
   | 'Diverged' // the cluster has a lower revision or another last transaction than the store: its volumes went back in time
   | 'RevisionSkipped' // etcd has left out a revision
   | 'MemberDiverged' // the member that the recorder followed had other data than most voters

@@ -118,6 +118,7 @@ const toBackupStatus = ({
 const interruptionMessages: Readonly<Record<InterruptionCause, string>> = {
   NewCluster: 'the data of the cluster was replaced',
   Compacted: 'etcd had compacted writes before the recorder read them',
+  Backlog: 'the recorder was too far behind to catch up without stalling etcd',
   Diverged: 'the data of the cluster went back in time',
   RevisionSkipped: 'etcd has left out a revision',
   MemberDiverged: 'the recorder followed a member with other data than most voters',

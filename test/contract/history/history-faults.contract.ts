@@ -27,7 +27,7 @@ function writing(recording: Recording): AsyncDisposable {
   return { [Symbol.asyncDispose]: async () => void (ending.abort(), await all) };
 }
 
-const writingBy = (real: Store, write: Store['write']): Store => ({
+export const writingBy = (real: Store, write: Store['write']): Store => ({
   write,
   read: (name) => real.read(name),
   list: (prefix) => real.list(prefix),
@@ -35,11 +35,12 @@ const writingBy = (real: Store, write: Store['write']): Store => ({
   clean: (prefix) => real.clean(prefix),
 });
 
-const causes = ({ state }: Recording) => state?.interruptions.map(({ cause }) => cause);
+export const causes = ({ state }: Recording) => state?.interruptions.map(({ cause }) => cause);
 
-const followed = async (recording: Recording) => (await recording.recoveryWindows()).at(-1)?.runs.at(-1)?.end.member;
+export const followed = async (recording: Recording) =>
+  (await recording.recoveryWindows()).at(-1)?.runs.at(-1)?.end.member;
 
-async function placeOf(recording: Recording, id: string | undefined): Promise<MemberSite> {
+export async function placeOf(recording: Recording, id: string | undefined): Promise<MemberSite> {
   const members = await recording.env.etcd.members(recording.first);
   const name = members.find((member) => toHex(member.id) === id)?.name;
   return recording.members.find((place) => place.name === name) ?? recording.first;

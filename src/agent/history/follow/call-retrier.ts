@@ -4,7 +4,7 @@ import type { EtcdCode } from '../../../errors.ts';
 import { toEtcdError } from '../../../etcd/grpc-errors.ts';
 import { exponentialDelayMs } from '../../../values/backoff.ts';
 import { abortableSleep } from '../../waiting.ts';
-import type { ChangeListener } from './listener.ts';
+import { DiscontinuityError, type ChangeListener } from './listener.ts';
 import { memberCallTimeoutMs, type MemberConnection } from './member-connection.ts';
 import type { SourceCluster } from './source.ts';
 
@@ -58,6 +58,7 @@ export class CallRetrier {
         this.#failing.delete(call);
         return result;
       } catch (cause) {
+        if (cause instanceof DiscontinuityError) throw cause;
         const error = toEtcdError('The member', cause);
         if (!transientCodes.includes(error.code) || (await connection.isLost()) || ended.aborted) throw error;
         this.#failing.add(call);

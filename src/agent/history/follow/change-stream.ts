@@ -1,9 +1,12 @@
 // Streams the changes of an etcd cluster from 3.4 on through its client port, and gives a listener each entry once. After an error it resumes at another
-// member. Where the source cannot continue, it says so, and begins again at the newest revision.
+// member. Where the source cannot continue, or the backlog is too large, it says so, and begins again at the newest
+// revision.
 import { toHex } from '../../../etcd/endpoint.ts';
 import { toEtcdError } from '../../../etcd/grpc-errors.ts';
 import { exponentialDelayMs } from '../../../values/backoff.ts';
 import { abortableSleep } from '../../waiting.ts';
+import { defaultBacklogLimits, type BacklogLimits } from './backlog.ts';
+import { BacklogGuard } from './backlog-guard.ts';
 import { CallRetrier } from './call-retrier.ts';
 import { LeasePoller } from './lease-poller.ts';
 import type { LeaseTable } from './lease-lookups.ts';
@@ -33,6 +36,7 @@ export interface ChangeStreamOptions {
   /** For the digests of transactions. */
   readonly salt: string;
   readonly pace: ChangeStreamIntervals;
+  readonly backlogLimits?: BacklogLimits | undefined;
   /** The stream polls a last time, and ends. */
   readonly stopping: AbortSignal;
 }
@@ -47,6 +51,9 @@ const failoverBackOff = { firstMs: 2_500, maxMs: 600_000 };
 /** How long a change stream waits for the first event of a new watch. Doubles with each watch that ends before it catches up. */
 const firstEventBackOff = { firstMs: 30_000, maxMs: 600_000 };
 
+/** How many poll intervals a watch can lag before its backlog is checked. */
+const pollsPerBacklogCheck = 5;
+
 /** Delivers all changes of an etcd cluster to a listener, from a watch and from polls, across reconnects. */
 export class ChangeStream {
   readonly #options: ChangeStreamOptions;
@@ -54,6 +61,7 @@ export class ChangeStream {
   #next: StreamPosition | InterruptionCause;
   #nextHashAt: number;
   readonly #leases: LeaseTable = new Map();
+  readonly #backlog: BacklogGuard;
   /** How many watches in a row have ended before they had caught up. */
   #failedWatches = 0;
 
@@ -61,21 +69,25 @@ export class ChangeStream {
   constructor(options: ChangeStreamOptions, position?: StreamPosition) {
     this.#options = options;
     this.#next = position ?? 'NewCluster';
-    this.#nextHashAt = performance.now() + options.pace.firstHashMs;
+    const { pace, backlogLimits = defaultBacklogLimits } = options;
+    this.#nextHashAt = performance.now() + pace.firstHashMs;
+    this.#backlog = new BacklogGuard(backlogLimits, pollsPerBacklogCheck * pace.lookMs);
   }
 
   async run(): Promise<void> {
-    const { source, listener, stopping } = this.#options;
+    const { stopping } = this.#options;
     let replacement: MemberConnection | undefined;
     while (!stopping.aborted) {
       const failedBefore = this.#failedWatches;
+      using connections = new DisposableStack();
+      let connection: MemberConnection | undefined;
       try {
-        using connection = replacement ?? (await source.connect());
+        connection = connections.use(replacement) ?? (await this.#connect(connections));
         replacement = undefined;
         replacement = await this.#follow(connection);
       } catch (error) {
-        if (error instanceof DiscontinuityError) this.#next = error.why;
-        else listener.onError(toEtcdError('The member', error));
+        await this.#handleError(error, connection);
+        connections.dispose();
         const doublings = this.#failedWatches > failedBefore ? failedBefore : 0;
         await abortableSleep(exponentialDelayMs(reconnectBackOff, doublings), stopping);
       }
@@ -83,14 +95,39 @@ export class ChangeStream {
     replacement?.[Symbol.dispose]();
   }
 
+  /** Connects once the listener has room. With a backlog it prefers a follower: a leader's crash stops all clients. */
+  async #connect(connections: DisposableStack): Promise<MemberConnection> {
+    const { source, listener } = this.#options;
+    await listener.waitForCapacity();
+    const first = connections.use(await source.connect());
+    if (typeof this.#next === 'string' || !(await this.#backlog.needsFollower(first, this.#next.revision)))
+      return first;
+    // If no follower answers, the leader has to do.
+    return connections.use(await source.connectToFollower(first, first.memberID).catch(() => undefined)) ?? first;
+  }
+
+  async #handleError(error: unknown, connection: MemberConnection | undefined): Promise<void> {
+    const { listener, stopping } = this.#options;
+    if (error instanceof DiscontinuityError) {
+      this.#next = error.why;
+      // The next watch has no backlog, so it needs no backoff.
+      if (error.why === 'Backlog') this.#failedWatches = 0;
+      return;
+    }
+    listener.onError(toEtcdError('The member', error));
+    if (connection !== undefined) await this.#backlog.waitIfMemberLost(connection, stopping);
+  }
+
   /** Follows one member until the stream stops, or resolves to the connection to fail over to. */
   async #follow(connection: MemberConnection): Promise<MemberConnection | undefined> {
     const { source, listener, salt, stopping } = this.#options;
     listener.onConnected?.((await connection.call().identity()).version);
     const position = await this.#startPosition(connection);
+    const backlog = this.#backlog;
     const ending = new AbortController();
     const ended = ending.signal;
     const doublings = this.#failedWatches++;
+    await backlog.admit(connection, position.revision);
     const failoverMs = exponentialDelayMs(failoverBackOff, doublings);
     const retrier = new CallRetrier({
       connection,
@@ -99,7 +136,7 @@ export class ChangeStream {
       failoverMs,
       ended: AbortSignal.any([ended, stopping]),
     });
-    const tail = new WatchTail({ connection, listener, salt, leases: this.#leases, retrier, ended }, position);
+    const tail = new WatchTail({ connection, listener, salt, leases: this.#leases, retrier, backlog, ended }, position);
     try {
       const watching = tail.watch(exponentialDelayMs(firstEventBackOff, doublings));
       return await Promise.race([watching, retrier.replacement, this.#runPolls(tail, retrier, ended)]);
@@ -118,9 +155,12 @@ export class ChangeStream {
       if (revision < this.#next.revision) throw new DiscontinuityError('Diverged');
       return this.#next;
     }
+    const cause = this.#next;
     const position = { revision, digest: () => noDigest, time };
+    this.#next = position;
+    this.#backlog.noteCaughtUp(performance.now());
     this.#leases.clear();
-    this.#options.listener.onBegin(this.#next, position, toHex(connection.memberID));
+    this.#options.listener.onBegin(cause, position, toHex(connection.memberID));
     return position;
   }
 
@@ -145,7 +185,9 @@ export class ChangeStream {
     };
     const complete = async (): Promise<void> => {
       const time = Date.now();
+      const askedAt = performance.now();
       await tail.waitUntilCaughtUp();
+      this.#backlog.noteCaughtUp(askedAt);
       this.#failedWatches = 0;
       listener.onCaughtUp(time);
     };

@@ -5,6 +5,7 @@ import { EtcdError } from '../../../errors.ts';
 import { toHex } from '../../../etcd/endpoint.ts';
 import { Notifier } from '../../waiting.ts';
 import type { HistoryEntry, HistoryEntryContent } from '../entry.ts';
+import type { BacklogGuard } from './backlog-guard.ts';
 import type { CallRetrier } from './call-retrier.ts';
 import { fallbackTTLSeconds, lookUpTTLs, type LeaseTable } from './lease-lookups.ts';
 import { DiscontinuityError, maxClockStepMs, type ChangeListener, type StreamPosition } from './listener.ts';
@@ -31,6 +32,7 @@ export interface TailOptions {
   readonly salt: string;
   readonly leases: LeaseTable;
   readonly retrier: Pick<CallRetrier, 'retry'>;
+  readonly backlog: BacklogGuard;
   /** The connection has ended. */
   readonly ended: AbortSignal;
 }
@@ -94,10 +96,17 @@ export class WatchTail {
   }
 
   async #fillQueue(start: bigint): Promise<void> {
+    const { listener, backlog, retrier } = this.#options;
+    let received = start;
+    const checkBacklog = () => backlog.check(this.connection, received);
     try {
-      for await (const batch of this.connection.watch(start, this.#options.listener.pause ?? delay)) {
+      for await (const batch of this.connection.watch(start, listener.pause ?? delay)) {
+        received = batch.at(-1)?.revision ?? received;
+        backlog.noteReceived(batch);
         this.#enqueue(batch);
         await this.#waitUntil(() => this.#queuedBytes < maxQueuedBytes);
+        // Etcd loads the backlog of a stalled watch only when that reads on.
+        if (backlog.beginRead()) await retrier.retry(checkBacklog);
       }
     } catch (error) {
       // No later watch gets these transactions again.

@@ -8,6 +8,7 @@ import { rejectOnAbort } from '../../../values/aborted.ts';
 import { parseTimeMs } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { SegmentChain } from '../chain.ts';
+import type { BacklogLimits } from '../follow/backlog.ts';
 import { ChangeStream, type ChangeStreamIntervals } from '../follow/change-stream.ts';
 import type { ChangeListener, PauseFunction, StreamPosition } from '../follow/listener.ts';
 import { SourceCluster } from '../follow/source.ts';
@@ -57,6 +58,7 @@ export interface RecordTools {
   readonly stopping: AbortSignal;
   readonly pace: RecorderIntervals;
   readonly waitingBytes: number;
+  readonly backlogLimits?: BacklogLimits;
   /** A pause of the watch while no segment waits. It can stop the whole process. */
   readonly standStill: PauseFunction;
 }
@@ -158,7 +160,7 @@ export class Recorder {
 
   #createChangeStream(position: StreamPosition | undefined): ChangeStream {
     const { cluster, salt, recipients } = this.#task;
-    const { pace, stopping, standStill } = this.#tools;
+    const { pace, stopping, standStill, backlogLimits } = this.#tools;
     const listener: ChangeListener = {
       onBegin: (cause, position, member) => {
         this.#batcher?.flushRemaining();
@@ -183,7 +185,7 @@ export class Recorder {
       onError: (error) =>
         error === undefined ? this.#errors.clear('following') : this.#errors.record('following', error),
     };
-    return new ChangeStream({ source: this.#source(), listener, salt, pace, stopping }, position);
+    return new ChangeStream({ source: this.#source(), listener, salt, pace, backlogLimits, stopping }, position);
   }
 
   #source(): SourceCluster {

@@ -5,7 +5,7 @@ import { AgentError } from '../../failure.ts';
 import type { KeyChange } from '../../protocol/key-sets.ts';
 import { snapshotID } from '../../protocol/names.ts';
 import { writeMarker } from '../chain.ts';
-import { hourAt, hourFolder, hourMarker, keysMarker, segmentName, invalidationMarker } from '../names.ts';
+import { hourAt, hourFolder, hourMarkers, keysMarker, segmentName, invalidationMarker } from '../names.ts';
 import type { HourPartition, HistoryIndex, Invalidation } from '../names.ts';
 import type { RecordTask, StoredSnapshots } from '../../protocol/record-task.ts';
 import type { SegmentRun } from '../runs.ts';
@@ -101,7 +101,7 @@ export class RetentionManager {
     const { hours: marked, voids, keyChanges } = await this.#listOwnIndex();
     // Somebody has deleted the marker of the hour that is being written.
     const unmarked = last === undefined || marked.some((hour) => hourFolder(hour) === hourFolder(last)) ? [] : [last];
-    for (const hour of unmarked) await writeMarker(this.#catalog, hourMarker(hour));
+    for (const name of unmarked.flatMap(hourMarkers)) await writeMarker(this.#catalog, name);
     this.#keyChanges = await this.#markKeys(keyChanges);
     const hours = [...marked, ...unmarked];
     const snapshots = await this.#snapshots();
@@ -148,7 +148,7 @@ export class RetentionManager {
     }
     // Ignored: parts of uploads that stay do no harm, and many keys are not allowed to list uploads.
     await store.clean(prefix).catch(() => undefined);
-    await store.delete(`${folder}${hourMarker(hour)}`);
+    for (const name of hourMarkers(hour)) await store.delete(`${folder}${name}`);
     this.#hours = this.#hours.filter((each) => each !== hour);
   }
 
