@@ -62,6 +62,13 @@ export class HistoricalKeyStore implements Disposable {
     return Number(this.#database.prepare('SELECT count(*) AS count FROM keys').get()?.['count']);
   }
 
+  /** Every `step`th key, in the order of etcd. */
+  *boundaries(step: number): Generator<Uint8Array> {
+    const statement = this.#database.prepare('SELECT key FROM keys WHERE key > ? ORDER BY key LIMIT 1 OFFSET ?');
+    const after = (last: Uint8Array | string) => statement.get(last, step - 1)?.['key'];
+    for (let key = after(''); key instanceof Uint8Array; key = after(key)) yield key;
+  }
+
   /** The next keys in the order of etcd, at least one if there is one. `last` undefined: the first ones. */
   nextBatch(last: Uint8Array | undefined, limits: BatchLimits): readonly HistoricalKey[] {
     const after = last ?? '';

@@ -56,9 +56,23 @@ export async function readLiveKeys(
   return { revision, values, bytes: reader.len };
 }
 
-/** Counts the keys that the running etcd cluster has in the selected range. */
-export const countKeys = async (call: MemberCall, { key, rangeEnd }: KeySelection): Promise<number> =>
-  Number((await call.sendUnary(KV.method.range, { key, rangeEnd, countOnly: true })).count);
+/**
+ * Counts the keys that the running etcd cluster has in the selected range, with one call for each subrange between the
+ * `boundaries`. Etcd counts under the lock of its index, which writes need.
+ */
+export async function countKeys(
+  call: () => MemberCall,
+  range: KeySelection,
+  boundaries: Iterable<Uint8Array>,
+): Promise<number> {
+  let total = 0;
+  let key: Uint8Array = range.key;
+  for (const rangeEnd of [...boundaries, range.rangeEnd]) {
+    total += Number((await call().sendUnary(KV.method.range, { key, rangeEnd, countOnly: true })).count);
+    key = rangeEnd;
+  }
+  return total;
+}
 
 /** The leases of these keys that have expired or were revoked in the running cluster. */
 export async function findEndedLeases(

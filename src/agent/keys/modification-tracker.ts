@@ -1,6 +1,7 @@
 // Learns which keys somebody has written or deleted since the preview. A deleted key has no revision that a transaction could compare.
 // Danger avoided: a client deletes a key on purpose after the preview, and the restore brings it back.
 import { AgentError } from '../failure.ts';
+import { revisionsPerResponse } from '../history/follow/backlog.ts';
 import type { MemberConnection } from '../history/follow/member-connection.ts';
 import type { Transaction } from '../history/follow/transactions.ts';
 import type { HistoryEntryContent } from '../history/entry.ts';
@@ -51,7 +52,7 @@ export class ModificationTracker {
         `The cluster has only revision ${revision}, and the preview had ${this.#trackedRevision}`,
       );
     while (this.#trackedRevision < revision) {
-      this.#watch ??= await this.#openWatch();
+      this.#watch ??= await this.#openWatch(revision);
       if (this.#trackedRevision < revision) this.#onTransactions((await this.#watch.next()).value);
     }
   }
@@ -69,9 +70,11 @@ export class ModificationTracker {
     for (const { key } of range.changesIn(entry)) old.markModified(key);
   }
 
-  async #openWatch(): Promise<AsyncGenerator<readonly Transaction[]>> {
+  async #openWatch(revision: bigint): Promise<AsyncGenerator<readonly Transaction[]>> {
     const { connection } = this.#context;
-    if (await connection.isCompacted(this.#trackedRevision)) await this.#readHistory();
+    // A watch with a long backlog stalls the writes of its member.
+    const isFarBehind = revision - this.#trackedRevision > revisionsPerResponse;
+    if (isFarBehind || (await connection.isCompacted(this.#trackedRevision))) await this.#readHistory();
     if (await connection.isCompacted(this.#trackedRevision))
       throw stalePreviewError(`Neither etcd nor the history has the writes after revision ${this.#trackedRevision}`);
     const silent = () => new AgentError('KeysInterrupted', `Etcd sent nothing for ${watchIdleTimeoutMs / 1000} s.`);

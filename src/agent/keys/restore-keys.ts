@@ -93,6 +93,9 @@ async function restoreWithRetries(
 /** One deadline for the read and the write of a key restore's batch. So an agent that was frozen does not write what it has decided long ago. */
 const batchDeadlineMs = 20_000;
 
+/** How many keys of the recovery target one count of the live keys spans. */
+const keysPerCount = 5_000;
+
 /** How long to wait for a current database size. Etcd counts a write in it after 100 ms. */
 const dbSizeUpdateMs = 500;
 
@@ -142,13 +145,13 @@ export class KeyRestorer {
         done += keys.length;
       }
     }
-    const call = connection.call(batchDeadlineMs);
+    const call = () => connection.call(batchDeadlineMs);
     const isPreview = this.#modifications === undefined && this.#uncountedBytes > 0;
     return withoutUndefined<KeyRestoreOutcome>({
       ...this.#tally.counts,
       comparedRevision: Number(revision),
-      added: Math.max((await countKeys(call, range)) - this.#present, 0),
-      warning: isPreview ? quotaProblem(await call.status(), this.#uncountedBytes, task.quota) : undefined,
+      added: Math.max((await countKeys(call, range, old.boundaries(keysPerCount))) - this.#present, 0),
+      warning: isPreview ? quotaProblem(await call().status(), this.#uncountedBytes, task.quota) : undefined,
     });
   }
 

@@ -6,8 +6,9 @@
  */
 import { expect, jest, test } from '@jest/globals';
 import { metricSamples } from '../../../src/values/prometheus.ts';
-import { BulkClient, forEachConcurrently } from '../../support/environments/bulk-client.ts';
+import { BulkClient, forEachConcurrently, memberMetric } from '../../support/environments/bulk-client.ts';
 import { gateway } from '../../support/environments/gateway.ts';
+import { startGrpcProxy } from '../../support/environments/grpc-proxy.ts';
 import { compareKeys, keysTask } from '../../support/environments/keys.ts';
 import { Recording } from '../../support/environments/recording.ts';
 import { copyOf, expectExact, sourceOf } from './history-exact.contract.ts';
@@ -92,4 +93,34 @@ test('a key restore reads values that have grown in small batches', async () => 
   expect(await compareKeys(recording, task, { progress })).toMatchObject({ changed: { count: 20 } });
   expect(progress).toHaveBeenCalledWith({ done: 0, total: 20, unit: 'Keys' });
   expect((await grpcCount(recording, 'started', 'Txn')) - before).toBeGreaterThan(2);
+});
+
+test('a key restore counts the live keys in subranges', async () => {
+  await using recording = await Recording.startWithBase('3.6');
+  using client = new BulkClient(recording.first);
+  await client.putMany({ prefix: '/many/', count: 10_000, value });
+  const task = keysTask(recording, '/many/', client.revision);
+  for (const key of ['/many/', `/many/${'7000'.padStart(42, '0')}-new`, '/many/z', '/other']) await recording.put(key);
+  let counts = 0;
+  using proxy = await startGrpcProxy(recording.first.host, (stream, headers) => {
+    if (headers[':path']?.endsWith('/Range') === true)
+      stream.on('data', (request: Buffer) => (counts += Number(request.includes('/many/'))));
+    return false;
+  });
+  expect(await compareKeys(recording, { ...task, endpoints: [proxy.url] })).toMatchObject({ added: 3 });
+  expect(counts).toBe(3);
+});
+
+test('a key restore reads the many writes since its preview from the history', async () => {
+  await using recording = await Recording.startWithBase('3.6');
+  using client = new BulkClient(recording.first);
+  const target = await recording.put('/one/key');
+  const previewRevision = Number(await recording.put('/one/key', 'wrong'));
+  await client.deletePrefix('/one/');
+  await client.putMany({ prefix: '/other/', count: 1_100, value, perTransaction: 1 }, 32);
+  await recording.waitUntilStored();
+  const events = await memberMetric(recording.first, 'etcd_debugging_mvcc_events_total');
+  await compareKeys(recording, { ...keysTask(recording, '/one/', target), previewRevision });
+  // The key stays deleted, and no watch has got the backlog.
+  expect(await memberMetric(recording.first, 'etcd_debugging_mvcc_events_total')).toBe(events);
 });
