@@ -726,6 +726,8 @@ test/contract/history/history-catch-up.test.ts:
   - a stalled watch does not resume with a backlog beyond the limits
   - a backlog under which two members have died is given up
   - a large backlog is read at a follower
+test/contract/history/history-large-hash.test.ts:
+  - above 64 MiB, no backup makes a serving member hash all keys
 test/unit/agent/history/backlog.test.ts:
   - earlier releases can restore the writes after a backlog
 test/contract/history/history-size.test.ts:

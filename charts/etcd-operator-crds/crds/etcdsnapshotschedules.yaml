@@ -380,7 +380,7 @@ spec:
                             - Checksum
                             - Restore
                             - None
-                          description: "Checksum: the snapshot is read back from the store and compared. Restore: the snapshot is also restored to a temporary volume, and the restored data is compared with the cluster. A schedule then also restores the last hours of backup.history. None: only the digest of etcd is compared. Default: Checksum."
+                          description: "Checksum: the snapshot is read back from the store and compared. Restore: the snapshot is also restored to a temporary volume, and the restored data is compared with the cluster, or above 64 MiB with the snapshot. A schedule then also restores the last hours of backup.history. None: only the digest of etcd is compared. Default: Checksum."
                           default: Checksum
                         decryptionSecret:
                           type: string

@@ -8,14 +8,12 @@ type SnapshotSettings = Pick<SnapshotTask, 'compression' | 'recipients' | 'verif
 
 /** Whether a stored snapshot has the requested compression, encryption and verification. The spec can change while an agent works. */
 export const matchesSnapshotSettings = (
-  { object, verified, hashKV }: SnapshotManifest,
+  { object, verified }: SnapshotManifest,
   { compression, recipients, verify }: SnapshotSettings,
 ): boolean =>
   object.compression === compression &&
   deepEqual(object.recipients, recipients.map(shortenRecipient)) &&
-  (verify === 'None' || verified !== 'None') &&
-  // A restore is compared by this hash.
-  (verify !== 'Restore' || hashKV !== undefined);
+  (verify === 'None' || verified !== 'None');
 
 /** Truncates a long public key to its beginning, which identifies it. Post-quantum keys have 2,000 characters, and an answer has room for 4,096. */
 export const shortenRecipient = (recipient: string): string =>

@@ -57,7 +57,7 @@ export interface SnapshotTask {
   readonly compression: 'Zstd' | 'None';
   /** Public keys of age. Empty: no encryption. */
   readonly recipients: readonly string[];
-  /** `Checksum`: the agent reads the object back, and compares. `Restore`: the same, and the snapshot must have a hash for the task `Compare`. */
+  /** `Checksum`: the agent reads the object back, and compares. `Restore`: the same, and the task `Compare` follows. */
   readonly verify: 'None' | 'Checksum' | 'Restore';
   /** Takes the snapshot also of a cluster with the alarm CORRUPT. */
   readonly ignoreAlarms: boolean;
@@ -110,11 +110,13 @@ export interface FetchTask extends RestoreVolumePaths {
   readonly acceptsAuth: boolean;
 }
 
-/** The agent's task in a restore test: to compare a member that runs on the restored data with the hash in the snapshot's manifest. */
+/** The agent's task in a restore test: to compare a member that runs on the restored data with the snapshot's hash. */
 export interface CompareTask {
   readonly kind: 'Compare';
   readonly destination: Destination;
   readonly manifest: string;
+  /** The downloaded snapshot, to hash if the manifest has no hash. Absent in the tasks of earlier releases. */
+  readonly path?: string;
   /** Of the restored member. This port needs no user, also with authentication. */
   readonly peerURL: string;
 }
@@ -216,7 +218,7 @@ export type FailureReason =
   | 'SnapshotInterrupted' // the member, the stream or the Pod ended, or nothing came for 60 s
   | 'DigestMismatch' // what etcd sent, or what the store returned, is not what it should be
   | 'MemberChanged' // another member or cluster answers, or the member is not healthy: the operator chooses another one
-  | 'VerificationFailed' // the restored data has another hash than the cluster had
+  | 'VerificationFailed' // the restored data has another hash than the cluster had, or than the snapshot
   | 'NoHealthyMember'
   | 'WaitingForDowngrade'
   | 'HeldByCorrupt'
@@ -260,7 +262,7 @@ export interface SnapshotManifest {
   /** The revision inside the snapshot, as decimal digits. */
   readonly revision: string;
   readonly compactRevision: string;
-  /** The hash of all keys at a revision, as HashKV of etcd computes it. Absent if the member gave none, or a compaction came in between. */
+  /** The hash of all keys at a revision, as HashKV of etcd computes it. Absent above 64 MiB, if the member gave none, or a compaction came in between. */
   readonly hashKV?: { readonly hash: number; readonly revision: string; readonly compactRevision: string };
   /** What comes back with the data, and needs care after a restore. */
   readonly contains: readonly ('Auth' | 'NoSpace' | 'Corrupt' | 'Downgrade')[];

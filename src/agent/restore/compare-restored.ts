@@ -1,4 +1,4 @@
-// Compares a member that runs on restored data with the cluster that was saved: the hash of all keys must be the same.
+// Compares a member that runs on restored data with its snapshot: the hash of all keys must be the same.
 // Danger avoided: everybody trusts a snapshot that cannot be restored, or that has other data.
 import { once } from 'node:events';
 import { request, type IncomingMessage } from 'node:http';
@@ -6,6 +6,7 @@ import { text } from 'node:stream/consumers';
 import { StoreError } from '../../errors.ts';
 import type { Store } from '../../stores/store.ts';
 import { AgentError, catchStoreRefusal } from '../failure.ts';
+import { hashDatabaseFile, type DatabaseHash } from '../formats/database-hash.ts';
 import { readManifest, writeManifest } from '../formats/manifest.ts';
 import { latestRevision } from '../snapshot/member.ts';
 import { rejectedManifestName } from '../protocol/names.ts';
@@ -17,23 +18,37 @@ export interface CompareTools extends StartupWait {
   readonly store: Store;
 }
 
-/** Runs a restore test's comparison: the restored member must have the HashKV in the manifest. Otherwise the snapshot is marked as rejected. */
+/**
+ * Runs a restore test's comparison: the restored member must have the HashKV in the manifest, or without one that of the
+ * downloaded file. Otherwise the snapshot is marked as rejected.
+ */
 export async function compareRestored(task: CompareTask, tools: CompareTools): Promise<AgentAnswer> {
   const manifest = await readManifest(task.manifest, tools.store);
-  const { hashKV } = manifest;
-  if (hashKV === undefined) throw new AgentError('SnapshotInterrupted', 'The snapshot has no hash to compare with.');
-  const revision = manifest.revision === hashKV.compactRevision ? String(latestRevision) : hashKV.revision;
-  // The first answer counts, also if it is an error.
-  const answer = await retryUntilEtcdStarts(
-    () => requestPeerHashKV(task.peerURL, revision),
-    tools,
-    manifest.database.size,
-  );
-  if (parseHash(answer) === hashKV.hash) return { ok: true };
+  const { hashKV, database } = manifest;
+  const { revision, compactRevision } = hashKV ?? manifest;
+  const ask = () =>
+    requestPeerHashKV(task.peerURL, manifest.revision === compactRevision ? String(latestRevision) : revision);
+  // The first answer counts, also if it is an error. Etcd goes first: its latest revision changes when a lease expires.
+  const answer = await retryUntilEtcdStarts(ask, tools, database.size);
+  const expected = hashKV ?? (await hashDownload(task, tools));
+  if (parseHash(answer) === expected.hash) return { ok: true };
+  if ('isAmbiguous' in expected && expected.isAmbiguous) {
+    const askUntilEqual = async (): Promise<AgentAnswer> => {
+      if (parseHash(await ask()) === expected.hash) return { ok: true };
+      throw new Error('it has another hash, possibly because its compaction has not ended');
+    };
+    return retryUntilEtcdStarts(askUntilEqual, tools, database.size);
+  }
   await markRejected(tools.store, task.manifest, manifest);
   const found = parseHash(answer) ?? answer.trim();
-  const message = `At revision ${hashKV.revision}, the restored data has the hash ${found} instead of ${hashKV.hash}.`;
+  const message = `At revision ${revision}, the restored data has the hash ${found} instead of ${expected.hash}.`;
   throw new AgentError('VerificationFailed', message);
+}
+
+/** Computes the HashKV of the downloaded snapshot. */
+function hashDownload({ path }: CompareTask, { stopping }: CompareTools): Promise<DatabaseHash> {
+  if (path === undefined) throw new AgentError('SnapshotInterrupted', 'The snapshot has no hash to compare with.');
+  return hashDatabaseFile(path, { signal: stopping });
 }
 
 /** Gets the HashKV from the peer port. Etcd wants a GET with a body, which `fetch` does not allow. */

@@ -3,7 +3,6 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { EtcdError, type EtcdCode } from '../../errors.ts';
 import { toEtcdEndpoint } from '../../etcd/endpoint.ts';
 import type { DataHash, Endpoint, Etcd, EtcdStatus } from '../../etcd/etcd.ts';
-import { databaseReadAllowanceMs } from '../../etcd/read-allowance.ts';
 import type { SnapshotContents } from '../formats/database-reader.ts';
 import { AgentError, errorClause } from '../failure.ts';
 import type { SnapshotManifest, SnapshotTask } from '../protocol/task.ts';
@@ -15,8 +14,6 @@ export type MemberCalls = Pick<Etcd, 'status' | 'hashKV'>;
 export interface ReadyMember {
   readonly at: Endpoint;
   readonly status: EtcdStatus;
-  /** The snapshot needs its hash, also if clients have to wait. */
-  readonly needsHash: boolean;
 }
 
 /** The etcd client and the connect timeout for checking a member before a snapshot. */
@@ -44,7 +41,7 @@ export async function checkMemberReady(tools: MemberTools, task: SnapshotTask): 
   if (!ignoreAlarms && alarms.some(({ type }) => type === 'CORRUPT')) {
     throw new AgentError('HeldByCorrupt', 'Etcd has the alarm CORRUPT: the data of its members differs.');
   }
-  return { at, status, needsHash: task.verify === 'Restore' };
+  return { at, status };
 }
 
 /** The etcd error codes that mean that there is no connection yet, and are retried. */
@@ -70,16 +67,16 @@ async function waitForStatus({ etcd, connectMs }: MemberTools, at: Endpoint): Pr
   }
 }
 
-/**
- * The largest database for which a leader is asked for an optional hash. A member answers no client while it hashes, about 3 s for each GB, and a leader can
- * lose its leadership by that.
- */
+/** The largest database that an agent lets a serving member hash. Leader or not, it blocks its writes meanwhile. */
 export const maxHashBytesOnLeader = 64n * 1024n * 1024n;
 
-/** Why a snapshot has no HashKV. It is good without one, unless a restore is compared with it. */
+/** The timeout of a HashKV call. */
+const hashTimeoutMs = 120_000;
+
+/** Why a snapshot has no HashKV. It is good without one. */
 interface MissingHash {
-  /** A sentence with the cause. */
-  readonly warning: string;
+  /** A sentence with the cause. Absent for a large database, where that is normal. */
+  readonly warning?: string;
   /** Another request would end the same way. */
   readonly lasts: boolean;
 }
@@ -93,11 +90,10 @@ const missingHash = (why: string, lasts = false): MissingHash => ({
 /** The result for a snapshot that has no HashKV because a compaction came in between. */
 const missingAfterCompaction = missingHash('Etcd has compacted revisions meanwhile');
 
-/** Gets the HashKV before the stream, because etcd possibly compacts this revision during a long transfer. Throws if a required hash cannot be had. */
+/** Gets the HashKV of a small database before the stream, because etcd possibly compacts this revision meanwhile. */
 export async function hashBeforeSnapshot(etcd: MemberCalls, member: ReadyMember): Promise<DataHash | MissingHash> {
-  const hash = await requestHashKV(etcd, member, member.status.header.revision);
-  if ('warning' in hash && hash.lasts) warnOrFailWithoutHash(member, hash);
-  return hash;
+  const { dbSize, header } = member.status;
+  return dbSize > maxHashBytesOnLeader ? { lasts: true } : requestHashKV(etcd, member, header.revision);
 }
 
 /**
@@ -115,48 +111,37 @@ export async function hashMatchingSnapshot(
   member: ReadyMember,
   first: DataHash | MissingHash,
   { revision, compactRevision }: SnapshotContents,
-): Promise<Pick<SnapshotManifest, 'hashKV'> & { readonly warning?: string }> {
-  const stands = 'warning' in first ? first.lasts : first.compactRevision === compactRevision;
+): Promise<Pick<SnapshotManifest, 'hashKV'> & { readonly warning?: string | undefined }> {
+  const stands = 'lasts' in first ? first.lasts : first.compactRevision === compactRevision;
   const hash = stands
     ? first
     : await requestHashKV(etcd, member, revision === compactRevision ? latestRevision : revision);
-  if ('warning' in hash) return warnOrFailWithoutHash(member, hash);
+  if ('lasts' in hash) return { warning: hash.warning };
   if (hash.compactRevision !== compactRevision || hash.revision > revision)
-    return warnOrFailWithoutHash(member, missingAfterCompaction);
+    return { warning: missingAfterCompaction.warning };
   return { hashKV: { hash: hash.hash, revision: String(hash.revision), compactRevision: String(compactRevision) } };
 }
 
-/** Handles a snapshot without a HashKV: throws if a restore test needs it, and otherwise returns the warning. */
-function warnOrFailWithoutHash({ needsHash }: ReadyMember, { warning }: MissingHash): { readonly warning: string } {
-  if (needsHash) throw new AgentError('SnapshotInterrupted', warning);
-  return { warning };
-}
-
-/** Gets a member's HashKV, or the reason why there is none. Skips the request for an optional hash of a leader with a large database. */
+/** Gets a member's HashKV, or the reason why there is none. */
 async function requestHashKV(
   etcd: MemberCalls,
-  { at, status, needsHash }: ReadyMember,
+  { at }: ReadyMember,
   revision: bigint,
 ): Promise<DataHash | MissingHash> {
-  const isLeader = status.leader === status.header.memberID;
-  if (isLeader && !needsHash && status.dbSize > maxHashBytesOnLeader) {
-    return missingHash('The member is the leader, and must not keep clients waiting', true);
-  }
-  const ms = 120_000 + 2 * databaseReadAllowanceMs(Number(status.dbSize));
   try {
-    const hash = await etcd.hashKV(at, revision, ms);
+    const hash = await etcd.hashKV(at, revision, hashTimeoutMs);
     // Etcd answers -1 if nothing was compacted.
     return { ...hash, compactRevision: hash.compactRevision < 0n ? 0n : hash.compactRevision };
   } catch (error) {
     if (!(error instanceof EtcdError)) throw error;
-    return missingHashOfError(error, ms);
+    return missingHashOfError(error);
   }
 }
 
 /** Converts the error of a HashKV call to the reason why the snapshot has no hash. */
-function missingHashOfError(error: EtcdError, ms: number): MissingHash {
+function missingHashOfError(error: EtcdError): MissingHash {
   if (error.code === 'Compacted') return missingAfterCompaction;
   if (error.code === 'DeadlineExceeded')
-    return missingHash(`The member did not read all keys within ${ms / 1000} s`, true);
+    return missingHash(`The member did not read all keys within ${hashTimeoutMs / 1000} s`, true);
   return missingHash(`The member has failed (${errorClause(error).slice(0, 200)})`);
 }

@@ -42,7 +42,7 @@ export async function uploadDatabase(
 ): Promise<{ readonly database: VerifiedDatabase; readonly object: UploadedObject }> {
   const { store, openSnapshot, stopping, silenceMs } = tools;
   const size = Number(status.dbSize);
-  // The member has applied no writes while it computed the hash.
+  // A member that has just defragmented or hashed its database needs time to catch up.
   const stream = await openSnapshot(at, databaseReadAllowanceMs(size));
   const cancel = () => stream.cancel();
   stopping.addEventListener('abort', cancel);

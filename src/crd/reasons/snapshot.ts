@@ -55,7 +55,7 @@ export const snapshotReasons = {
     'Repair the cluster first. To save the data of a member all the same, set `ignoreAlarms` to true.',
   ),
   VerificationFailed: person(
-    'The restored data differs from the data of the cluster. The operator never uses this snapshot by itself.',
+    'The restored data differs from the data that was saved. The operator never uses this snapshot by itself.',
     'Take another snapshot. If that fails too, compare the members with an EtcdOperation of type CheckIntegrity. The data of the snapshot stays in the store.',
   ),
   CannotVerify: person(

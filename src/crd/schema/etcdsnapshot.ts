@@ -24,7 +24,7 @@ export const snapshotFields = {
   compression: choice('How the data is compressed. Default: Zstd.', ['Zstd', 'None'], { default: 'Zstd' }),
   encryption: Type.Optional(encryptionSchema),
   verify: choice(
-    'Checksum: the snapshot is read back from the store and compared. Restore: the snapshot is also restored to a temporary volume, and the restored data is compared with the cluster. A schedule then also restores the last hours of backup.history. None: only the digest of etcd is compared. Default: Checksum.',
+    'Checksum: the snapshot is read back from the store and compared. Restore: the snapshot is also restored to a temporary volume, and the restored data is compared with the cluster, or above 64 MiB with the snapshot. A schedule then also restores the last hours of backup.history. None: only the digest of etcd is compared. Default: Checksum.',
     ['Checksum', 'Restore', 'None'],
     { default: 'Checksum' },
   ),
@@ -103,7 +103,10 @@ const snapshotStatusSchema = object(
       text('Older revisions than this one are compacted in the snapshot.', shortTextLimits),
     ),
     hash: Type.Optional(
-      text('Hash of all keys at hashRevision, as etcdctl endpoint hashkv prints it.', shortTextLimits),
+      text(
+        'Hash of all keys at hashRevision, as etcdctl endpoint hashkv prints it. Absent above 64 MiB.',
+        shortTextLimits,
+      ),
     ),
     hashRevision: Type.Optional(text('The revision of the hash.', shortTextLimits)),
     clusterID: Type.Optional(text('Cluster ID in hexadecimal, as etcd prints it.', shortTextLimits)),

@@ -7,6 +7,7 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { compareRestored } from '../../../src/agent/restore/compare-restored.ts';
 import { fetchSnapshot, type FetchTools } from '../../../src/agent/fetch-snapshot.ts';
+import { downloadVerifiedSnapshot } from '../../../src/agent/restore/download.ts';
 import { finishRestore } from '../../../src/agent/restore/finish-restore.ts';
 import { clearBlockingState } from '../../../src/agent/restore/edit-database.ts';
 import { takeSnapshot } from '../../../src/agent/snapshot/take-snapshot.ts';
@@ -158,17 +159,21 @@ export function restoreContract(minor: Minor): void {
       await expect(restored).rejects.toThrow('expected sha256');
     });
 
-    test('the peer port proves the restored data, and shows a change', async () => {
-      const place = env.place('proven');
+    test.each(['manifest', 'file'])('the peer port has the hash of the %s, and shows a change', async (source) => {
+      const place = env.place(`proven-${source}`);
       await restore(place, 0);
       const store = new MemoryStore(saved.objects);
+      const path = join(env.folder, `${source}.db`);
+      await downloadVerifiedSnapshot({ manifest, manifestName }, path, { ...tools, store });
+      if (source === 'file')
+        store.objects.set(manifestName, Buffer.from(JSON.stringify({ ...manifest, hashKV: undefined })));
       const destination = { type: 'VolumeClaim' } as const;
-      const task = { kind: 'Compare', destination, manifest: manifestName, peerURL: place.peerURL } as const;
+      const task = { kind: 'Compare', destination, manifest: manifestName, path, peerURL: place.peerURL } as const;
       const comparing = { store, stopping: tools.stopping, patienceMs: 20_000 };
       expect(await compareRestored(task, comparing)).toEqual({ ok: true });
       await env.quit(place);
       await env.damage(place, 'key-1');
-      env.start(place, toVoidedTicket(place, { token: 'proven' }));
+      env.start(place, toVoidedTicket(place, { token: place.name }));
       await expect(compareRestored(task, comparing)).rejects.toMatchObject({ reason: 'VerificationFailed' });
     });
 
@@ -186,7 +191,13 @@ export function restoreContract(minor: Minor): void {
       expect(taken.manifest.hashKV).toMatchObject({ revision, compactRevision: revision });
       await restore(place, 0, { ...taken, store });
       const destination = { type: 'VolumeClaim' } as const;
-      const task = { kind: 'Compare', destination, manifest: taken.manifestName, peerURL: place.peerURL } as const;
+      const task = {
+        kind: 'Compare',
+        destination,
+        manifest: taken.manifestName,
+
+        peerURL: place.peerURL,
+      } as const;
       expect(await compareRestored(task, { store, stopping: tools.stopping, patienceMs: 20_000 })).toEqual({
         ok: true,
       });

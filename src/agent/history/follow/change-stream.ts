@@ -22,7 +22,7 @@ import { noDigest } from './transactions.ts';
 export interface ChangeStreamIntervals {
   /** Between two polls, and between two linearizable reads. */
   readonly lookMs: number;
-  /** Until the first hash, and between two of them. */
+  /** Until the first hash, and between two of them. Infinity: no hashes. */
   readonly firstHashMs: number;
   readonly hashMs: number;
 }
@@ -209,7 +209,9 @@ export class ChangeStream {
   /** Takes a HashKV if one is due. The history is good without a hash, so a failure only waits for the next one. */
   async #hashIfDue(poller: MetadataPoller): Promise<void> {
     const { source, pace, stopping } = this.#options;
-    if (stopping.aborted || performance.now() < this.#nextHashAt) return;
+    if (stopping.aborted || pace.hashMs === Infinity) return;
+    await poller.pollCompactionHash().catch(() => undefined);
+    if (performance.now() < this.#nextHashAt) return;
     this.#nextHashAt = performance.now() + pace.hashMs;
     await poller.pollHash(source).catch(() => undefined);
   }

@@ -4,8 +4,8 @@ import type { AuthEntry } from '../../../etcd/auth.ts';
 import type { DataHash } from '../../../etcd/etcd.ts';
 import { Auth, Maintenance } from '../../../etcd/gen/rpc_pb.ts';
 import { toEtcdError } from '../../../etcd/grpc-errors.ts';
-import { databaseReadAllowanceMs } from '../../../etcd/read-allowance.ts';
 import { deepEqual } from '../../../values/same.ts';
+import { maxRevision } from '../../formats/bucket-facts.ts';
 import { maxHashBytesOnLeader } from '../../snapshot/member.ts';
 import type { MemberConnection } from './member-connection.ts';
 import type { SourceCluster } from './source.ts';
@@ -26,6 +26,8 @@ export class MetadataPoller {
   readonly #connection: MemberConnection;
   /** The last known compact revision. The first revision is never compacted away by itself. */
   #compacted = 1n;
+  /** The compaction before that one, until its hash was asked for. */
+  #unhashedCompaction: bigint | undefined;
   #auth: { readonly entries: readonly AuthEntry[]; readonly version: string | undefined } | undefined;
   /** The log of etcd has nothing new about users up to here. */
   #authIndex = 0n;
@@ -53,6 +55,7 @@ export class MetadataPoller {
 
   #emitCompaction(limit: bigint): void {
     if (limit <= this.#compacted) return;
+    if (this.#compacted > 1n) this.#unhashedCompaction = this.#compacted;
     this.#compacted = limit;
     this.#tail.emitMetadata([{ kind: 'Compaction', limit }]);
   }
@@ -100,12 +103,26 @@ export class MetadataPoller {
     }
   }
 
-  /** Emits a HashKV. A member answers no client while it reads all keys. So a follower does that, and a leader only if it is alone and small. */
+  /**
+   * Emits the hash that a large database has cached in its last compaction but one. Not that of the last one: if that is
+   * not cached, etcd hashes all keys. For an older revision, it only throws.
+   */
+  async pollCompactionHash(): Promise<void> {
+    const revision = this.#unhashedCompaction;
+    this.#unhashedCompaction = undefined;
+    if (revision === undefined || (await this.#connection.call().status()).dbSize <= maxHashBytesOnLeader) return;
+    const { hash, compactRevision } = await this.#connection.call().sendUnary(Maintenance.method.hashKV, { revision });
+    this.#tail.emitMetadata([
+      { kind: 'Hash', hash: { hash, revision, compactRevision: maxRevision(compactRevision) } },
+    ]);
+  }
+
+  /** Emits the HashKV of a small database, if possible of another member than the watched one. */
   async pollHash(source: Pick<SourceCluster, 'connectToFollower'>): Promise<void> {
     const { leader, dbSize } = await this.#connection.call().status();
+    if (dbSize > maxHashBytesOnLeader) return;
     using follower = await source.connectToFollower(this.#connection, leader);
-    if (follower === undefined && dbSize > maxHashBytesOnLeader) return;
-    const call = (follower ?? this.#connection).call(120_000 + databaseReadAllowanceMs(Number(dbSize)));
+    const call = (follower ?? this.#connection).call(120_000);
     await call.linearizableRead();
     const { header, hash, compactRevision: compacted } = await call.sendUnary(Maintenance.method.hashKV, {});
     // Etcd answers -1 if nothing was compacted.

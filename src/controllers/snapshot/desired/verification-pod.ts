@@ -50,14 +50,14 @@ export function verificationPodSpec(input: VerificationInput): Raw<V1PodSpec> {
     ],
     // The kubelet reports the containers by name. The operator deletes the Pod when the agent has answered, because etcd would run for ever.
     containers: [
-      ...containers,
+      ...containers.map((agent) => ({ ...agent, volumeMounts: [...(agent.volumeMounts ?? []), scratchDataMount] })),
       etcdToolContainer(input, verificationContainerName, { program: 'etcd', ...verificationCommand(shared) }),
     ],
   };
 }
 
 /** The folder on the temporary volume in which a snapshot is verified. */
-const verificationFolder = '/var/lib/etcd/proof';
+export const verificationFolder = '/var/lib/etcd/proof';
 
 /** The agent's task that downloads a snapshot for verification. It accepts any size, and data with authentication: no client uses this temporary member. */
 const fetchTask = ({ destination, manifest }: CompareTask, { version }: HealthyMember): FetchTask => ({

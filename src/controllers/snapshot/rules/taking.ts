@@ -214,7 +214,7 @@ function taskOf(
   };
 }
 
-/** The member to save: a follower, because the hash of a large database blocks its member for seconds. Another one after each failure. */
+/** The member to save: a follower, to spare the leader's disk and network. Another one after each failure. */
 function chooseMember({ members, snapshot }: ObservedSnapshot): HealthyMember | undefined {
   const followers = members.filter(({ isLeader }) => !isLeader);
   const candidates = followers.length > 0 ? followers : members;

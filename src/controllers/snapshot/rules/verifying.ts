@@ -1,10 +1,10 @@
 // Verifies a stored snapshot by a restore in a temporary Pod. The snapshot is complete only after that. Pure.
 import type { CompareTask } from '../../../agent/protocol/task.ts';
 import type { EtcdCluster } from '../../../crd/schema/etcdcluster.ts';
-import { isolatedPeerURL } from '../../../etcd/restore.ts';
+import { isolatedPeerURL, restorePaths } from '../../../etcd/restore.ts';
 import { hash } from '../../../values/hash.ts';
 import { snapshotAgentPods } from '../desired/agent-pod.ts';
-import { verificationPodSpec } from '../desired/verification-pod.ts';
+import { verificationFolder, verificationPodSpec } from '../desired/verification-pod.ts';
 import type { ObservedSnapshot } from '../observed.ts';
 import type { SnapshotPlan, StoredSnapshot } from '../progress.ts';
 import { planAttempt, deleteAgentSteps, waitingPlan, workingPlan, type AgentJob } from './attempt.ts';
@@ -31,12 +31,13 @@ export function planVerification(
 /** The agent job that verifies a snapshot by a test restore. */
 function verificationJobOf(o: ObservedSnapshot, cluster: EtcdCluster, location: StoredSnapshot['location']): AgentJob {
   const { decryptionSecret } = o.snapshot.spec;
+  const original = o.snapshot.status?.hash === undefined ? 'the stored file' : 'the cluster';
   const work: AgentJob = {
     kind: 'Compare',
     content: hash(decryptionSecret === undefined ? location : [location, decryptionSecret]),
     reason: 'VerifyingSnapshot',
     doing: 'The operator restores the snapshot to a temporary volume, and compares the data.',
-    done: () => verifiedPlan(o, 'Restore', 'The snapshot is complete. A restore had the same data as the cluster.'),
+    done: () => verifiedPlan(o, 'Restore', `The snapshot is complete. A restore had the same data as ${original}.`),
     begin: (name) => planCreateAgent(o, { cluster, location, work, name }),
   };
   return work;
@@ -60,7 +61,8 @@ function planCreateAgent(
     return waitingPlan('NoHealthyMember', 'The operator needs a healthy member to choose the image.');
   if (program === undefined) return waitingPlan('UnknownImage', 'The operator does not know its own image.');
   const { destination, manifest, serviceAccountName } = location;
-  const task: CompareTask = { kind: 'Compare', destination, manifest, peerURL: isolatedPeerURL };
+  const path = restorePaths(verificationFolder).snapshot;
+  const task: CompareTask = { kind: 'Compare', destination, manifest, path, peerURL: isolatedPeerURL };
   const input = { snapshot, spec: cluster.spec, program, name, content: work.content, task, serviceAccountName };
   return workingPlan(work, '', [
     { kind: 'CreateAgent', ...snapshotAgentPods(input, verificationPodSpec({ ...input, cluster, member })) },

@@ -17,11 +17,10 @@ test.each([
   expect(await takeSnapshot(task, { ...tools, connectMs, etcd }).catch(failureAnswer)).toMatchObject(answer);
 });
 
-test('the hash of 100 GiB gets 102 minutes, and the member gets time to catch up afterwards', async () => {
+test('a member with 100 GiB gets 50 minutes to catch up', async () => {
   const tools = snapshotToolsWith(new MemoryStore());
-  const hashKV = jest.fn(tools.etcd.hashKV);
   const openSnapshot = jest.fn(tools.openSnapshot);
-  const etcd = { status: async () => ({ ...followerStatus, dbSize: 100n << 30n }), hashKV };
+  const etcd = { ...tools.etcd, status: async () => ({ ...followerStatus, dbSize: 100n << 30n }) };
   await takeSnapshot(task, { ...tools, etcd, openSnapshot });
-  expect([hashKV.mock.calls[0]?.[2], openSnapshot.mock.calls[0]?.[1]]).toEqual([102 * 60_000, 50 * 60_000]);
+  expect(openSnapshot.mock.calls[0]?.[1]).toBe(50 * 60_000);
 });

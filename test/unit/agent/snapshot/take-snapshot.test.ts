@@ -164,23 +164,16 @@ describe('the hash', () => {
   ])('is absent if %s, and the answer has this cause', async (_, answer, cause) => {
     hashes = answer;
     const words = expect.stringContaining(cause);
-    expect(await take({ verify: 'Restore' })).toEqual({ ok: false, reason: 'SnapshotInterrupted', message: words });
-    const answered = await take({ startTime: '2026-12-18T03:10:00Z' });
+    const answered = await take({ verify: 'Restore' });
     expect(answered).toMatchObject({ ok: true, manifest: { revision: '243' }, warning: words });
     expect(answered).not.toHaveProperty('manifest.hashKV');
   });
 
-  test.each([
-    ['Checksum', ['status', 'hash 240', 'open', 'cancel']],
-    ['Restore', ['status', 'hash 240']],
-  ] as const)(
-    'is asked for once if the member is too slow, and no transfer is wasted: %s',
-    async (verify, expected) => {
-      hashes = failing('DeadlineExceeded');
-      await take({ verify });
-      expect(calls).toEqual(expected);
-    },
-  );
+  test('is asked for once if the member is too slow', async () => {
+    hashes = failing('DeadlineExceeded');
+    await take();
+    expect(calls).toEqual(['status', 'hash 240', 'open', 'cancel']);
+  });
 
   test('of a database without compactions has the compaction 0', async () => {
     file = databaseFile('3.7-new');
@@ -194,12 +187,12 @@ describe('the hash', () => {
     file = databaseFile('3.7-new');
     revision = 1n;
     hashes = () => ({ hash: 9, compactRevision: -1n });
-    expect(await take({ verify: 'Restore' })).toMatchObject({ ok: false, reason: 'SnapshotInterrupted' });
+    expect(await take()).toMatchObject({ manifest: expect.not.objectContaining({ hashKV: expect.anything() }) });
   });
 
-  test('is not computed by a leader with much data', async () => {
-    member = { ...followerStatus, leader: 0xbn, dbSize: 1n << 30n };
-    expect(await take()).toMatchObject({ ok: true, warning: expect.stringContaining('leader') });
+  test.each(['Checksum', 'Restore'] as const)('is not computed by a member above 64 MiB: %s', async (verify) => {
+    member = { ...followerStatus, dbSize: (64n << 20n) + 1n };
+    expect(await take({ verify })).toEqual({ ok: true, manifest: expect.anything(), manifestName: manifestObjectName });
     expect(calls).toEqual(['status', 'open', 'cancel']);
   });
 });

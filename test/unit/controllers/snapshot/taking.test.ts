@@ -161,10 +161,16 @@ describe('a snapshot', () => {
     });
   });
 
+  test('goes on to a restore test without a hash of the member', async () => {
+    await env.agentsAnswer({ ok: true, manifest: withoutHash, manifestName: 'prod/shop/x.json' });
+    await env.others.patch(etcdSnapshots, at, { spec: { verify: 'Restore' } });
+    await after(0);
+    expect(await tasks()).toMatchObject([{ kind: 'Compare' }]);
+  });
+
   test.each<[string, Partial<EtcdSnapshotSpec>]>([
     ['encrypted', { encryption: { recipients: ['age1'] } }],
     ['compressed in another way', { compression: 'None' }],
-    ['proven by a restore, and has no hash for that', { verify: 'Restore' }],
   ])('is taken again if a change asks for one that is %s', async (_, spec) => {
     await env.agentsAnswer({ ok: true, manifest: withoutHash, manifestName: 'prod/shop/x.json' });
     await env.others.patch(etcdSnapshots, at, { spec });

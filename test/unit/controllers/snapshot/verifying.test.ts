@@ -59,6 +59,8 @@ describe('a stored snapshot', () => {
       resources: { requests: { storage: '8Gi' } },
     });
     expect(taskOf(pod)).toMatchObject({ kind: 'Compare', destination, manifest: 'prod/shop/x.json' });
+    const { path } = Object(taskOf(pod));
+    expect(containers[0]?.volumeMounts?.filter(({ mountPath }) => path.startsWith(mountPath))).toHaveLength(1);
   });
 
   test('is not complete before that', async () => {
