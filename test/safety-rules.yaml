@@ -303,10 +303,13 @@ test/unit/controllers/cluster/rules/corrupt-members.test.ts:
   - without a majority, only a person says whose data is wrong
 test/unit/controllers/cluster/rules/defragmentation.test.ts:
   - a member leaves the client Service before it defragments, unless no other serves
+  - no member is defragmented while it sends a snapshot
   - a restart that did not help is not repeated at once
   - unused space is no reason for a restart outside of the windows
   - data in memory is not lost for unused space
   - an operation that is possibly refused does not begin
+test/unit/controllers/cluster/loop/space.test.ts:
+  - a full database does not wait for a snapshot
 test/unit/controllers/cluster/rules/defragmenting.test.ts:
   - a member that defragments is not down
 test/unit/controllers/cluster/rules/deletion.test.ts:
@@ -681,6 +684,7 @@ test/unit/controllers/snapshot/members.test.ts:
   - no snapshot is taken of a member that clients cannot use
   - no snapshot is taken while nobody knows whose data is right
 test/unit/controllers/snapshot/taking.test.ts:
+  - no snapshot begins at a member that is about to defragment
   - the status says where the agent has put the data, and not where the spec wants it now
   - data without the encryption that the spec asks for is no complete snapshot
   - one agent works on a snapshot at a time

@@ -160,6 +160,9 @@ export const switchFinalizer = `${group}/switch`;
 /** The finalizer that keeps an EtcdSnapshot with `deletionPolicy: Delete` until its data is deleted. */
 export const snapshotFinalizer = `${group}/stored-data`;
 
+/** The value of `app.kubernetes.io/name` on the Pods of snapshot agents. */
+export const snapshotAppName = 'etcd-snapshot';
+
 /** The label that identifies the ValidatingAdmissionPolicy against the deletion of clusters, and its binding. Tools such as kustomize change their names. */
 export const protectionPolicy = { [`${group}/policy`]: 'deletion-protection' };
 

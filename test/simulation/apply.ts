@@ -233,6 +233,7 @@ const memberStepEffects: {
   DeleteTicket: () => ({ ticket: 'none' }),
   DeleteService: () => ({ service: false }),
   Compact: () => ({}),
+  CancelSnapshot: () => ({}),
   Defragment: (_, m) => (isUp(m) ? { fault: 'defragments' } : {}),
   GrowClaim: () => ({}),
   AdoptPod: () => ({}),

@@ -2,7 +2,7 @@
 import { agentSettingsRefOf } from '../../crd/helpers/agent-settings.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { etcdSnapshots } from '../../crd/kinds.ts';
-import { labels } from '../../crd/labels.ts';
+import { labels, snapshotAppName } from '../../crd/labels.ts';
 import type { EventContent } from '../../kube/events.ts';
 import { podKind } from '../../kube/objects.ts';
 import type { WatchChangeType } from '../../kube/watcher.ts';
@@ -11,7 +11,6 @@ import { startController, type ControllerDefinition } from '../runtime/generic-c
 import type { ControllerOptions } from '../runtime/options.ts';
 import { actOnSnapshot } from './act.ts';
 import { keepsSettingsWhenFinished } from './assess/state.ts';
-import { snapshotAppName } from './desired/agent-pod.ts';
 import { observeSnapshot, type SnapshotSources } from './observe.ts';
 import type { ObservedSnapshot } from './observed.ts';
 import { pacedRequeueMs, planSnapshot, isSnapshotIdle } from './plan.ts';

@@ -1,9 +1,10 @@
 // Online defragmentation of a member. The member answers no client meanwhile: up to 20 s for each GB of data. Pure.
 // Dangers avoided: two members are blocked at once, leases expire because the leader is blocked, or writes wait because the
-// membership changes meanwhile.
+// membership changes meanwhile, or because etcd waits for the end of a snapshot.
 import type { Reason } from '../../../crd/reasons.ts';
 import { durationMs } from '../../../values/duration.ts';
 import { rfc3339 } from '../../../values/time.ts';
+import { isAlarmRaised } from '../assess/alarms.ts';
 import { isDown, specFailsToStart } from '../assess/down.ts';
 import {
   reachableAnswerOf,
@@ -41,7 +42,7 @@ export function planDefragmentation(
   m: ObservedMember,
   { reason, why, compactTo }: DefragmentationRequest,
 ): RuleVerdict | undefined {
-  const blocked = defragmentationBlocker(o) ?? returningMemberBlocker(o, m);
+  const blocked = defragmentationBlocker(o) ?? returningMemberBlocker(o, m) ?? snapshotBlocker(o, m);
   if (blocked !== undefined) return wait(reason, `${why} ${m.name} waits: ${blocked}.`);
   if (voterCount(o) > 1 && leaderOf(o) === m)
     return (
@@ -51,7 +52,7 @@ export function planDefragmentation(
   const compact: readonly Step[] =
     compactTo === undefined ? [] : [{ kind: 'Compact', member: m.name, revision: compactTo }];
   const noted = latchStep(m, { defragmented: rfc3339(o.now) });
-  const steps = [...compact, { kind: 'Defragment', member: m.name } as const, ...noted];
+  const steps = [...compact, ...cancelSnapshotSteps(o, m), { kind: 'Defragment', member: m.name } as const, ...noted];
   return (
     actIfAny(reason, `${why} The operator takes ${m.name} out of the client Service.`, withdrawalSteps(o, m)) ??
     actIfAny(reason, `${why} The operator defragments ${m.name}.`, steps)
@@ -73,6 +74,23 @@ function returningMemberBlocker(o: Observed, m: ObservedMember): string | undefi
   const previous = healthyVoters(o).find((other) => other !== m && isReturningToService(o, other));
   return previous && `${previous.name} is not back in the client Service yet`;
 }
+
+/** The agents that save this member, or are about to. */
+const snapshotAgentsOf = ({ snapshotAgents = [] }: Observed, m: ObservedMember) =>
+  snapshotAgents.filter(({ member }) => member === m.name);
+
+/**
+ * Names the running snapshot that a defragmentation waits for: etcd would block the member until the stream ends. A full
+ * database does not wait.
+ */
+function snapshotBlocker(o: Observed, m: ObservedMember): string | undefined {
+  const agent = isAlarmRaised(o, 'NOSPACE') ? undefined : snapshotAgentsOf(o, m).find(({ isRunning }) => isRunning);
+  return agent && `it sends EtcdSnapshot ${agent.snapshot}`;
+}
+
+/** The steps that end the snapshots that nothing waits for: those of a full database, and those that have not begun. */
+const cancelSnapshotSteps = (o: Observed, m: ObservedMember): readonly Step[] =>
+  snapshotAgentsOf(o, m).map(({ member, pod, uid }) => ({ kind: 'CancelSnapshot', member, pod, uid }));
 
 /** Why no member may be defragmented now; undefined if nothing prevents it. */
 function defragmentationBlocker(o: Observed): string | undefined {

@@ -45,6 +45,7 @@ import {
 } from './kube.ts';
 import { observeOperatorSecret } from './auth/login.ts';
 import { observeNetworkPolicy } from './network-policy.ts';
+import { observeSnapshotAgents } from './snapshot-agents.ts';
 import { observeSourceObjects } from './standby/source-objects.ts';
 import { observeStandby } from './standby/standby.ts';
 import { observeCollectorCA } from './tracing.ts';
@@ -99,7 +100,8 @@ export async function observeCluster(
     const policy = await observeNetworkPolicy(sources, compared, remembered);
     const progress = await observeRestoreProgress(sources, labelled.restorePods, remembered.last);
     const observed = { ...compared, ...(grants && { grants }), ...collectorCA, ...policy, ...left, ...progress };
-    return { ...observation, observed: deepFreeze(observed) };
+    const agents = await observeSnapshotAgents(sources.kube, observed);
+    return { ...observation, observed: deepFreeze({ ...observed, ...agents }) };
   } catch (error) {
     if (outdated.aborted) return 'outdated';
     return deniedOrThrow(labelled.cluster, error);

@@ -16,7 +16,7 @@ import type { NodeFacts } from './node.ts';
 import type { SourceObjects } from './standby/source-objects.ts';
 import type { RestartRequest, OpenOperationTask } from './operation.ts';
 import type { RestoreProgress, RestoreRequest, RestoreSource } from './restore/restore.ts';
-import type { ScheduleFacts, VersionSnapshot } from './snapshots.ts';
+import type { ScheduleFacts, SnapshotAgent, VersionSnapshot } from './snapshots.ts';
 import type { StandbyFacts } from './standby/standby.ts';
 
 /** One observation of a cluster: the only input of every decision. */
@@ -72,6 +72,8 @@ export interface Observed {
   readonly waitsForTurn?: true;
   /** The EtcdSnapshotSchedules of the cluster, by name. Absent if there are none. */
   readonly schedules?: readonly ScheduleFacts[];
+  /** Only while an online defragmentation is possible. Absent if there are none. */
+  readonly snapshotAgents?: readonly SnapshotAgent[];
   /** Absent without `backup.history`, and until its controller has reported. */
   readonly history?: HistoryNote;
   /** The snapshot from before a change of the version. Absent if there is none, or the operator is not allowed to read it. */

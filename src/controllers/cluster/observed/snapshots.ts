@@ -4,6 +4,16 @@ import type { EtcdSnapshotSchedule } from '../../../crd/schema/etcdsnapshotsched
 import { natureOf } from '../../../crd/reasons.ts';
 import { parseTimeMs } from '../../../values/time.ts';
 
+/** The Pod of an EtcdSnapshot that saves a member, and has not ended. */
+export interface SnapshotAgent {
+  readonly pod: string;
+  readonly uid: string;
+  readonly snapshot: string;
+  readonly member: string;
+  /** False: it has not started yet. */
+  readonly isRunning: boolean;
+}
+
 // The schedules that take snapshots of a cluster, as their own controller reports them.
 
 /** The state of an EtcdSnapshotSchedule of the cluster. */

@@ -2,12 +2,13 @@
 import { Bug } from '../../../errors.ts';
 import { toEtcdEndpoint, fromHex } from '../../../etcd/endpoint.ts';
 import type { Alarm } from '../../../etcd/etcd.ts';
+import { podKind } from '../../../kube/objects.ts';
 import { clusterName } from '../assess/identity.ts';
 import { memberHost } from '../desired/names.ts';
 import { operatorTLSIdentity } from '../desired/tls.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
-import type { StepDefinitions } from './definition.ts';
+import { namespacedName, type StepDefinitions } from './definition.ts';
 
 /** A membership request about one member. `memberID`: hex. `via`: the name of the member that gets the request. */
 interface MemberRequest<K> {
@@ -110,6 +111,8 @@ export function memberEndpoint(o: Observed, name: string) {
 export type SpaceStep =
   /** Ends when `member` has deleted the old values. The other members delete them too, some earlier and some later. */
   | { readonly kind: 'Compact'; readonly member: string; readonly revision: number }
+  /** Deletes the Pod of an agent that saves `member`. Its EtcdSnapshot tries again. */
+  | { readonly kind: 'CancelSnapshot'; readonly member: string; readonly pod: string; readonly uid: string }
   /** The member answers no client until this is done. */
   | { readonly kind: 'Defragment'; readonly member: string };
 
@@ -119,6 +122,10 @@ export const spaceSteps: StepDefinitions<SpaceStep> = {
     execute: ({ etcd }, o, { member, revision }) => etcd.compact(memberEndpoint(o, member), BigInt(revision)),
     describe: ({ member, revision }) =>
       `asks ${member} to delete values that are older than revision ${String(revision)}`,
+  },
+  CancelSnapshot: {
+    execute: ({ kube }, o, { pod, uid }) => kube.delete(podKind, namespacedName(o, pod), uid),
+    describe: ({ member, pod }) => `deletes the Pod ${pod}, which takes a snapshot of ${member}`,
   },
   Defragment: {
     execute: ({ etcd }, o, { member }) => etcd.defragment(memberEndpoint(o, member)),

@@ -5,7 +5,7 @@ import { agentContainer, memberCertificateFolder, type AgentTask } from '../../.
 import type { Destination } from '../../../crd/schema/destination.ts';
 import type { EtcdSnapshot } from '../../../crd/schema/etcdsnapshot.ts';
 import { apiVersion, etcdSnapshots } from '../../../crd/kinds.ts';
-import { annotations, labels } from '../../../crd/labels.ts';
+import { annotations, labels, snapshotAppName } from '../../../crd/labels.ts';
 import type { ObjectMeta, Pod, Raw } from '../../../kube/objects.ts';
 import { hash } from '../../../values/hash.ts';
 import { agentContainerOf, storeMountsOf, secretMount, type AgentProgram } from '../../agent-pod/container.ts';
@@ -55,9 +55,6 @@ function podMetadata({ snapshot, name, content, task }: SnapshotAgentInput): Obj
       : { ownerReferences: [{ apiVersion, kind: etcdSnapshots.kind, name: owner, uid, controller: true }] }),
   };
 }
-
-/** The value of `app.kubernetes.io/name` on the Pods of snapshot agents. */
-export const snapshotAppName = 'etcd-snapshot';
 
 /** The names of the containers of a snapshot agent's Pod, which run one after another. Only a verification has the first two. */
 export const snapshotAgentSteps = ['fetch', 'restore', agentContainer] as const;

@@ -2,11 +2,10 @@
 // Not on the EtcdSnapshot: its author would then choose the variables and the security context of a Pod.
 import { restrictionKey, restrictionText, agentSettingsRefOf } from '../../../crd/helpers/agent-settings.ts';
 import type { EtcdSnapshot } from '../../../crd/schema/etcdsnapshot.ts';
-import { labels } from '../../../crd/labels.ts';
+import { labels, snapshotAppName } from '../../../crd/labels.ts';
 import { isReservedLabelOnClaims } from '../../../crd/schema/patterns.ts';
 import type { ConfigMap } from '../../../kube/objects.ts';
 import { parseAgentSpec, pickAgentSpec, type AgentSpec } from '../../agent-pod/spec.ts';
-import { snapshotAppName } from './agent-pod.ts';
 
 /** The ConfigMap key with the agents' Pod settings, which are kept for the time after the cluster's deletion. */
 export const keptSettingsKey = 'spec.json';

@@ -215,10 +215,17 @@ function taskOf(
 }
 
 /** The member to save: a follower, to spare the leader's disk and network. Another one after each failure. */
-function chooseMember({ members, snapshot }: ObservedSnapshot): HealthyMember | undefined {
+function chooseMember({ members: healthy, snapshot, cluster }: ObservedSnapshot): HealthyMember | undefined {
+  const members = healthy.filter(({ name }) => !isAboutToDefragment(cluster, name));
   const followers = members.filter(({ isLeader }) => !isLeader);
   const candidates = followers.length > 0 ? followers : members;
   return candidates[(nextAttemptNumber(snapshot) - 1) % candidates.length];
+}
+
+/** Whether the status announces a defragmentation of this member, which would block it until a snapshot has ended. */
+function isAboutToDefragment(cluster: EtcdCluster | undefined, member: string): boolean {
+  const { kind = '', target } = cluster?.status?.step ?? {};
+  return ['Compact', 'CancelSnapshot', 'Defragment'].includes(kind) && target === member;
 }
 
 /** The `status.location` of a snapshot with this manifest: destination, manifest name and ServiceAccount. */

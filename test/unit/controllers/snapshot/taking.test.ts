@@ -324,6 +324,18 @@ describe('a snapshot', () => {
   });
 });
 
+test.each(['Compact', 'CancelSnapshot', 'Defragment'])(
+  'no snapshot begins at a member with the step %s',
+  async (kind) => {
+    await env.createCluster();
+    const announced = { metadata: {}, status: { step: { kind, target: 'shop-b' } } };
+    await env.others.patch(etcdClusters, { ...at, name: 'shop' }, announced, 'status');
+    await env.create();
+    await operator.pass();
+    expect(await tasks()).toMatchObject([{ member: { name: 'shop-c' } }]);
+  },
+);
+
 describe('what is missing has a reason, and the snapshot continues when it is there', () => {
   test.each<[string, string, () => Promise<void>]>([
     ['a cluster', 'ClusterNotFound', () => Promise.resolve()],

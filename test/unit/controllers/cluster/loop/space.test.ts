@@ -1,6 +1,8 @@
 // Databases that reach their quota: the loop against fakes. The operator stops after each write, and another one continues. The end is always the
 // same: etcd accepts writes again, no leader was defragmented, and never two members at once.
 import { describe, expect, test } from '@jest/globals';
+import { taskVariable } from '../../../../../src/agent/protocol/task.ts';
+import { labels, snapshotAppName } from '../../../../../src/crd/labels.ts';
 import { podKind, storageClassKind } from '../../../../../src/kube/objects.ts';
 import { editSpec, isSettled, createSettled, uidsOf } from '../../../../support/loop/lifecycle.ts';
 import { expectAnotherFinishes } from '../../../../support/loop/interruptions.ts';
@@ -13,6 +15,7 @@ import {
   operationOf,
   OperationControllerHarness,
 } from '../../../../support/loop/operations.ts';
+import { runningPodStatus } from '../../../../support/loop/snapshots.ts';
 
 const hostsOf = async (env: TestEnv): Promise<readonly string[]> =>
   (await env.others.list(podKind, { namespace: at.namespace })).items.map(({ status }) => status?.podIP ?? '');
@@ -64,6 +67,25 @@ describe.each([
       },
     });
   });
+});
+
+test('a full database cancels the running snapshot of its member, and no other', async () => {
+  const env = await filled(1, 1);
+  const { namespace } = at;
+  const saved = { own: (await env.cluster()).status?.members?.[0]?.name, other: 'of-another-cluster' };
+  const ofAgents = { [labels.name]: snapshotAppName };
+  for (const [name, member] of Object.entries(saved)) {
+    const task = { name: taskVariable, value: JSON.stringify({ kind: 'Snapshot', member: { name: member } }) };
+    const spec = { containers: [{ name: 'agent', env: [task] }] };
+    await env.others.create(podKind, { metadata: { namespace, name, labels: ofAgents }, spec });
+    const running = { metadata: {}, status: runningPodStatus };
+    await env.others.patch(podKind, { namespace, name }, running, 'status');
+  }
+  const operator = new TestOperator(env);
+  await operator.pass();
+  const { items } = await env.others.list(podKind, { namespace, labels: ofAgents });
+  expect(operator.writes).toContain('defragment');
+  expect(items.filter(({ metadata }) => !metadata?.deletionTimestamp)).toMatchObject([{ metadata: { name: 'other' } }]);
 });
 
 test('a member that is silent for long is neither replaced nor restarted', async () => {

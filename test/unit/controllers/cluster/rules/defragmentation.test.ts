@@ -41,6 +41,10 @@ const closed = withSpec({ maintenance: { windows: [{ schedule: '0 12 * * *', dur
 const version = (is: string): MemberModifier => latched({ version: is });
 const defragmented = (ms: number) => latched({ defragmented: new Date(now - ms).toISOString() });
 
+const savedBy =
+  (name: string, isRunning: boolean): Modifier =>
+  (o) => ({ ...o, snapshotAgents: [{ pod: 'nightly-1', uid: '1', snapshot: 'nightly', member: name, isRunning }] });
+
 testRuleTable(defragmentationRule, {
   'all databases have room': { given: observed() },
   'members that can restart are left to the rule `rollout`': { given: observed(three(...wasteful)) },
@@ -60,6 +64,27 @@ testRuleTable(defragmentationRule, {
   'an only member is defragmented when it is nearly full': {
     given: observed(members(member('a', voter(), ...wasteful))),
     expected: { kind: 'act', reason: 'Defragmenting', steps: ['Defragment shop-aaaaa', 'Latch shop-aaaaa'] },
+  },
+  'a member that sends a snapshot is not defragmented': {
+    given: observed(members(member('a', voter(), ...wasteful)), savedBy('shop-aaaaa', true)),
+    expected: { kind: 'wait', reason: 'Defragmenting', holds: [] },
+  },
+  'a snapshot that has not begun goes second': {
+    given: observed(members(member('a', voter(), ...wasteful)), savedBy('shop-aaaaa', false)),
+    expected: {
+      kind: 'act',
+      reason: 'Defragmenting',
+      steps: ['CancelSnapshot shop-aaaaa', 'Defragment shop-aaaaa', 'Latch shop-aaaaa'],
+    },
+  },
+  'the snapshot of another member goes on': {
+    given: observed(
+      three(...wasteful, version('3.4.31')),
+      withSpec({ version: '3.4.31' }),
+      withMemberWithdrawn('b'),
+      savedBy('shop-ccccc', true),
+    ),
+    expected: { kind: 'act', reason: 'Defragmenting', steps: ['Defragment shop-bbbbb', 'Latch shop-bbbbb'] },
   },
   'an only member is not silent for half an empty file': {
     given: observed(members(member('a', voter(), filled(0.5, 0.1), old))),
