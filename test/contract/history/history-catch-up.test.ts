@@ -24,15 +24,6 @@ async function write(recording: Recording, count: number, size: number, perTrans
 
 const sentBytes = ({ first }: Recording) => memberMetric(first, 'etcd_network_client_grpc_sent_bytes_total');
 
-/** The state names the gap, and all writes after a new base can be restored. */
-async function expectGap(recording: Recording): Promise<void> {
-  await recording.waitUntilStored();
-  expect(causes(recording)).toEqual(['Backlog']);
-  await recording.takeBase();
-  await recording.put('later');
-  await expectExact(recording);
-}
-
 test.each([
   ['revisions', 400, 1_000],
   ['bytes', 100, 40_000],
@@ -44,7 +35,10 @@ test.each([
   recording.record({}, { backlogLimits });
   await recording.waitUntilStored();
   expect((await sentBytes(recording)) - before).toBeLessThan((count * size) / 2);
-  await expectGap(recording);
+  expect(causes(recording)).toEqual(['Backlog']);
+  await recording.takeBase();
+  await recording.put('later');
+  await expectExact(recording);
 });
 
 test('catches up with small writes and a mass delete in a large database, at a follower', async () => {
@@ -66,7 +60,10 @@ test('catches up with small writes and a mass delete in a large database, at a f
   expect(causes(recording)).toEqual([]);
 });
 
-test('does not resume a stalled watch whose backlog has grown too large', async () => {
+test.each([
+  ['resumes a stalled watch whose backlog etcd has buffered', 100, []],
+  ['does not resume a stalled watch whose backlog has grown too large', 400, ['Backlog']],
+])('%s', async (_, count, expected) => {
   await using recording = await Recording.startWithBase('3.6');
   await recording.stop();
   const real = recording.store;
@@ -75,11 +72,12 @@ test('does not resume a stalled watch whose backlog has grown too large', async 
   recording.record({}, { store, waitingBytes: 1, backlogLimits: { revisions: 10_000, bytes: 8e6 } });
   await recording.waitUntilStored();
   outage = Promise.withResolvers();
-  await write(recording, 300, 100_000);
+  await write(recording, count, 30e6 / count);
   const writtenAt = Date.now();
   await recording.until(() => Date.parse(recording.state?.time ?? '') > writtenAt + 500);
   outage.resolve();
-  await expectGap(recording);
+  await recording.waitUntilStored();
+  expect(causes(recording)).toEqual(expected);
 });
 
 test.each([

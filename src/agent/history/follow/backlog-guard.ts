@@ -15,6 +15,9 @@ const maxMembersLost = 2;
 /** How long a member that went down gets to return, before the same backlog is asked of another one. */
 const memberReturnMs = 60_000;
 
+/** How many responses etcd buffers for a running watch. Only later revisions are loaded from the database. */
+const bufferedResponses = 128;
+
 /** How long a sample can send nothing. */
 const sampleIdleMs = 30_000;
 
@@ -47,7 +50,7 @@ export class BacklogGuard {
   async admit(connection: MemberConnection, after: bigint): Promise<void> {
     if (this.#membersLost >= maxMembersLost) throw new DiscontinuityError('Backlog');
     this.#hasStalled = true;
-    await this.check(connection, after);
+    await this.check(connection, after, 0);
   }
 
   /** Counts what the watch has received. */
@@ -64,13 +67,17 @@ export class BacklogGuard {
     return now - this.#checked.at >= this.#intervalMs;
   }
 
-  /** Throws a `DiscontinuityError` if the backlog after this revision is beyond the limits. */
-  async check(connection: MemberConnection, after: bigint): Promise<void> {
+  /**
+   * Throws a `DiscontinuityError` if the backlog after this revision is beyond the limits. Up to `buffered` revisions
+   * pass at any size, because etcd has them in memory already.
+   */
+  async check(connection: MemberConnection, after: bigint, buffered = bufferedResponses): Promise<void> {
     const limits = this.#limits;
     const { newest, revisions, databaseBytes, isLarge } = await this.#readBacklog(connection, after);
     this.#isMemberAtRisk = isLarge && revisions > 0;
     const projected = (revisions * this.#checked.bytes) / Math.max(this.#checked.revisions, 1);
-    const needsSamples = databaseBytes > limits.bytes && (this.#hasStalled || projected > limits.bytes);
+    const canExceed = revisions > buffered && databaseBytes > limits.bytes;
+    const needsSamples = canExceed && (this.#hasStalled || projected > limits.bytes);
     const sample = (depth: number, count: number) => readSizes(connection, newest - BigInt(depth - 1), count);
     if (revisions > limits.revisions || (needsSamples && (await exceedsBytes(revisions, limits.bytes, sample))))
       throw new DiscontinuityError((await connection.isCompacted(after)) ? 'Compacted' : 'Backlog');
