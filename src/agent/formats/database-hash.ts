@@ -1,5 +1,5 @@
-// Computes etcd's HashKV from a database file, because a member that computes it blocks its writes meanwhile. The hash is
-// the CRC-32C of the name of the bucket `key`, and of the name and the value of each entry that counts.
+// Computes etcd's HashKV from a database file, because a member that computes it blocks its writes meanwhile. The
+// hash is the CRC-32C of the name of the bucket `key`, and of the name and the value of each entry that counts.
 import { open } from 'node:fs/promises';
 import type { DataHash } from '../../etcd/etcd.ts';
 import { bucketFacts, keyBucket, maxRevision } from './bucket-facts.ts';

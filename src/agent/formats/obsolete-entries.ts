@@ -1,4 +1,4 @@
-// Finds the entries of etcd's bucket `key` that a compaction removes: deletes, and puts of keys that were written again.
+// Finds the entries of etcd's bucket `key` that a compaction removes: deletes, and puts that a later write replaced.
 // Etcd has an index of all keys for that. An agent has no room for one, so it keeps a fingerprint of each key.
 import { hash } from 'node:crypto';
 import { bytesTag } from '../../etcd/byte-writer.ts';

@@ -262,7 +262,7 @@ export interface SnapshotManifest {
   /** The revision inside the snapshot, as decimal digits. */
   readonly revision: string;
   readonly compactRevision: string;
-  /** The hash of all keys at a revision, as HashKV of etcd computes it. Absent above 64 MiB, if the member gave none, or a compaction came in between. */
+  /** The member's HashKV. Absent above 64 MiB, if the member gave none, or a compaction came in between. */
   readonly hashKV?: { readonly hash: number; readonly revision: string; readonly compactRevision: string };
   /** What comes back with the data, and needs care after a restore. */
   readonly contains: readonly ('Auth' | 'NoSpace' | 'Corrupt' | 'Downgrade')[];

@@ -19,8 +19,8 @@ export interface CompareTools extends StartupWait {
 }
 
 /**
- * Runs a restore test's comparison: the restored member must have the HashKV in the manifest, or without one that of the
- * downloaded file. Otherwise the snapshot is marked as rejected.
+ * Runs a restore test's comparison: the restored member must have the HashKV in the manifest, or without one that of
+ * the downloaded file. Otherwise the snapshot is marked as rejected.
  */
 export async function compareRestored(task: CompareTask, tools: CompareTools): Promise<AgentAnswer> {
   const manifest = await readManifest(task.manifest, tools.store);

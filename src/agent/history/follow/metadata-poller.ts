@@ -104,8 +104,8 @@ export class MetadataPoller {
   }
 
   /**
-   * Emits the hash that a large database has cached in its last compaction but one. Not that of the last one: if that is
-   * not cached, etcd hashes all keys. For an older revision, it only throws.
+   * Emits the hash that a large database has cached in its last compaction but one. Not that of the last one: if
+   * that is not cached, etcd hashes all keys. For an older revision, it only throws.
    */
   async pollCompactionHash(): Promise<void> {
     const revision = this.#unhashedCompaction;

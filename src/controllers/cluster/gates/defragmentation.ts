@@ -80,8 +80,8 @@ const snapshotAgentsOf = ({ snapshotAgents = [] }: Observed, m: ObservedMember) 
   snapshotAgents.filter(({ member }) => member === m.name);
 
 /**
- * Names the running snapshot that a defragmentation waits for: etcd would block the member until the stream ends. A full
- * database does not wait.
+ * Names the running snapshot that a defragmentation waits for: etcd would block the member until the stream ends. A
+ * full database does not wait.
  */
 function snapshotBlocker(o: Observed, m: ObservedMember): string | undefined {
   const agent = isAlarmRaised(o, 'NOSPACE') ? undefined : snapshotAgentsOf(o, m).find(({ isRunning }) => isRunning);

@@ -4,7 +4,7 @@ import { hourFolder, hourMarkers, parseHistoryIndex } from '../../../../src/agen
 
 const writes = (count: number, bytes: number): number[] => Array.from({ length: count }, () => bytes);
 
-/** Estimates a backlog with these sizes, the oldest first. `loaded`: the most bytes that a sample has made etcd load. */
+/** Estimates a backlog with these sizes, the oldest first. `loaded`: the most bytes that etcd loads for a sample. */
 async function estimate(sizes: readonly number[]) {
   let loaded = 0;
   const exceeds = await exceedsBytes(sizes.length, defaultBacklogLimits.bytes, async (depth, count) => {

@@ -59,8 +59,14 @@ describe('a stored snapshot', () => {
       resources: { requests: { storage: '8Gi' } },
     });
     expect(taskOf(pod)).toMatchObject({ kind: 'Compare', destination, manifest: 'prod/shop/x.json' });
+  });
+
+  test('is compared by an agent that can read the downloaded file', async () => {
+    const [pod] = await env.agents();
     const { path } = Object(taskOf(pod));
-    expect(containers[0]?.volumeMounts?.filter(({ mountPath }) => path.startsWith(mountPath))).toHaveLength(1);
+    expect(pod?.spec?.containers[0]?.volumeMounts?.filter(({ mountPath }) => path.startsWith(mountPath))).toHaveLength(
+      1,
+    );
   });
 
   test('is not complete before that', async () => {
