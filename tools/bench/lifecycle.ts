@@ -1,11 +1,13 @@
 // The benchmark `lifecycle`: a large database is migrated, restored, grown, upgraded and defragmented, in Pods with TLS and default limits.
 import { statfs } from 'node:fs/promises';
+import { createBackupClaim } from '../../test/support/e2e/snapshots.ts';
 import { cacheFolder } from '../build/catalog.mjs';
 import { ensureImage } from '../build/images.ts';
 import { Monitor } from './lifecycle/monitor.ts';
 import { clusterName, defragment, fill, grow, upgrade, type LifecycleRun } from './lifecycle/cluster.ts';
 import { migrate, sourceName } from './lifecycle/migrate.ts';
 import { restore } from './lifecycle/restore.ts';
+import { backlog, restart, snapshot } from './lifecycle/routine.ts';
 import { createCertificate } from './lifecycle/tls.ts';
 import { lifecycleSteps, type BenchOptions, type LifecycleStep } from './options.ts';
 import { inNamespace, type LocalEnv } from './trial.ts';
@@ -15,6 +17,9 @@ const steps: Record<LifecycleStep, { readonly run: (run: LifecycleRun) => Promis
   migrate: { run: migrate, copies: 5 },
   restore: { run: restore, copies: 5 },
   grow: { run: grow, copies: 7 },
+  restart: { run: restart, copies: 4 },
+  snapshot: { run: snapshot, copies: 7 },
+  backlog: { run: backlog, copies: 6 },
   upgrade: { run: upgrade, copies: 4 },
   defragment: { run: defragment, copies: 3 },
 };
@@ -38,6 +43,7 @@ export async function measureLifecycle(
     await using monitor = new Monitor(scenarioRun, gigabytes, report);
     const run = { ...scenarioRun, gigabytes, monitor };
     await createCertificate(scenarioRun, [sourceName, clusterName]);
+    await createBackupClaim(run);
     await fill(run, chosen.includes('migrate') ? sourceName : clusterName);
     for (const step of chosen) await steps[step].run(run);
     monitor.expectNoOOMKills();

@@ -27,7 +27,16 @@ const allBenchmarks = [...defaultBenchmarks, 'standby', 'large', 'lifecycle'] as
 export type Benchmark = (typeof allBenchmarks)[number];
 
 /** The names of the steps of the benchmark `lifecycle`, in run order. */
-export const lifecycleSteps = ['migrate', 'restore', 'grow', 'upgrade', 'defragment'] as const;
+export const lifecycleSteps = [
+  'migrate',
+  'restore',
+  'grow',
+  'restart',
+  'snapshot',
+  'backlog',
+  'upgrade',
+  'defragment',
+] as const;
 
 /** The name of a step of the benchmark `lifecycle`. */
 export type LifecycleStep = (typeof lifecycleSteps)[number];

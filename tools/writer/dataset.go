@@ -60,6 +60,17 @@ func fillBatch(ctx context.Context, etcd *clientv3.Client, from, to int) error {
 	return err
 }
 
+// burstBatch makes one revision for each number.
+func burstBatch(ctx context.Context, etcd *clientv3.Client, from, to int) error {
+	value := valueOf(0)[:1000]
+	for n := from; n < to; n++ {
+		if _, err := etcd.Put(ctx, fmt.Sprintf("/burst/%d", n%1000), value); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 func compareBatch(ctx context.Context, etcd *clientv3.Client, from, to int) error {
 	found, err := etcd.Get(ctx, keyOf(from), clientv3.WithRange(keyOf(to)))
 	if err != nil {

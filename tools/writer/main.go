@@ -18,11 +18,12 @@ import (
 
 const usage = `writer run    --endpoints URL,... --record FILE [--clients 4] [--rate 200] [--listen ADDRESS] [--tls FOLDER] [--user NAME:PASSWORD] [--connect WHEN]
 writer verify --endpoints URL,... --record FILE [--deadline 15s] [--tls FOLDER] [--user NAME:PASSWORD]
-writer fill|compare --endpoints URL,... --keys N [--clients 4] [--tls FOLDER]
+writer fill|compare|burst --endpoints URL,... --keys N [--clients 4] [--tls FOLDER]
 writer traffic --endpoints URL,... --record FILE --listen ADDRESS [--seed N] [--clients 4] [--rate 200] [--tls FOLDER] [--user NAME:PASSWORD]
 writer check FOLDER
 
 fill    writes the data set of the benchmarks. compare reads it, and fails if a key, value or lease differs.
+burst   writes N revisions of 1 kB each, as fast as it can.
 run     puts unique values under unique keys and records every attempt until it is told to end (SIGTERM); then prints a summary.
         --listen (host:port or unix:PATH) answers GET /progress, GET /record, POST /stop, POST /verify?endpoints=URL,...
 traffic runs the clients of the robustness test. --listen answers GET /progress, GET /record, POST /stop, POST /read[?endpoint=URL].
@@ -76,6 +77,8 @@ func main() {
 		eachBatch(strings.Split(*endpoints, ","), *keys, *clients, fillBatch)
 	case "compare":
 		eachBatch(strings.Split(*endpoints, ","), *keys, *clients, compareBatch)
+	case "burst":
+		eachBatch(strings.Split(*endpoints, ","), *keys, *clients, burstBatch)
 	case "verify":
 		report, err := verify(*path, strings.Split(*endpoints, ","), *deadline)
 		if err != nil {

@@ -1,5 +1,6 @@
 // The cluster of the benchmark `lifecycle`: its spec and data, and the steps that take only one request.
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { applyCluster, getCluster, isSettled, type ClusterSpecInput } from '../../../test/support/e2e/etcdcluster.ts';
 import { etcdctl } from '../../../test/support/e2e/etcdctl.ts';
 import { assertInvariant } from '../../../test/support/e2e/failures.ts';
@@ -10,6 +11,7 @@ import { ensureBinaries } from '../../build/binaries.ts';
 import { runFolder } from '../../cluster/layout.ts';
 import type { LocalTrial } from '../trial.ts';
 import type { Monitor } from './monitor.ts';
+import { formatLongest, pausesIn, type Span } from './pauses.ts';
 import { tlsSecret, tlsSpec } from './tls.ts';
 
 /** The context of the benchmark `lifecycle`: its scenario run, the size of the database, and the monitor that measures each step. */
@@ -77,15 +79,24 @@ export async function measureUnderWriter(run: LifecycleRun, step: string, work: 
 /** Returns a function that describes the longest pause between two acknowledged writes from now on. */
 export function describePause(writer: Writer): () => Promise<string> {
   const from = Date.now();
-  return async () => {
-    await writer.waitForWrites(5);
-    const times = (await writer.acknowledged())
-      .map(({ time }) => time)
-      .filter((time) => time > from)
-      .sort((a, b) => a - b);
-    const ms = times.reduce((longest, time, at) => Math.max(longest, time - (times[at - 1] ?? from)), 0);
-    return `longest write pause ${(ms / 1000).toFixed(1)} s`;
-  };
+  return async () => `longest write pause ${formatLongest(await pausesSince(writer, from))}`;
+}
+
+/** The pauses of a writer from this time on, until it has had some more writes acknowledged. */
+export async function pausesSince(writer: Writer, from: number): Promise<readonly Span[]> {
+  await writer.waitForWrites(5);
+  const span = { from, to: Date.now() };
+  return pausesIn(
+    span,
+    (await writer.acknowledged()).map(({ time }) => time),
+  );
+}
+
+/** Lets the writers work for a minute, and describes their longest pause. */
+export async function measureBaseline(writers: readonly Writer[]): Promise<string> {
+  const from = Date.now();
+  await sleep(60_000);
+  return `baseline ${formatLongest((await Promise.all(writers.map((writer) => pausesSince(writer, from)))).flat())}`;
 }
 
 /** Patches the spec of the benchmark's EtcdCluster, and waits until it is settled. */
@@ -111,11 +122,19 @@ export async function runOperation(run: LifecycleRun, type: string, fields: obje
 const untilSettled = (run: LifecycleRun, name: string): Promise<void> =>
   run.monitor.until(`${name} to be settled`, async () => isSettled(await getCluster(run, name)));
 
-/** Fills a cluster with the benchmark's dataset, or compares it with that. Runs tools/writer/dataset.go, which prints its own progress. */
-async function runOnDataset(run: LifecycleRun, name: string, command: 'fill' | 'compare'): Promise<void> {
+/** Runs a command of tools/writer/dataset.go on a cluster, which prints its own progress. */
+export async function runOnDataset(
+  run: LifecycleRun,
+  name: string,
+  command: 'fill' | 'compare' | 'burst',
+  keys = keyCountOf(run),
+): Promise<void> {
   const program = (await ensureBinaries(['writer'], () => undefined))('writer', 'writer');
   const { endpoint } = (await getCluster(run, name)).status ?? {};
-  const flags = [`--endpoints=${endpoint}`, `--tls=${join(runFolder, tlsSecret)}`, `--keys=${keyCountOf(run)}`];
-  const code = await run.local.run([program, command, ...flags, '--clients=32'], { env: { GOGC: '800' } }).exited;
+  const flags = [`--endpoints=${endpoint}`, `--tls=${join(runFolder, tlsSecret)}`, `--keys=${keys}`];
+  // A burst must end before etcd compacts its beginning.
+  const clients = command === 'burst' ? 256 : 32;
+  const code = await run.local.run([program, command, ...flags, `--clients=${clients}`], { env: { GOGC: '800' } })
+    .exited;
   assertInvariant(code === 0, `writer ${command} ended with ${code}`);
 }

@@ -3,7 +3,16 @@ import { applyCluster, conditionOf, getCluster } from '../../../test/support/e2e
 import { claimKind, etcdClusters } from '../../../test/support/e2e/kinds.ts';
 import { memberClaims, secureMemberURLs } from '../../../test/support/e2e/members.ts';
 import { startWriter } from '../../../test/support/e2e/writer.ts';
-import { changeSpec, clusterName, describePause, runOperation, specOf, verify, type LifecycleRun } from './cluster.ts';
+import {
+  changeSpec,
+  clusterName,
+  describePause,
+  measureBaseline,
+  runOperation,
+  specOf,
+  verify,
+  type LifecycleRun,
+} from './cluster.ts';
 import { tlsSecret } from './tls.ts';
 
 /** The name of the EtcdCluster that the benchmark migrates from. */
@@ -16,7 +25,13 @@ export async function migrate(run: LifecycleRun): Promise<void> {
   await api.patch(etcdClusters, source, { spec: { paused: true } });
   const members = () => secureMemberURLs(run, clusterName);
   const writer = await startWriter(run, sourceName, { secret: tlsSecret, members });
-  await monitor.measure('standby', () => createStandby(run), describePause(writer));
+  const baseline = await measureBaseline([writer]);
+  const pause = describePause(writer);
+  await monitor.measure(
+    'standby',
+    () => createStandby(run),
+    async () => `${await pause()}, ${baseline}`,
+  );
   const { clusterID } = (await getCluster(run, clusterName)).status ?? {};
   await monitor.measure('cutover', () => runOperation(run, 'Switch', { clusterID }), describePause(writer));
   await writer.verify(1);

@@ -7,6 +7,7 @@ import type { MemberPod } from '../../../test/support/e2e/members.ts';
 import type { ScenarioRun } from '../../../test/support/e2e/scenario.ts';
 import { until } from '../../../test/support/e2e/wait.ts';
 import { countOOMKills, sampleMemory } from './memory.ts';
+import type { Span } from './pauses.ts';
 
 const pollIntervalMs = 1_000;
 /** How often the memory of the processes in Pods is sampled. */
@@ -14,6 +15,9 @@ const memoryIntervalMs = 500;
 
 /** Observes the namespace of the benchmark `lifecycle`: prints new status messages, measures each step's time and memory, and fails a stalled wait. */
 export class Monitor implements AsyncDisposable {
+  /** For each new leader in a status: the seconds before, in which the change has happened. */
+  readonly leaderChanges: Span[] = [];
+  #leaders = '';
   readonly #trial: ScenarioRun;
   readonly #report: (line: string) => void;
   readonly #stallTimeoutMs: number;
@@ -94,6 +98,9 @@ export class Monitor implements AsyncDisposable {
       api.list(etcdSnapshots, { namespace }),
     ]);
     this.#pods = pods;
+    const leaders = clusters.map(({ status }) => status?.leader).join();
+    if (leaders !== this.#leaders) this.leaderChanges.push({ from: Date.now() - 3 * pollIntervalMs, to: Date.now() });
+    this.#leaders = leaders;
     return [
       ...pods.flatMap(describeExits),
       ...clusters.flatMap(({ metadata, status: { plan, conditions = [] } = {} }) =>

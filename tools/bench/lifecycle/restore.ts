@@ -4,11 +4,7 @@ import { errorMessage } from '../../../src/errors.ts';
 import { getCluster } from '../../../test/support/e2e/etcdcluster.ts';
 import { etcdctl } from '../../../test/support/e2e/etcdctl.ts';
 import { assertInvariant } from '../../../test/support/e2e/failures.ts';
-import {
-  createBackupClaim,
-  expectAllWrites,
-  volumeDestination as destination,
-} from '../../../test/support/e2e/snapshots.ts';
+import { expectAllWrites, volumeDestination as destination } from '../../../test/support/e2e/snapshots.ts';
 import { startWriter } from '../../../test/support/e2e/writer.ts';
 import {
   changeSpec,
@@ -23,7 +19,6 @@ import {
 
 /** The benchmark step `restore`: starts continuous backup, deletes a third of the keys, and measures the in-place restore that undoes that. */
 export async function restore(run: LifecycleRun): Promise<void> {
-  await createBackupClaim(run);
   await measureUnderWriter(run, 'record', async () => {
     await changeSpec(run, { backup: { destination, history: {} } });
     await untilRestorable(run, 1);
@@ -68,7 +63,7 @@ async function deleteThird(run: LifecycleRun): Promise<number> {
 }
 
 /** Waits until the continuous backup can restore this revision. Reads the recorder's log, which reports every 5 s: the status follows only once a minute. */
-function untilRestorable({ api, namespace, monitor }: LifecycleRun, revision: number): Promise<void> {
+export function untilRestorable({ api, namespace, monitor }: LifecycleRun, revision: number): Promise<void> {
   const log = `/api/v1/namespaces/${namespace}/pods/${clusterName}-recorder/log?tailLines=1`;
   return monitor.until(`a backup of revision ${revision}`, async () => {
     const { history }: HistoryStateLine = JSON.parse(await api.raw('GET', log));
