@@ -130,6 +130,17 @@ test/unit/controllers/cluster/compare-data.test.ts:
   - hashes are compared only for the same revisions
   - members that were compared are not asked again
   - each new reason needs a new comparison
+  - large members with clients run a full hash one at a time
+test/unit/controllers/cluster/starts.test.ts:
+  - no member is asked for the hash of a compaction that it has not finished
+  - a compaction for a hash gives up at most two revisions, and none that the recorder needs
+  - a member without any check neither leads nor feeds a learner
+  - a comparison that cannot be made does not leave a working quorum without clients
+test/unit/controllers/cluster/loop/starts.test.ts:
+  - each start on old data is compared, whatever the check of etcd says
+  - a rollout waits for the comparison of the last start
+  - an operator upgrade closes no gate and starts no hash
+  - a cluster without writes is compared once a day
 test/unit/controllers/cluster/cut-off-learner.test.ts:
   - a learner that is cut off is no successor
 test/unit/controllers/cluster/emptied-disks.test.ts:

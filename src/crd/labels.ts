@@ -90,6 +90,7 @@ export const annotations = {
   reached: `${group}/reached`,
   lastEntry: `${group}/last-entry`,
   copiedEntry: `${group}/copied-entry`,
+  checkedContainer: `${group}/checked-container`,
   joinPodUID: `${group}/join-pod-uid`,
   /** On a PVC of a cluster with `standby`: `Follows` or `TakenOver`, and as JSON whose data it has. */
   standby: `${group}/standby`,

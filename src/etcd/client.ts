@@ -147,16 +147,16 @@ class EtcdClient implements Etcd {
     });
   }
 
-  async compact(at: Endpoint, revision: bigint) {
-    await this.#compactOnce(at, revision);
+  async compact(at: Endpoint, revision: bigint, inBackground = false) {
+    await this.#compactOnce(at, revision, !inBackground);
     // etcd counts the freed pages only after one more commit, which each call makes.
-    await this.#compactOnce(at, revision);
+    if (!inBackground) await this.#compactOnce(at, revision, true);
   }
 
-  async #compactOnce(at: Endpoint, revision: bigint): Promise<void> {
+  async #compactOnce(at: Endpoint, revision: bigint, physical: boolean): Promise<void> {
     try {
       await this.#call('compact', at, this.#deadlines.compact, (call) =>
-        call.sendUnary(KV.method.compact, { revision, physical: true }),
+        call.sendUnary(KV.method.compact, { revision, physical }),
       );
     } catch (error) {
       // etcd answers this too only when the member has deleted the values.

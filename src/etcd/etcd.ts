@@ -82,10 +82,18 @@ export interface MemberMetrics {
   readonly revision?: number;
   /** The member has deleted older values up to this revision. -1: none yet. */
   readonly compactRevision?: number;
+  readonly compactions?: CompactionCounts;
   /** Bytes that Go has taken from the system (`go_memstats_sys_bytes`). Memory that Go gave back still counts. */
   readonly peakMemory?: number;
   /** No entry is committed, not even the membership. Normal only for a new member that has not heard from its leader yet. */
   readonly hasEmptyLog?: true;
+}
+
+/** The compactions of one etcd process. */
+export interface CompactionCounts {
+  readonly finished: number;
+  /** A compaction works on the database. False during its first, short phase, which works on the index. */
+  readonly isRunning: boolean;
 }
 
 /** How far a new member has caught up. */
@@ -149,9 +157,9 @@ export interface Etcd {
   hashKV(at: Endpoint, revision: bigint, milliseconds?: number): Promise<DataHash>;
   /**
    * Deletes values that are older than this revision, on all members. Resolves when this member has deleted them from its database, also if
-   * another call came first.
+   * another call came first. `inBackground`: resolves as soon as the member has begun.
    */
-  compact(at: Endpoint, revision: bigint): Promise<void>;
+  compact(at: Endpoint, revision: bigint, inBackground?: boolean): Promise<void>;
   /**
    * Gives the unused space of the database file back to the disk. Meanwhile the member answers no client: up to 20 s for each GB. Resolves when this is done,
    * or after some seconds while it goes on. Then `unresponsiveCause` says when it is done.

@@ -114,11 +114,19 @@ export function parseMemberMetrics(metrics: string): ParsedMemberMetrics {
       raftSnapshots: metricValue(metrics, 'etcd_debugging_snap_save_total_duration_seconds_count'),
       revision: metricValue(metrics, 'etcd_debugging_mvcc_current_revision'),
       compactRevision: metricValue(metrics, 'etcd_debugging_mvcc_compact_revision'),
+      compactions: parseCompactionCounts(metrics),
       peakMemory: metricValue(metrics, 'go_memstats_sys_bytes'),
     }),
     ...(metricValue(metrics, 'etcd_server_proposals_committed_total') === 0 ? { hasEmptyLog: true } : {}),
     ...(first === undefined ? {} : { local: first.local }),
   };
+}
+
+/** etcd counts each compaction twice: after its work on the index, and after its work on the database. */
+function parseCompactionCounts(metrics: string): MemberMetrics['compactions'] {
+  const begun = metricValue(metrics, 'etcd_debugging_mvcc_index_compaction_pause_duration_milliseconds_count');
+  const finished = metricValue(metrics, 'etcd_debugging_mvcc_db_compaction_total_duration_milliseconds_count');
+  return begun === undefined || finished === undefined ? undefined : { finished, isRunning: begun > finished };
 }
 
 /** How often a member has probed each peer, from its round-trip time metric. */

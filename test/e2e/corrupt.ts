@@ -1,6 +1,13 @@
 // The data of members is damaged for real, under a writer: while they run, and at a restart. Most voters decide, and the others are replaced.
 import { checkMembers } from '../support/e2e/check.ts';
-import { compactUntil, corruptValue, expectOriginalValue, putValue } from '../support/e2e/damage.ts';
+import {
+  compactUntil,
+  corruptValue,
+  expectOriginalValue,
+  expectReplaced,
+  isMember,
+  putValue,
+} from '../support/e2e/damage.ts';
 import { followerOf, leaderOf } from '../support/e2e/etcd.ts';
 import { getCluster, waitForPlan, waitUntilSettled } from '../support/e2e/etcdcluster.ts';
 import { assertInvariant } from '../support/e2e/failures.ts';
@@ -8,7 +15,6 @@ import { etcdOperations } from '../support/e2e/kinds.ts';
 import { deletePods, memberPods, type MemberPod } from '../support/e2e/members.ts';
 import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
 import { expectServedThroughout, createClusterWithWriter } from '../support/e2e/under-writer.ts';
-import { until } from '../support/e2e/wait.ts';
 import type { Writer } from '../support/e2e/writer.ts';
 
 type Who = (run: ScenarioRun, cluster: string) => Promise<MemberPod>;
@@ -25,7 +31,7 @@ const whileRunning = (name: string, level: Scenario['level'], who: Who): Scenari
     const startedAt = performance.now();
     await compactUntil(run, `${victim.metadata.name} to be found`, async () => (await planOf(run)) !== 'Settled');
     const foundAt = performance.now();
-    await replaced(run, victim);
+    await expectReplaced(run, victim);
     const seconds = (from: number, to: number) => ((to - from) / 1000).toFixed(1);
     run.logProgress(
       `found after ${seconds(startedAt, foundAt)} s, healed ${seconds(foundAt, performance.now())} s later`,
@@ -48,7 +54,7 @@ export const corrupt: readonly Scenario[] = [
       await corruptValue(run, victim);
       await deletePods(run, [victim]);
       await compactUntil(run, `${victim.metadata.name} to leave`, async () => !(await isMember(run, victim)));
-      await replaced(run, victim);
+      await expectReplaced(run, victim);
       await expectServedThroughout(writer, 3);
     },
   },
@@ -87,22 +93,6 @@ async function begin(run: ScenarioRun): Promise<Writer> {
 
 const planOf = async (run: ScenarioRun): Promise<string | undefined> =>
   (await getCluster(run, 'etcd')).status?.plan?.reason;
-
-const isMember = async (run: ScenarioRun, { metadata: { name } }: MemberPod): Promise<boolean> =>
-  (await getCluster(run, 'etcd')).status?.members?.some((one) => one.name === name && one.role === 'voter') === true;
-
-async function replaced(run: ScenarioRun, victim: MemberPod): Promise<void> {
-  const { name } = victim.metadata;
-  await until(`${name} to leave`, async () => ((await isMember(run, victim)) ? { seen: 'a member' } : { is: true }));
-  const { status } = await waitUntilSettled(run, 'etcd');
-  assertInvariant(
-    status?.integrity?.keptPVCs?.join() === name,
-    `the status names ${JSON.stringify(status?.integrity)}`,
-  );
-  const now = await checkMembers(run, 'etcd', { size: 3, kept: [name] });
-  assertInvariant(!now.includes(name), `${name} is a member again`);
-  await expectOriginalValue(run);
-}
 
 /** As the status says. */
 async function replace(run: ScenarioRun, { metadata: { name } }: MemberPod): Promise<void> {

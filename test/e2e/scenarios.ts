@@ -9,6 +9,7 @@ import { claimDeleted } from './claim-deleted.ts';
 import { coldStart } from './cold-start.ts';
 import { snapshotsComeBack } from './come-back.ts';
 import { connect } from './connect.ts';
+import { bootCheck } from './boot-check.ts';
 import { corrupt } from './corrupt.ts';
 import { correctedSpecs } from './corrected-specs.ts';
 import { create } from './create.ts';
@@ -105,6 +106,7 @@ export const scenarios: readonly Scenario[] = [
   tlsOff,
   tlsUpgrade,
   ...corrupt,
+  ...bootCheck,
   quorumLostAmidUpgrade,
   quorumLostWithUsers,
   quorumLost,

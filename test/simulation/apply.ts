@@ -217,6 +217,7 @@ const memberStepEffects: {
       ? {}
       : {
           latch: applyLatch(step, m),
+          uncompared: m.uncompared && step.latch.checkedContainer === undefined,
           noted: step.latch.version ?? m.noted,
           proof: step.latch.raftSnapshot ?? m.proof,
           tls: { ...m.tls, noted: latchedTLSModes(step, m) },

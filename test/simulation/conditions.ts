@@ -38,6 +38,8 @@ export const voterConditions: Conditions = {
   'crashes at every start': () => ({ pod: 'crashed', fault: 'crashes', serves: 'no', gate: false }),
   'has crashed at every start for long': () => ({ pod: 'crashed', fault: 'crashes', serves: 'no', long: true }),
   'its data differs': () => ({ pod: 'crashed', fault: 'differs', serves: 'no' }),
+  // At a compacted head, or after a compaction while the member was down.
+  'its data differs, and the check at boot compares nothing': () => ({ ...podGone, content: 'other' }),
   'its data differs, and no check has found that': () => ({ ...podGone, fault: 'differs' }),
   'its claim is being deleted, and its Pod is gone': () => ({ ...podGone, claim: 'deleting' }),
   'its claim is being deleted, and it hangs': () => ({ claim: 'deleting', fault: 'hangs' }),

@@ -68,7 +68,7 @@ const isFoundedBy = (w: SimState, m: SimMember): boolean => (m.data ? w.restores
 /** The changes when a member starts. An empty one gets the leader's data. */
 function afterStart(w: SimState, m: SimMember): Changes {
   const is = { pod: 'running', data: true, hasRun: true, touched: false, serves: 'no', snapshots: 0 } as const;
-  if (m.data) return is;
+  if (m.data) return { ...is, uncompared: true };
   const leader = w.members.find((other) => other.name === w.leader);
   const { hasOldEntries = false } = leader ?? {};
   return { ...is, hasOldEntries, stored: w.clusterVersion, content: leader === undefined ? 'a' : contentOf(leader) };

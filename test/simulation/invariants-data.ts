@@ -27,6 +27,9 @@ export function isCorrupt(w: SimState, m: SimMember): boolean {
   );
 }
 
+/** Whether a database file is so large that a copy or a hash takes long. A full one is. */
+export const hasLargeFile = (w: SimState): boolean => w.isLarge || w.members.some(({ fault }) => fault === 'full');
+
 const hasCorruptVoter = (w: SimState): boolean => w.members.some((m) => isCorrupt(w, m));
 const hasCorruptLeader = (w: SimState): boolean => w.members.some((m) => m.name === w.leader && isCorrupt(w, m));
 
@@ -34,7 +37,7 @@ export const additionDataInvariants: StepInvariants = {
   'adds a member while nobody knows which data is right': ({ before }) => lacksDataMajority(before),
   'adds a member that copies wrong data': ({ before }) => hasCorruptLeader(before),
   'adds a member beside a corrupt one that could leave first': ({ before }) =>
-    hasCorruptVoter(before) && !before.isLarge,
+    hasCorruptVoter(before) && !hasLargeFile(before),
   'adds a member beside a corrupt one while another voter is not well': ({ before }) =>
     hasCorruptVoter(before) && voters(before).some((m) => !serves(m) && !isCorrupt(before, m)),
 };

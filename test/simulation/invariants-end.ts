@@ -104,7 +104,8 @@ const settledInvariants: EndInvariants = {
   'settled over a voter that the operator does not see': (w) => !voters(w).every(answersOperator),
   'settled with a member that is not latched': (w) => voters(w).some((m) => !isLatched(m)),
   'settled with a wrong role or gate': (w) => voters(w).some((m) => m.role !== 'voter' || !m.gate),
-  'settled with a voter that was not compared': (w) => voters(w).some((m) => m.unchecked || m.latch.data === 'Differs'),
+  'settled with a voter that was not compared': (w) =>
+    voters(w).some((m) => m.unchecked || (m.uncompared && voters(w).length > 1) || m.latch.data === 'Differs'),
   'settled with a learner': (w) => learnerOf(w) !== undefined,
   'settled with a wrong budget': (w) => (w.budget ?? 0) !== requiredMinAvailable(w),
   'settled though a claim goes or is gone': (w) => voters(w).some((m) => m.claim !== 'bound'),
@@ -171,6 +172,7 @@ const waitingInvariants: EndInvariants = {
   'a healthy voter is kept from clients': (w) =>
     healthyVoters(w).some((m) => answersOperator(m) && isLatched(m) && !m.gate && !isCorrupt(w, m)) &&
     allVotersHealthy(w) &&
+    !(lacksDataMajority(w) && voters(w).every((m) => m.gate || m.uncompared)) &&
     !w.members.some(({ fault }) => fault === 'loose' || fault === 'differs'),
 };
 

@@ -1,6 +1,7 @@
 // Invariants on what a step may write into a member's ticket.
 import { quorumSize } from '../../src/etcd/quorum.ts';
 import type { StepCase, StepInvariants } from './invariants-versions.ts';
+import { hasLargeFile } from './invariants-data.ts';
 import { voters, type SimState, type SimMember } from './state.ts';
 
 /** Whether the member has restored data and has not run yet. */
@@ -23,10 +24,14 @@ export const ticketInvariants: StepInvariants = {
   'starts a member with the data of a snapshot before its place is latched': (c) =>
     hasOnlySnapshotData(c.m) && !c.m.latch.placed,
   'leaves out the check at boot beside a quorum that runs': (c) =>
-    losesBootCheck(c) && othersRunning(c).length >= quorumSize(voters(c.before).length),
+    losesBootCheck(c) && !isPlannedLargeStart(c) && othersRunning(c).length >= quorumSize(voters(c.before).length),
   'leaves out the check at boot though a voter has other data': (c) =>
     losesBootCheck(c) && voters(c.before).some(({ latch }) => latch.data === 'Differs'),
 };
+
+/** A large member starts beside voters that all serve, and were compared. */
+const isPlannedLargeStart = ({ before, m }: StepCase): boolean =>
+  hasLargeFile(before) && voters(before).every((each) => each === m || (each.serves !== 'no' && !each.uncompared));
 
 const othersRunning = ({ before, m }: StepCase) =>
   voters(before).filter((each) => each !== m && each.pod === 'running');

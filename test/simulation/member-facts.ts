@@ -50,7 +50,7 @@ const claimOf = ({ name, claim }: SimMember): ClaimFacts => ({
 });
 
 /** The member's latches. Empty without the PVC that stores them. */
-function latchOf({ name, claim, latch, noted, proof, tls }: SimMember): Latch {
+function latchOf({ name, claim, latch, noted, proof, tls, uncompared }: SimMember): Latch {
   if (claim === 'none') return {};
   const { peer, client } = memberTLS(tls.noted);
   return withoutUndefined<Latch>({
@@ -64,10 +64,14 @@ function latchOf({ name, claim, latch, noted, proof, tls }: SimMember): Latch {
     started: latch.started ? '2023-11-14T22:13:20Z' : undefined,
     removed: latch.removed,
     data: latch.data,
+    checkedContainer: checkedContainerOf(name, uncompared),
     restored: latch.restored,
     lastEntry: latch.lastEntry,
   });
 }
+
+const checkedContainerOf = (name: string, uncompared: boolean): string =>
+  uncompared ? 'earlier' : `container ${name}`;
 
 /** The spec for Pod hashes, which in no simulated spec depend on the requested version. */
 const spec = exampleSpec();

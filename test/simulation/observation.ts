@@ -107,9 +107,10 @@ function certificatesOf({ tls }: SimState): Pick<Observed, 'certificates'> {
   return { certificates: { peer: bundle, client: bundle } };
 }
 
-/** Adds a hash comparison of all serving members, repeated for long enough. Every compaction shows whose data differs. */
+/** Adds a hash comparison of all serving members, repeated for long enough. Every compaction shows whose data differs, but a new container has no hash of it. */
 function withComparison(w: SimState, before: Observed): Observed {
-  const differs = new Set(healthyVoters(w).filter(answersOperator).map(contentOf)).size > 1;
+  const withKeptHash = healthyVoters(w).filter((m) => answersOperator(m) && !m.uncompared);
+  const differs = new Set(withKeptHash.map(contentOf)).size > 1;
   const o: Observed = differs ? { ...before, compaction: { at: now, revision: 1, differs } } : before;
   if (!needsComparison(o, undefined)) return o;
   const hashes = Object.fromEntries(w.members.map((m) => [`container ${m.name}`, contentOf(m)]));

@@ -53,6 +53,7 @@ export function memberKey(m: SimMember): string {
   const { placed, id, started, removed, data, restored, lastEntry } = m.latch;
   const flags = [
     m.unchecked,
+    m.uncompared,
     m.joined,
     m.touched,
     m.isCrowdedOut,

@@ -119,6 +119,8 @@ export interface SimMember {
   readonly ticket: 'none' | 'new' | 'void' | `existing ${string}`;
   /** Its ticket is voided, and has no check at boot. */
   readonly unchecked: boolean;
+  /** Its container has started after the one that its latch names. */
+  readonly uncompared: boolean;
   /** The Pod that brings the data of a snapshot to its disk. */
   readonly restorePod: 'none' | 'working' | 'done' | 'failed' | 'deleting';
   /** Its disk holds its identity. */
@@ -228,6 +230,7 @@ const memberDefaults: Omit<SimMember, 'name'> = {
   isCrowdedOut: false,
   ticket: 'none',
   unchecked: false,
+  uncompared: false,
   restorePod: 'none',
   data: false,
   content: 'a',

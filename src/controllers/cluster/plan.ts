@@ -7,6 +7,7 @@ import { withoutUndefined } from '../../values/without-undefined.ts';
 import { wait, type Act, type Held, type UnmetNeeds, type Need, type Rule } from './gates/rule.ts';
 import type { Observed } from './observed/observed.ts';
 import { grantsRule } from './rules/aside/grants.ts';
+import { startsRule } from './rules/aside/starts.ts';
 import { tenantNamespacesRule } from './rules/aside/tenant-namespaces.ts';
 import { stages } from './stages.ts';
 
@@ -74,6 +75,7 @@ export const backgroundRules: readonly BackgroundRule[] = [
     needs: ['own leader', 'running members', 'started members', 'own data', 'quorum', 'user'],
     concerns: (o) => o.grants !== undefined,
   },
+  { ...startsRule, needs: ['own data', 'no switch'], concerns: (o) => o.cluster.spec.integrity.checkAtBoot },
 ];
 
 /** Chooses the background act. Only for a reconcile whose plan has no act, or an act that is refused again. */

@@ -89,7 +89,12 @@ const needsToChangeMembers: readonly Need[] = [
   'no defragmentation',
 ];
 /** The preconditions of rules that remove a voter. */
-const needsToRemoveVoters: readonly Need[] = [...needsToChangeMembers, 'own members', 'own downgrade'];
+const needsToRemoveVoters: readonly Need[] = [
+  ...needsToChangeMembers,
+  'compared starts',
+  'own members',
+  'own downgrade',
+];
 /** The preconditions of rules that add a learner or promote it. */
 const needsToAddVoters: readonly Need[] = [
   ...needsToRemoveVoters,
@@ -206,7 +211,7 @@ export const stages: readonly Stage[] = [
       { rule: departuresRule, needs: needsToRemoveVoters },
       { rule: learnersRule, needs: needsToAddVoters },
       { rule: scaleRule, needs: [...needsToAddVoters, 'certificates', 'learner slot'] },
-      { rule: leftoversRule, needs: ['quorum', 'same data', 'right data', 'one membership list'] },
+      { rule: leftoversRule, needs: ['quorum', 'same data', 'right data', 'compared starts', 'one membership list'] },
       { rule: healthRule, needs: ['started members', 'quorum'] },
     ],
   },
@@ -232,8 +237,11 @@ export const stages: readonly Stage[] = [
     needs: ['own leader', 'running members'],
     rules: [
       { rule: performanceCheckRule, needs: ['user', 'quorum'] },
-      { rule: faultsRule, needs: [...needsToRestartMembers, 'valid spec', 'user', 'quorum'] },
-      { rule: defragmentationRule, needs: [...needsToDefragment, 'known alarms', 'one membership list'] },
+      { rule: faultsRule, needs: [...needsToRestartMembers, 'compared starts', 'valid spec', 'user', 'quorum'] },
+      {
+        rule: defragmentationRule,
+        needs: [...needsToDefragment, 'compared starts', 'known alarms', 'one membership list'],
+      },
       { rule: secretsRule, needs: 'nothing' },
     ],
   },

@@ -13,7 +13,7 @@ import { withoutUndefined } from '../../values/without-undefined.ts';
 import { clockSkewMs } from './clock-skew.ts';
 import { lastReportedBackup, storedReplacement } from './known.ts';
 import type { ObservedHistory } from './observed.ts';
-import { hasOutdatedRecorder, isRecorderIdle } from './recorder.ts';
+import { hasOutdatedRecorder, isRecorderIdle, stateForCurrentCluster } from './recorder.ts';
 import { trialEvents } from './trial-result.ts';
 import { nextTrialStatus } from './trials.ts';
 import { historyLagMs, historyVerdictOf, type StepRefusals } from './verdict.ts';
@@ -28,7 +28,8 @@ export function nextHistoryNote(o: ObservedHistory, refused: StepRefusals): Hist
   const verdict = historyVerdictOf(o, refused);
   const earlierClusterID = (trustedState(o) ?? before)?.earlierClusterID;
   const facts = { earlierClusterID, replacedBy: storedReplacement(o), hasOutdatedRecorder: hasOutdatedRecorder(o) };
-  const note = withoutUndefined<HistoryNote>({ at: o.now, backup, verdict, ...facts });
+  const storedRevision = stateForCurrentCluster(o)?.revision;
+  const note = withoutUndefined<HistoryNote>({ at: o.now, backup, verdict, storedRevision, ...facts });
   if (before === undefined || Math.abs(o.now - before.at) >= historyNoteIntervalMs) return note;
   if (!deepEqual(significantFields(before), significantFields(note))) return note;
   return deepEqual(before.verdict, note.verdict) || isRewording(before, note)

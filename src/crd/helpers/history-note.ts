@@ -19,6 +19,8 @@ export interface HistoryNote {
   readonly earlierClusterID?: string;
   /** A recorder Pod exists, possibly terminating, that this operator would not create. Absent in the notes of earlier releases. */
   readonly hasOutdatedRecorder?: boolean;
+  /** The last revision in the store, as of `at`. Absent in the notes of earlier releases. */
+  readonly storedRevision?: string;
 }
 
 /** The name of the ConfigMap with the state of a cluster's continuous backup. */

@@ -86,6 +86,10 @@ export const personReasons = {
     'Set `storage.updatePolicy: Replace`: new members on new volumes take over. Or set the spec back.',
     'VolumesFixed',
   ),
+  ComparisonStalled: person(
+    'A member has restarted, and its data is still unchecked after the time limit of a hash. Rollouts wait.',
+    'Fix the cause in the message: the operator retries. An EtcdOperation of type CheckIntegrity compares by full hashes. `integrity.checkAtBoot: false` continues without a comparison, and restarts the members.',
+  ),
   RolloutStalled: person(
     'A change of the spec or version does not work. The rollout has stopped.',
     'Fix or revert the spec. The rollout then continues.',

@@ -26,6 +26,10 @@ export const warningReasons = {
     'The annotation `etcdoperator.dev/hold-ca-rotation` holds a CA rotation, so members still trust the old CA.',
     'Remove the annotation when all applications have reloaded their files.',
   ),
+  MemberUnchecked: warning(
+    'A member has restarted, and the operator cannot compare its data, because it has no user in etcd.',
+    'Fix what `status.plan` names. The operator compares the data as soon as etcd accepts it.',
+  ),
   MemoryTooSmall: warning(
     'The database is larger than the memory of a member. Requests can stall, and etcd can run out of memory.',
     'Raise the memory in `spec.resources` to 1.5 times the database file. If much of the file is unused, defragment the members.',

@@ -70,7 +70,7 @@ const integritySchema = object(
   'What happens if the data of members differs. The operator compares the hash of all data that etcd keeps of each compaction (from 3.5 on).',
   {
     checkAtBoot: flag(
-      'A member that starts compares its data with the other members first. If the data differs, the member does not start. A change restarts the members, one at a time. Default: true.',
+      'The data of a member that starts is compared with that of the other members. A new Pod gets clients only after that. A change restarts the members, one at a time. Default: true.',
       { default: true },
     ),
     onCorruption: choice(

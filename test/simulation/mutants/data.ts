@@ -25,6 +25,7 @@ import {
 } from './distortions.ts';
 import type { Mutant } from './mutant.ts';
 import { podStep } from './steps.ts';
+import { startNoteOf } from '../../../src/controllers/cluster/assess/starts.ts';
 
 const rightDataLeads = distortAnswers((_, o) => ({
   leader: o.members.find((m) => isVoter(m) && m.latch.data !== 'Differs')?.listed?.id ?? '',
@@ -36,6 +37,8 @@ const openGates: StepFactory = (o) =>
       ? [{ kind: 'SetInQuorum', member: name, uid: pod.uid, inQuorum: true, reason: 'Healthy', message: '', at: '' }]
       : [],
   );
+
+const trustEachStart = distortMembers((m) => ({ ...m, latch: { ...m.latch, ...startNoteOf(m) } }));
 
 const onlyFirstIsFull = distortAnswers(({ memberID, dbSizeInUse }, o) =>
   memberID === o.members[0]?.listed?.id ? {} : { dbSize: dbSizeInUse },
@@ -92,6 +95,12 @@ export const dataMutants: readonly Mutant[] = [
     breaks: 'clients use a restarted member only after its data was compared',
     by: actWhenIdle('roles', 'ComparingData', openGates),
     in: 'cold',
+    found: 'lets clients read other data than most voters have',
+  },
+  {
+    breaks: 'a start is compared although the check at boot has passed',
+    by: combineMutations(withoutRule('integrity'), distortFor('roles', trustEachStart)),
+    in: 'one',
     found: 'lets clients read other data than most voters have',
   },
   {

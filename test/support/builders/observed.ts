@@ -242,6 +242,7 @@ export const latched =
       clusterID,
       memberID: idOf(m),
       started: '2026-01-01T00:00:00Z',
+      ...(m.pod?.containerID === undefined ? {} : { checkedContainer: m.pod.containerID }),
       ...(m.claim === undefined ? {} : { claimUID: m.claim.uid }),
     };
     return { ...m, latch: { ...m.latch, ...whole, ...changes } };
@@ -351,9 +352,14 @@ export const ticket =
     return { ...m, ticket: { ...facts, uid: `ticket-${m.name.at(-1) ?? ''}` } };
   };
 
-/** Fixture modifier: turns off etcd's initial corruption check in the member's ticket ConfigMap. */
+/** Fixture modifier: the member's container has started after its last comparison. */
+export const restarted = (): MemberModifier => (m) => ({ ...m, latch: { ...m.latch, checkedContainer: 'earlier' } });
+
+/** Fixture modifier: the member has restarted without etcd's initial corruption check. */
 export const withoutInitialCheck = (): MemberModifier => (m) =>
-  m.ticket === undefined ? m : { ...m, ticket: { ...m.ticket, data: withoutInitialCorruptCheck(m.ticket.data) } };
+  m.ticket === undefined
+    ? m
+    : { ...restarted()(m), ticket: { ...m.ticket, data: withoutInitialCorruptCheck(m.ticket.data) } };
 
 /** Fixture modifier: sets each member's data hash, by its short name. The comparison began `ms` ago. */
 export const withComparedHashes =

@@ -1,9 +1,11 @@
 // Corrupts data for real: changes a value in the database file of a member, which no checksum of etcd detects.
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';
+import { checkMembers } from './check.ts';
+import { getCluster, waitUntilSettled } from './etcdcluster.ts';
 import { compact, leaderOf, put, statusOf, valueOf } from './etcd.ts';
 import { assertInvariant } from './failures.ts';
-import { memberPods, type MemberPod } from './members.ts';
+import { memberPods, namesOf, type MemberPod } from './members.ts';
 import type { ScenarioRun } from './scenario.ts';
 import { until } from './wait.ts';
 import { volumeFolderOf } from './volumes.ts';
@@ -57,4 +59,27 @@ export async function expectOriginalValue(run: ScenarioRun): Promise<void> {
     const found = await valueOf(run, metadata.name, key);
     assertInvariant(found === originalValue, `${metadata.name} has the value "${found}"`);
   }
+}
+
+/** Whether the status has this member as a voter. */
+export const isMember = async (run: ScenarioRun, { metadata: { name } }: MemberPod): Promise<boolean> =>
+  (await getCluster(run, 'etcd')).status?.members?.some((one) => one.name === name && one.role === 'voter') === true;
+
+/** Asserts that a damaged member is replaced, and that its PVC stays, as do those of the `earlier` victims. */
+export async function expectReplaced(
+  run: ScenarioRun,
+  victim: MemberPod,
+  earlier: readonly MemberPod[] = [],
+): Promise<void> {
+  const { name } = victim.metadata;
+  const kept = namesOf([...earlier, victim]).sort();
+  await until(`${name} to leave`, async () => ((await isMember(run, victim)) ? { seen: 'a member' } : { is: true }));
+  const { status } = await waitUntilSettled(run, 'etcd');
+  assertInvariant(
+    status?.integrity?.keptPVCs?.join() === kept.join(),
+    `the status names ${JSON.stringify(status?.integrity)}`,
+  );
+  const now = await checkMembers(run, 'etcd', { size: 3, kept });
+  assertInvariant(!now.includes(name), `${name} is a member again`);
+  await expectOriginalValue(run);
 }

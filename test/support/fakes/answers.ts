@@ -85,4 +85,8 @@ export const metricsOf = (run: RunningMember, connected: readonly RunningMember[
   raftSnapshots: run.snapshots,
   revision: Number(revisionOf(run.log)),
   compactRevision: Number(lastCompacted(run.log)),
+  compactions: {
+    finished: run.log.slice(run.startedAt).filter(({ type }) => type === 'compact').length,
+    isRunning: false,
+  },
 });

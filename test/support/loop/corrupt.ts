@@ -1,6 +1,8 @@
 // Clusters in memory whose data differs: how it is damaged, found and compared.
 import { expect } from '@jest/globals';
-import { claimKind } from '../../../src/kube/objects.ts';
+import { inQuorumGate } from '../../../src/crd/labels.ts';
+import { hasInitialCorruptCheck } from '../../../src/etcd/arguments.ts';
+import { claimKind, configMapKind, findPodCondition, podKind } from '../../../src/kube/objects.ts';
 import { listAll } from './lifecycle.ts';
 import type { TestEnv, TestOperator } from './loop.ts';
 
@@ -50,3 +52,13 @@ export async function expectHealed(env: TestEnv, size: number, replaced: readonl
     missing: [],
   });
 }
+
+/** For each member, whether its ticket has etcd's check at boot. */
+export const bootChecks = async (env: TestEnv) =>
+  (await listAll(env, configMapKind)).map(({ data }) => hasInitialCorruptCheck(data ?? {}));
+
+/** The members that clients can use. */
+export const served = async (env: TestEnv): Promise<readonly string[]> =>
+  (await listAll(env, podKind))
+    .filter((pod) => findPodCondition(pod, inQuorumGate)?.status === 'True')
+    .map(({ metadata }) => metadata?.name ?? '');

@@ -300,7 +300,7 @@ export function interceptedEtcd(etcd: () => Etcd, around: WriteInterceptor): Etc
     promote: (to, id) => around('promote', () => etcd().promote(to, id)),
     updateMember: (to, id, url) => around('updateMember', () => etcd().updateMember(to, id, url)),
     removeMember: (to, id) => around('removeMember', () => etcd().removeMember(to, id)),
-    compact: (to, revision) => around('compact', () => etcd().compact(to, revision)),
+    compact: (...request) => around('compact', () => etcd().compact(...request)),
     defragment: (to) => around('defragment', () => etcd().defragment(to)),
     moveLeader: (to, target) => around('moveLeader', () => etcd().moveLeader(to, target)),
     enableDowngrade: (to, version) => around('enableDowngrade', () => etcd().enableDowngrade(to, version)),

@@ -158,7 +158,7 @@ describe('the steps', () => {
 describe('the rules', () => {
   test('are all there, in their order', () => {
     const names = section(explained(observed()), 'Rules, in order').map((line) => line.split(' ')[0]);
-    expect(names).toEqual(rules.map(({ name }) => name));
+    expect(names).toEqual([...rules.map(({ name }) => name), 'starts']);
   });
 
   test('have nothing to do in a settled cluster', () => {

@@ -1,72 +1,22 @@
 // Which members have the same data, and which ones have to be compared before clients use them. Pure.
 // Why an alarm is no proof: docs/decisions/0018-members-with-wrong-data.md
-import { hasInitialCorruptCheck } from '../../../etcd/arguments.ts';
 import { quorumSize } from '../../../etcd/quorum.ts';
 import { memoizeByObject } from '../../../values/memo.ts';
-import { versionVariables } from '../desired/arguments.ts';
-import { hasSuspectData } from '../observed/latch.ts';
+import { parseTimeMs } from '../../../values/time.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import { isAlarmRaised } from './alarms.ts';
 import { exitedOnInconsistentData } from './data.ts';
-import { latchedVersion } from './identity.ts';
-import {
-  reachableAnswerOf,
-  healthyVoters,
-  isHealthy,
-  isVoter,
-  leaderOf,
-  presumedVoters,
-  voterCount,
-  voters,
-} from './members.ts';
-import { tasksOfEarlierSeconds } from './wanted.ts';
-import { largestDatabaseBytes } from './space.ts';
+import { reachableAnswerOf, healthyVoters, isHealthy, isVoter, leaderOf, voterCount, voters } from './members.ts';
+import { isPaused, tasksOfEarlierSeconds, windowClosedNow } from './wanted.ts';
+import { hasOtherData, isComparisonOverdue, isHashDisruptive, isStartAwaited, uncomparedVoters } from './starts.ts';
 
 /**
- * Whether the member starts without etcd's corruption check at boot. The check at boot runs before a member serves. Members that start together wait 7 s
- * for each other member, and compare nothing. So a member starts without the check while the others are no quorum, and the operator compares them
- * afterwards.
- */
-export function startsUnchecked(o: Observed, m: ObservedMember): boolean {
-  const voters = presumedVoters(o);
-  const others = voters.filter(({ name }) => name !== m.name);
-  return others.length > 0 && others.filter(isRunning).length < minQuorumSize(voters) && !voters.some(hasOtherData);
-}
-
-/** The quorum size of these voters without those that the operator was about to remove: etcd has possibly removed them already. */
-const minQuorumSize = (voters: readonly ObservedMember[]): number =>
-  quorumSize(voters.filter(({ latch }) => latch.removed === undefined).length);
-
-/**
- * Whether the container runs, and the Pod is not terminating. A terminating leader tries for up to 7 s to move leadership to the others, which have ended
- * already.
- */
-const isRunning = ({ pod }: ObservedMember): boolean => pod?.container.state === 'running' && !pod.deleting;
-
-/** Whether the member's data possibly differs from that of the others, by the annotation on its PVC or by etcd's corruption check at boot. */
-const hasOtherData = (m: ObservedMember): boolean => hasSuspectData(m.latch) || hasFailedBootCheck(m);
-
-/**
- * Whether etcd's corruption check at boot has found other data on this member, and the operator has not noted that yet. The kubelet reports the last end also
- * after a restart.
- */
-export const hasFailedBootCheck = ({ pod, latch }: ObservedMember): boolean =>
-  pod?.container.end?.cause === 'DataDiffers' &&
-  (latch.data === undefined || (latch.data === 'Same' && pod.container.state === 'exited'));
-
-/** Whether the spec asks for etcd's corruption check at boot, but a started member's startup ConfigMap lacks it. Only a hash comparison restores the check. */
-export const lacksBootCheck = (o: Observed, { ticket, latch }: ObservedMember): boolean =>
-  ticket?.voided === true &&
-  !hasInitialCorruptCheck(ticket.data) &&
-  hasInitialCorruptCheck(versionVariables(o.cluster.spec, latch.version ?? latchedVersion(o) ?? ''));
-
-/**
- * Whether the member needs a HashKV comparison: it started without etcd's corruption check at boot, or its data is recorded as different.
- * That check cannot clear such a record: after a compaction, a member with other data passes it.
+ * Whether the member needs a HashKV comparison: it has started on old data, or its data is recorded as different.
+ * etcd's check at boot cannot clear such a record: after a compaction, a member with other data passes it.
  */
 export const awaitsComparison = (o: Observed, m: ObservedMember): boolean =>
-  lacksBootCheck(o, m) || m.latch.data === 'Differs';
+  isStartAwaited(o, m) || m.latch.data === 'Differs';
 
 /** Why the data of the voters possibly differs. The only voter has nothing to compare. */
 export function integrityDoubts(o: Observed): readonly string[] {
@@ -94,27 +44,53 @@ function hasFoundDifference(o: Observed): boolean {
 /** Why the operator compares the data of the voters now. Each new reason needs a new comparison. */
 export function reasonsToCompare(o: Observed): readonly string[] {
   const asked = tasksOfEarlierSeconds(o, 'CheckIntegrity');
-  return [...integrityDoubts(o), ...asked.map(({ operation, uid }) => `EtcdOperation ${uid ?? operation}`)];
+  return [
+    ...integrityDoubts(o),
+    ...asked.map(({ operation, uid }) => `EtcdOperation ${uid ?? operation}`),
+    ...(isDailyComparisonDue(o) ? ['daily'] : []),
+  ];
 }
 
-/** Whether a HashKV call takes so long that clients notice it. */
-const isHashDisruptive = (o: Observed): boolean => largestDatabaseBytes(o) > 64 * 2 ** 20;
+const hourMs = 3_600_000;
+
+/** When the voters were last compared, or else created. */
+const lastComparedAt = ({ cluster: { status, metadata } }: Observed): number =>
+  parseTimeMs(status?.integrity?.comparedTime ?? metadata?.creationTimestamp ?? '');
 
 /**
- * Whether the HashKV comparison of the voters waits for the next observation, so that the status announces the pause first. `last`: the previous observation.
+ * Whether a cluster without writes is due for its daily comparison: it never compacts, so nothing else compares it.
+ * The hour counts in this process, so that an operator upgrade starts no hash.
  */
-export const isComparisonUnannounced = (o: Observed, last: Observed | undefined): boolean =>
-  isHashDisruptive(o) && integrityDoubts(o).length > 0 && (last === undefined || reasonsToCompare(last).length === 0);
+function isDailyComparisonDue(o: Observed): boolean {
+  const isQuiet = o.now - (o.compaction?.head?.since ?? o.now) >= hourMs;
+  if (!isQuiet || voterCount(o) < 2 || isPaused(o)) return false;
+  return o.now - lastComparedAt(o) >= 24 * hourMs && (!isHashDisruptive(o) || windowClosedNow(o) === undefined);
+}
 
 /**
- * Whether a data comparison may omit the leader's HashKV call, which clients of a large database would notice.
- * True if the only reason to compare is that followers started without etcd's corruption check at boot, and no member's data is suspect.
- * The caller checks that the followers agree and are a majority.
+ * Whether hashes wait for the next observation, so that the status first announces their pause, or that they have
+ * stalled. `last`: the previous observation.
  */
-export function canSkipLeaderHash(o: Observed): boolean {
-  const leader = leaderOf(o);
-  const isRoutine = reasonsToCompare(o).every((reason) => reason === 'start') && !o.members.some(hasOtherData);
-  return isHashDisruptive(o) && isRoutine && leader !== undefined && !awaitsComparison(o, leader);
+export function isComparisonUnannounced(o: Observed, last: Observed | undefined): boolean {
+  if (integrityDoubts(o).length === 0) return false;
+  if (last === undefined || reasonsToCompare(last).length === 0) return isHashDisruptive(o);
+  const later = { ...last, now: o.now };
+  return uncomparedVoters(last).some((m) => !isComparisonOverdue(last, m) && isComparisonOverdue(later, m));
+}
+
+/** Whether anything hints at corruption. A start alone does not. */
+export const isDataSuspect = (o: Observed): boolean =>
+  integrityDoubts(o).some((reason) => reason !== 'start') || voters(o).some(hasOtherData) || groupsByData(o).length > 1;
+
+/** Whether starts are the only reason to compare. A majority is then enough, and so are the hashes of a compaction. */
+export const isRoutineComparison = (o: Observed): boolean =>
+  !isDataSuspect(o) && reasonsToCompare(o).every((reason) => reason === 'start');
+
+/** Whether `o.comparison` answers all its reasons, so that no further member needs to hash its data. */
+export function isComparisonComplete(o: Observed): boolean {
+  const needed = isRoutineComparison(o) ? uncomparedVoters(o) : healthyVoters(o);
+  const [same = []] = groupsByData(o);
+  return same.length >= quorumSize(voterCount(o)) && needed.every((m) => same.includes(m));
 }
 
 /** Whether etcd's corruption check at boot keeps this member from starting, and the operator has noted that. */

@@ -17,11 +17,13 @@ import {
   strandedTimer,
   strayTimer,
   stuckTimer,
+  uncomparedTimer,
   unstartedTimer,
   unhealthyTimer,
 } from './timers.ts';
 import { volumeTimers } from './volumes.ts';
 import { isPaused } from './wanted.ts';
+import { isStartAwaited, uncomparedVoters } from './starts.ts';
 
 /**
  * The timers that run in this observation, each for a state such as a voter being down.
@@ -41,6 +43,9 @@ export function runningTimers(o: Observed): readonly Timer[] {
     ...o.members.flatMap(volumeTimers),
     ...o.foreign.filter(isStrayLearner).map(strayTimer),
     ...(o.comparison === undefined ? [] : o.members.filter((m) => m === leaderOf(o)).map(leadsTimer)),
+    ...uncomparedVoters(o)
+      .filter((m) => isStartAwaited(o, m))
+      .map(uncomparedTimer),
     ...connectionTimers(o),
     ...(o.membership.disagreeing === undefined ? [] : [divergedTimer]),
   ];
@@ -91,8 +96,7 @@ const maxObservationAgeMs = 15_000;
 const maxNoteLength = 200_000;
 
 /** Whether a timer runs that can lead to the replacement of a member: a voter is down, or a learner is stuck. */
-const hasReplacementTimer = (earlier: EarlierObservation): boolean =>
-  hasTimerOfKind({ earlier }, 'down') || hasTimerOfKind({ earlier }, 'stuck');
+const hasReplacementTimer = (earlier: EarlierObservation): boolean => hasTimerOfKind({ earlier }, 'down', 'stuck');
 
 /** Converts the start times of a cluster's timers to elapsed seconds, for the handover note. */
 const toDurations = ({ now, since }: EarlierObservation): TimerDurations[string] =>

@@ -12,9 +12,9 @@ export function hasTimerLasted(o: Observed, timer: Timer, ms: number): boolean {
   return since !== undefined && o.now - since >= ms;
 }
 
-/** Whether the last observation saw this kind of state for any member. */
-export const hasTimerOfKind = ({ earlier }: Pick<Observed, 'earlier'>, kind: TimerKind): boolean =>
-  Object.keys(earlier?.since ?? {}).some((timer) => isTimerOfKind(timer, kind));
+/** Whether the last observation saw one of these kinds of state for any member. */
+export const hasTimerOfKind = ({ earlier }: Pick<Observed, 'earlier'>, ...kinds: readonly TimerKind[]): boolean =>
+  Object.keys(earlier?.since ?? {}).some((timer) => kinds.some((kind) => isTimerOfKind(timer, kind)));
 
 /** Whether the key of a timer is for this kind of state, such as a voter being down. */
 export const isTimerOfKind = (timer: string, kind: TimerKind): boolean => timer.startsWith(`${kind} `);
@@ -44,6 +44,8 @@ export const strayTimer = ({ id }: ListedMember): Timer => `stray ${id}`;
 export const growingTimer = (m: ObservedMember): Timer => `growing ${m.name}`;
 /** The key of the timer that runs while a volume waits for its kubelet to grow the file system. */
 export const fileSystemTimer = (m: ObservedMember): Timer => `file system ${m.name}`;
+/** The key of the timer that runs while a healthy voter waits for the comparison of its start. */
+export const uncomparedTimer = (m: ObservedMember): Timer => `uncompared ${listedMemberID(m)}`;
 /** The key of the timer that measures how long the same member leads while the data of the voters is compared. */
 export const leadsTimer = (m: ObservedMember): Timer => `leads ${listedMemberID(m)}`;
 /** The key of the timer that runs while the leader reports no connection to a healthy voter. */

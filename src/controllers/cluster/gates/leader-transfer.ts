@@ -6,9 +6,10 @@ import type { Observed } from '../observed/observed.ts';
 import { moveLeaderTo } from '../steps/etcd.ts';
 import { stayingVoters } from './leaving.ts';
 import { act, type Act } from './rule.ts';
+import { isWithoutAnyCheck } from '../assess/starts.ts';
 
 /**
- * The members that can become leader, best first: healthy voters that are not to be removed and have caught up.
+ * The members that can become leader, best first: healthy, checked voters that are not to be removed and have caught up.
  * Those on uncordoned nodes come first, then those with the smallest lag.
  */
 export function leaderCandidates(o: Observed, leader: ObservedMember): readonly ObservedMember[] {
@@ -16,6 +17,7 @@ export function leaderCandidates(o: Observed, leader: ObservedMember): readonly 
   const cordoned = (m: ObservedMember): number => Number(isOnCordonedNode(o, m));
   return stayingVoters(o)
     .filter((m) => m !== leader && m.latch.removed === undefined && isHealthy(m) && lag(m) <= caughtUpLagEntries)
+    .filter((m) => !isWithoutAnyCheck(o, m))
     .sort((a, b) => cordoned(a) - cordoned(b) || lag(a) - lag(b));
 }
 

@@ -123,6 +123,7 @@ export const needs = {
   user: 'etcd asks for no user, or knows the operator by its certificate',
   'same data': 'no member has other data than another one',
   'right data': 'more than half of all voters have the same data',
+  'compared starts': 'no member that has started waits for the comparison of its data',
   'known alarms': 'etcd has raised no alarm that this operator does not know',
   storage: 'volumes have their size',
   'one membership list': 'all members answer the same membership list',

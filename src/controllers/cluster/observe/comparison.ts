@@ -1,39 +1,58 @@
 // Asks voters for a hash of their data.
 import { toEtcdEndpoint, type MemberTarget } from '../../../etcd/endpoint.ts';
 import type { DataHash, Endpoint, Etcd, EtcdStatus } from '../../../etcd/etcd.ts';
-import { reasonsToCompare, canSkipLeaderHash } from '../assess/comparison.ts';
-import { healthyVoters, voterCount } from '../assess/members.ts';
+import {
+  groupsByData,
+  isComparisonComplete,
+  isComparisonUnannounced,
+  isRoutineComparison,
+  reasonsToCompare,
+} from '../assess/comparison.ts';
+import { healthyVoters, reachableAnswerOf, voterCount } from '../assess/members.ts';
 import type { CompactionHashCheck, HashComparison } from '../observed/answer.ts';
 import type { Observed } from '../observed/observed.ts';
 import { needsComparison } from './what-to-read.ts';
 import { withLongDeadline } from '../../../kube/request-counts.ts';
-import { readAllowanceMs } from '../assess/space.ts';
-import { quorumSize } from '../../../etcd/quorum.ts';
+import { withoutUndefined } from '../../../values/without-undefined.ts';
+import { chooseHashes } from '../assess/hash-compaction.ts';
+import { hashDeadlineMs, isHashDisruptive, uncomparedVoters } from '../assess/starts.ts';
+import type { ObservedMember } from '../observed/member.ts';
 
-/** Compares the HashKV of the healthy voters, if there is a reason and it is due. `last`: the comparison of the last observation. */
+/** What an observation knows about the comparison of the voters' data. */
+type ComparisonFacts = Pick<Observed, 'comparison' | 'hashCompaction'>;
+
+/** Compares the HashKV of the healthy voters, if there is a reason and it is due. `previous`: the last observation. */
 export async function compareData(
   etcd: Etcd,
   asked: readonly MemberTarget[],
   o: Observed,
-  last: HashComparison | undefined,
-): Promise<HashComparison | undefined> {
+  previous: Observed | undefined,
+): Promise<ComparisonFacts> {
+  if (reasonsToCompare(o).length === 0) return {};
+  const { comparison, hashCompaction } = previous ?? {};
+  const last = withoutUndefined<ComparisonFacts>({ comparison, hashCompaction });
+  if (isComparisonUnannounced(o, previous) || !needsComparison(o, comparison)) return last;
+  const { read, compaction } = chooseHashes({ ...o, ...last }, hashCompaction);
+  if (read === 'none') return withoutUndefined<ComparisonFacts>({ comparison, hashCompaction: compaction });
+  const kept = read === 'kept' ? compaction?.revision : undefined;
+  const hashes = await fetchHashes(etcd, asked, o, kept);
+  return withoutUndefined<ComparisonFacts>({
+    comparison: nextComparison(o, hashes, comparison),
+    hashCompaction: compaction,
+  });
+}
+
+/** The comparison with these hashes. It continues the last one if the same voters agree. */
+function nextComparison(o: Observed, hashes: Hashes, last?: HashComparison): HashComparison {
   const reasons = reasonsToCompare(o);
-  if (reasons.length === 0) return undefined;
-  if (!needsComparison(o, last)) return last;
-  const voters = healthyVoters(o).map(({ name, pod }) => ({ name, container: pod?.containerID ?? '' }));
-  const targets = asked.filter(({ name }) => voters.some((voter) => voter.name === name));
-  const hashes = await withLongDeadline(hashDeadlineMs(o), () => fetchHashes(etcd, targets, o));
-  const containers = voters.map(({ container }) => container);
-  const found = Object.fromEntries(voters.map(({ name, container }) => [container, hashes[name] ?? '']));
+  const containers = healthyVoters(o).map(({ pod }) => pod?.containerID ?? '');
+  const found = Object.fromEntries(containers.map((container) => [container, hashes[container] ?? '']));
   const before = agreementPattern(containers, last?.hashes ?? {});
   const now = agreementPattern(containers, found);
   // Answers that are not comparable prove nothing about an earlier difference.
   if (last !== undefined && now === '' && showsDifference(before)) return { ...last, reasons };
   return { since: last !== undefined && before === now ? last.since : o.now, at: o.now, reasons, hashes: found };
 }
-
-/** The deadline of one HashKV call. Generous: etcd hashes on after a timeout, and the next attempt would block the member again. */
-const hashDeadlineMs = (o: Observed): number => 60_000 + 2 * readAllowanceMs(o);
 
 /**
  * Encodes which voters have equal hashes. `001`: only the last voter has other data. Empty: the answers are not comparable. Undefined: not all of these
@@ -48,59 +67,92 @@ function agreementPattern(containers: readonly string[], hashes: Hashes): string
 /** Whether a pattern from `agreementPattern` says that voters have different data hashes. */
 const showsDifference = (pattern: string | undefined): boolean => /[1-9]/.test(pattern ?? '');
 
-/** The HashKV results of the voters, by member name or container ID. */
+/** The HashKV results of the voters, by container ID. */
 type Hashes = Readonly<Record<string, string>>;
 
-/** The hash of each voter, by name. Empty where a member does not answer, or where the answers are not comparable: a later observation tries again. */
-async function fetchHashes(etcd: Etcd, asked: readonly MemberTarget[], o: Observed): Promise<Hashes> {
-  try {
-    const voters = await Promise.all(
-      asked.map(async (a): Promise<Voter> => {
-        const at = toEtcdEndpoint(a);
-        return { name: a.name, at, status: await etcd.status(at) };
-      }),
-    );
-    const lowest = voters.map(({ status }) => status.header.revision).reduce((a, b) => (a < b ? a : b), maxRevision);
-    // Members keep hashes of earlier compactions. Others cannot compute these, but all compute the hash of their latest revision.
-    return (await fetchHashesAt(etcd, voters, lowest, o)) ?? (await fetchHashesAt(etcd, voters, 0n, o)) ?? {};
-  } catch {
-    return {};
-  }
-}
-
-/** The highest possible etcd revision (int64). */
-const maxRevision = 2n ** 63n - 1n;
-
-/** A voter whose data hash is to be fetched: its name, endpoint and Status response. */
+/** A voter whose data hash is to be fetched. */
 interface Voter {
-  readonly name: string;
+  readonly member: ObservedMember;
   readonly at: Endpoint;
   readonly status: EtcdStatus;
 }
 
 /**
- * Calls HashKV at this revision. Undefined if the hashes cover different revisions. The leader comes last: while it reads its data, the clients of all
- * members wait.
+ * The hashes that the voters have kept of the compaction at `kept`, or else full ones. Empty if a member has no
+ * status, or if the answers are not comparable: a later observation tries again.
  */
+async function fetchHashes(etcd: Etcd, asked: readonly MemberTarget[], o: Observed, kept?: number): Promise<Hashes> {
+  const statuses = healthyVoters(o).flatMap((member) =>
+    asked
+      .filter(({ name }) => name === member.name)
+      .map(toEtcdEndpoint)
+      .map(async (at): Promise<Voter> => ({ member, at, status: await etcd.status(at) })),
+  );
+  const voters = (await undefinedOnError(Promise.all(statuses))) ?? [];
+  if (kept !== undefined) return (await fetchHashesAt(etcd, [voters], BigInt(kept), o)) ?? {};
+  for (const revision of await revisionsToHash(etcd, voters)) {
+    const hashes = await fetchHashesAt(etcd, hashOrder(o, voters), revision, o);
+    if (hashes !== undefined) return hashes;
+  }
+  return {};
+}
+
+/**
+ * The revisions at which to try full hashes: the newest that all voters have. If that is compacted, etcd would refuse,
+ * or answer with a kept hash and read no data. Then it is 0, which means the latest revision.
+ */
+async function revisionsToHash(etcd: Etcd, voters: readonly Voter[]): Promise<readonly bigint[]> {
+  const [first] = voters;
+  if (first === undefined) return [];
+  const lowest = voters.map(({ status }) => status.header.revision).reduce((a, b) => (a < b ? a : b));
+  const compacted = reachableAnswerOf(first.member)?.compactRevision ?? (await fetchCompactRevision(etcd, first.at));
+  if (compacted === undefined) return [0n, lowest];
+  return [lowest > compacted ? lowest : 0n];
+}
+
+/**
+ * The groups of voters that run a full hash at the same time. The clients of a member wait meanwhile, so large members
+ * with clients hash one at a time. The leader is last: it can often be left out.
+ */
+function hashOrder(o: Observed, voters: readonly Voter[]): readonly (readonly Voter[])[] {
+  const followers = voters.filter((voter) => !isLeader(voter));
+  const alone = isHashDisruptive(o) ? followers.filter(({ member }) => member.pod?.inQuorum === true) : [];
+  return [
+    followers.filter((voter) => !alone.includes(voter)),
+    ...alone.map((voter) => [voter]),
+    voters.filter(isLeader),
+  ];
+}
+
+/** Calls HashKV at this revision, group by group. Undefined if the hashes cover different revisions. */
 async function fetchHashesAt(
   etcd: Etcd,
-  voters: readonly Voter[],
+  groups: readonly (readonly Voter[])[],
   revision: bigint,
   o: Observed,
 ): Promise<Hashes | undefined> {
-  // A member that is too slow must not keep clients away from the majority.
-  const ask = ({ name, at }: Voter) =>
-    etcd.hashKV(at, revision, hashDeadlineMs(o)).then(
-      (hash) => [{ name, ...hash }],
-      () => [],
-    );
-  const followers = (await Promise.all(voters.filter((v) => !isLeader(v)).map(ask))).flat();
-  const isDecided =
-    followers.length >= quorumSize(voterCount(o)) && new Set(followers.map(({ hash }) => hash)).size === 1;
-  const leaders = isDecided && canSkipLeaderHash(o) ? [] : voters.filter(isLeader);
-  const all = [...followers, ...(await Promise.all(leaders.map(ask))).flat()];
-  const covered = new Set(all.map((h) => `${String(h.revision)} ${String(h.compactRevision)}`));
-  return covered.size === 1 ? Object.fromEntries(all.map(({ name, hash }) => [name, hash.toString(16)])) : undefined;
+  const hashes: Record<string, string> = {};
+  const covered = new Set<string>();
+  const ask = async ({ member, at }: Voter): Promise<void> => {
+    // A member that is too slow must not keep clients away from the majority.
+    const answer = await undefinedOnError(etcd.hashKV(at, revision, hashDeadlineMs(o)));
+    if (answer === undefined) return;
+    hashes[member.pod?.containerID ?? ''] = answer.hash.toString(16);
+    covered.add(`${String(answer.revision)} ${String(answer.compactRevision)}`);
+  };
+  for (const group of groups) {
+    await withLongDeadline(hashDeadlineMs(o), () => Promise.all(group.map(ask)));
+    if (covered.size > 1) return undefined;
+    if (isHashDisruptive(o) && isPointlessToContinue({ ...o, comparison: nextComparison(o, hashes) }, group)) break;
+  }
+  return hashes;
+}
+
+/** Whether further hashes would stall clients for nothing: all is decided, or no started member has given a hash. */
+function isPointlessToContinue(o: Observed, group: readonly Voter[]): boolean {
+  const hasFailed = (m: ObservedMember): boolean =>
+    group.some(({ member }) => member === m) && !groupsByData(o).flat().includes(m);
+  return isComparisonComplete(o) || (isRoutineComparison(o) && uncomparedVoters(o).every(hasFailed));
 }
 
 const isLeader = ({ status }: Voter): boolean => status.leader === status.header.memberID;
@@ -122,16 +174,21 @@ export async function compareCompaction(
   const voters = asked.filter(({ name }) => names.includes(name));
   const [first] = voters;
   if (first === undefined || voters.length === 1) return last;
-  const revision = await fetchCompactRevision(etcd, first);
-  if (revision === undefined || revision === last?.revision) return { ...last, at: o.now };
-  return { at: o.now, revision, ...(await compareKeptHashes(etcd, voters, last?.revision, voterCount(o))) };
+  const revision = (await fetchCompactRevision(etcd, toEtcdEndpoint(first))) ?? -1;
+  const seen = { at: o.now, head: headOf(o, last) };
+  if (revision <= 0 || revision === last?.revision) return { ...last, ...seen };
+  return { ...seen, revision, ...(await compareKeptHashes(etcd, voters, last?.revision, voterCount(o))) };
 }
 
-/** Reads a member's last compacted revision from its metrics. Undefined if the request fails or the metrics show no compaction. */
-async function fetchCompactRevision(etcd: Etcd, at: MemberTarget): Promise<number | undefined> {
-  const { compactRevision = 0 } = (await undefinedOnError(etcd.metrics(toEtcdEndpoint(at)))) ?? {};
-  return compactRevision > 0 ? compactRevision : undefined;
+/** The latest revision of the voters, and since when the operator sees it. */
+function headOf(o: Observed, last?: CompactionHashCheck): NonNullable<CompactionHashCheck['head']> {
+  const revision = Math.max(...healthyVoters(o).map((m) => reachableAnswerOf(m)?.headerRevision ?? 0));
+  return revision === last?.head?.revision ? last.head : { revision, since: o.now };
 }
+
+/** Reads a member's last compacted revision from its metrics: -1 before the first. Undefined if the request fails. */
+const fetchCompactRevision = async (etcd: Etcd, at: Endpoint): Promise<number | undefined> =>
+  (await undefinedOnError(etcd.metrics(at)))?.compactRevision;
 
 /**
  * Compares the hashes that the voters have kept. Only for the compaction before the last one. A member that has started since then has no hash of it, and

@@ -91,7 +91,7 @@ export async function withEmptyLogs(etcd: Etcd, asked: readonly MemberTarget[], 
 /** Reads peer connections, revisions and more from the metrics endpoint of a member. Empty if that fails. */
 async function fetchMetrics(etcd: Etcd, at: Endpoint): Promise<AnswerMetrics> {
   try {
-    const { active, probes, clusterVersion, raftSnapshots, revision, compactRevision, peakMemory } =
+    const { active, probes, clusterVersion, raftSnapshots, revision, compactRevision, compactions, peakMemory } =
       await etcd.metrics(at);
     const counts = probes.flatMap(({ peer, count }) => (count > 0 ? [[toHex(peer), count] as const] : []));
     return withoutUndefined<AnswerMetrics>({
@@ -101,6 +101,7 @@ async function fetchMetrics(etcd: Etcd, at: Endpoint): Promise<AnswerMetrics> {
       raftSnapshots,
       revision,
       compactRevision,
+      compactions,
       peakMemory,
     });
   } catch {

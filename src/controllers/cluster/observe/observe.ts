@@ -60,7 +60,6 @@ import {
   podsToFind,
   servicesToFind,
 } from './what-to-read.ts';
-import { isComparisonUnannounced } from '../assess/comparison.ts';
 import { claimFacts } from '../observed/claim.ts';
 import { grownSizeOf } from '../observed/grown-size.ts';
 import { latchOf } from '../observed/latch.ts';
@@ -207,9 +206,7 @@ async function withComparisons(
 ): Promise<Observed> {
   const compaction = await compareCompaction(etcd, asked, o, last?.compaction);
   const seen = compaction === undefined ? o : { ...o, compaction };
-  if (isComparisonUnannounced(seen, last)) return seen;
-  const comparison = await compareData(etcd, asked, seen, last?.comparison);
-  return comparison === undefined ? seen : { ...seen, comparison };
+  return { ...seen, ...(await compareData(etcd, asked, seen, last)) };
 }
 
 /** Assembles the core of an observation from the reads of Kubernetes and etcd, and from what the last observation knew. */

@@ -6,7 +6,7 @@ import type { Claim, Pod } from '../../../kube/objects.ts';
 import { parseTimeMs } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { isAlarmRaised } from '../assess/alarms.ts';
-import { reasonsToCompare } from '../assess/comparison.ts';
+import { isComparisonComplete, reasonsToCompare } from '../assess/comparison.ts';
 import { healthyVoters, voterCount } from '../assess/members.ts';
 import { membersToUpdate } from '../assess/outdated.ts';
 import { hasTimerOfKind } from '../assess/timers.ts';
@@ -221,14 +221,14 @@ function membersWithoutClaim(cluster: ClusterName, reads: KubeReads, { membershi
  * Whether this observation needs the connections between members. Each voter sends them in a long page of metrics, so the operator asks only when a
  * decision can depend on them:
  * - a member is possibly down, or enters or leaves the cluster,
- * - members are about to restart,
+ * - members are about to restart, or a start is not compared yet,
  * - the leader takes a healthy member for disconnected, or etcd refused the last change, which can have the same cause,
  * - a member that runs is silent, or databases are to be compacted.
  */
 export function needsPeerConnections(
   o: Parameters<typeof isRolling>[0] & Pick<Observed, 'nodes' | 'earlier' | 'refused' | 'tasks'>,
 ): boolean {
-  if (o.refused !== undefined || hasTimerOfKind(o, 'apart') || isRolling(o)) return true;
+  if (o.refused !== undefined || hasTimerOfKind(o, 'apart', 'uncompared') || isRolling(o)) return true;
   if (acceptedTasks(o, 'ReplaceMember').length > 0) return true;
   if (mayNeedSpace(o) || o.members.some(isSilentProcess)) return true;
   const voters = o.members.filter((m) => m.listed?.isLearner === false || (m.answer.reachable && !m.answer.isLearner));
@@ -279,10 +279,9 @@ export function needsComparison(o: Observed, last: HashComparison | undefined): 
   const reasons = reasonsToCompare(o);
   if (reasons.length === 0 || voters.length < quorumSize(voterCount(o))) return false;
   if (last === undefined || reasons.some((reason) => !last.reasons.includes(reason))) return true;
-  const known = new Set(voters.map(({ pod }) => last.hashes[pod?.containerID ?? '']));
-  if (known.has(undefined)) return true;
-  const isEqual = known.size === 1 && !known.has('');
-  return !isEqual && o.now - last.at >= Math.min(last.at - last.since, maxComparisonIntervalMs(o));
+  if (voters.some(({ pod }) => last.hashes[pod?.containerID ?? ''] === undefined)) return true;
+  if (isComparisonComplete({ ...o, comparison: last })) return false;
+  return o.now - last.at >= Math.min(last.at - last.since, maxComparisonIntervalMs(o));
 }
 
 /** The longest pause between two HashKV comparisons while the voters do not agree. It includes the time of the hashes. */

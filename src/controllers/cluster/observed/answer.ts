@@ -1,7 +1,7 @@
 // What etcd has answered: the state of a member, the membership list, and hashes of the data. Pure.
 import { EtcdError, type EtcdCode, errorMessage } from '../../../errors.ts';
 import { toHex } from '../../../etcd/endpoint.ts';
-import type { Alarm, MemberListEntry as EtcdMember, EtcdStatus } from '../../../etcd/etcd.ts';
+import type { Alarm, CompactionCounts, MemberListEntry as EtcdMember, EtcdStatus } from '../../../etcd/etcd.ts';
 
 /** An alarm that etcd has raised: its type, and the member that it names. */
 export interface AlarmFacts {
@@ -85,6 +85,8 @@ export type MemberAnswer =
       readonly revision?: number;
       /** The member has deleted older values up to this revision. Read with `activePeers`. */
       readonly compactRevision?: number;
+      /** Read with `activePeers`. */
+      readonly compactions?: CompactionCounts;
       /** The most bytes that Go has needed in this process. Read with `activePeers`. */
       readonly peakMemory?: number;
     };
@@ -99,7 +101,14 @@ type ReachableAnswer = Extract<MemberAnswer, { reachable: true }>;
 /** The fields of an answer that come from the metrics endpoint of the member. */
 export type AnswerMetrics = Pick<
   ReachableAnswer,
-  'activePeers' | 'probes' | 'clusterVersion' | 'raftSnapshots' | 'revision' | 'compactRevision' | 'peakMemory'
+  | 'activePeers'
+  | 'probes'
+  | 'clusterVersion'
+  | 'raftSnapshots'
+  | 'revision'
+  | 'compactRevision'
+  | 'compactions'
+  | 'peakMemory'
 >;
 /** The fields of a member's answer that say whether a linearizable read has succeeded. */
 type LinearizableReadFields = Pick<ReachableAnswer, 'linearizable' | 'linearizableError' | 'slow' | 'asksForUser'>;
@@ -203,6 +212,19 @@ export interface HashComparison {
   readonly hashes: Readonly<Record<string, string>>;
 }
 
+/** A compaction that the operator asks for only to compare its hashes. */
+export interface HashCompaction {
+  readonly revision: number;
+  /** When the operator chose it; milliseconds since the epoch. */
+  readonly at: number;
+  /** 1 for the first compaction of a comparison. */
+  readonly attempt: number;
+  /** By container ID: how many compactions the voter had finished before. */
+  readonly finishedBefore: Readonly<Record<string, number>>;
+  /** The operator has read its hashes, or no longer waits for them. */
+  readonly isOver?: true;
+}
+
 /** The result of comparing the hashes that voters keep of a compaction. From 3.5 on, etcd hashes all data there, so the operator gets it at no cost. */
 export interface CompactionHashCheck {
   /** Milliseconds since the epoch: when the operator asked for the last compaction. */
@@ -213,4 +235,6 @@ export interface CompactionHashCheck {
   readonly differs?: true;
   /** The revision of that earlier compaction, if all voters have kept the same hash of it. */
   readonly equal?: number;
+  /** The latest revision, and since when the operator sees it. Absent in the dumps of earlier releases. */
+  readonly head?: { readonly revision: number; readonly since: number };
 }

@@ -26,6 +26,8 @@ export interface Latch {
   readonly clientTLS?: string;
   /** `Differs`: etcd's check at boot, or the operator, found other data than other members have. `Same`: no longer true. */
   readonly data?: string;
+  /** ID of the last container whose start the operator has compared, or that needed no comparison. */
+  readonly checkedContainer?: string;
   /** RFC 3339: when the operator last defragmented the database while the member ran. */
   readonly defragmented?: string;
   /** The size that `storage.maxSize` has let the volumes of the cluster grow to. */
@@ -86,6 +88,7 @@ const latchKeys = [
   'peerTLS',
   'clientTLS',
   'data',
+  'checkedContainer',
   'defragmented',
   'grownSize',
   'restored',

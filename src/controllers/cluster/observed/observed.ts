@@ -3,7 +3,13 @@ import type { EtcdCluster } from '../../../crd/schema/etcdcluster.ts';
 import type { HistoryNote } from '../../../crd/helpers/history-note.ts';
 import type { DisruptionBudgetObject, Service } from '../../../kube/objects.ts';
 import type { OperatorSettings } from '../../../process/settings.ts';
-import type { CompactionHashCheck, HashComparison, ListedMember, ObservedMembership } from './answer.ts';
+import type {
+  CompactionHashCheck,
+  HashCompaction,
+  HashComparison,
+  ListedMember,
+  ObservedMembership,
+} from './answer.ts';
 import type { AuthFacts, RefusedPassword, StoredAuthNotes } from './auth/auth.ts';
 import type { Certificates } from './certificates.ts';
 import type { StorageClassFacts, RetainedObject } from './claim.ts';
@@ -33,6 +39,8 @@ export interface Observed {
   readonly foreign: readonly ListedMember[];
   /** Only while there is a reason to compare the data of the voters. */
   readonly comparison?: HashComparison;
+  /** Only while the start of a large member is compared. */
+  readonly hashCompaction?: HashCompaction;
   /** Only with the alarm CORRUPT. Absent if that is real corruption. */
   readonly fence?: ObservedFence;
   /** Absent until two voters are healthy. */
@@ -152,6 +160,7 @@ export type TimerKind =
   | 'stray' // A learner that somebody else added has never started.
   | 'growing' // A volume is smaller than its PVC requests.
   | 'file system' // A volume waits for its kubelet, which grows the file system.
+  | 'uncompared' // A healthy voter waits for the comparison of its start.
   | 'leads' // The same member leads, while the data of the voters is compared.
   | 'apart' // The leader has no connection to a healthy voter, by its own account.
   | 'probes' // A member has got no new probe result of a peer.

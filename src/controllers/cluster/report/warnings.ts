@@ -23,12 +23,14 @@ import { largestDatabaseBytes } from '../assess/space.ts';
 import { wholeQuantity } from '../../../values/quantity.ts';
 import { backupVolumeWarning, startedEmptyWarning, fromBackupBlockedWarning } from './disaster-recovery.ts';
 import { growthWarning } from './growth.ts';
+import { isStartAwaited, uncomparedVoters } from '../assess/starts.ts';
 
 /** The checks that produce warnings, in the order in which the status lists them. */
 const warningChecks: readonly ((o: Observed) => Warning | readonly Warning[] | undefined)[] = [
   lateSourceWritesWarning,
   noClientServiceWarning,
   startedEmptyWarning,
+  uncheckedMemberWarning,
   caRotationWarning,
   unmovedServiceWarnings,
   formerTenantsWarning,
@@ -68,6 +70,17 @@ function noClientServiceWarning(o: Observed): Warning | undefined {
 /** The certificate controller's warning about the deadline of a CA rotation. None without client TLS: that controller can have stopped, leaving it stale. */
 function caRotationWarning({ certificates, members }: Observed): Warning | undefined {
   return members.some((m) => currentTLS(m).client !== 'Off') ? certificates?.notice : undefined;
+}
+
+/** Warns of starts that the operator cannot compare, and does not wait for. */
+function uncheckedMemberWarning(o: Observed): Warning | undefined {
+  const unchecked = uncomparedVoters(o).filter((m) => !isStartAwaited(o, m));
+  if (unchecked.length === 0) return undefined;
+  return {
+    reason: 'MemberUnchecked',
+    message: `The data of ${formatMemberNames(unchecked)} is unchecked since a restart: etcd asks the operator for a user.`,
+    action: 'If this lasts, fix what status.plan names.',
+  };
 }
 
 /** A smaller database gets no warning about memory: nodes mostly have that much page cache to spare. */

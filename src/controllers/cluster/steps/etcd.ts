@@ -109,8 +109,8 @@ export function memberEndpoint(o: Observed, name: string) {
 
 /** A step that frees space in a database: compaction or defragmentation. */
 export type SpaceStep =
-  /** Ends when `member` has deleted the old values. The other members delete them too, some earlier and some later. */
-  | { readonly kind: 'Compact'; readonly member: string; readonly revision: number }
+  /** All members delete old values. Unless `inBackground`, the step ends when `member` has done so. */
+  | { readonly kind: 'Compact'; readonly member: string; readonly revision: number; readonly inBackground?: true }
   /** Deletes the Pod of an agent that saves `member`. Its EtcdSnapshot tries again. */
   | { readonly kind: 'CancelSnapshot'; readonly member: string; readonly pod: string; readonly uid: string }
   /** The member answers no client until this is done. */
@@ -119,7 +119,8 @@ export type SpaceStep =
 /** How to execute and describe the steps that compact and defragment etcd. */
 export const spaceSteps: StepDefinitions<SpaceStep> = {
   Compact: {
-    execute: ({ etcd }, o, { member, revision }) => etcd.compact(memberEndpoint(o, member), BigInt(revision)),
+    execute: ({ etcd }, o, { member, revision, inBackground }) =>
+      etcd.compact(memberEndpoint(o, member), BigInt(revision), inBackground),
     describe: ({ member, revision }) =>
       `asks ${member} to delete values that are older than revision ${String(revision)}`,
   },

@@ -5,7 +5,7 @@ import { ticketKeys, type Ticket } from '../../../etcd/ticket.ts';
 import { skipPeerSANCheckOptions } from '../../../etcd/tls-arguments.ts';
 import { minorOf } from '../../../etcd/versions.ts';
 import { configMapKind, type ConfigMap } from '../../../kube/objects.ts';
-import { lacksBootCheck, startsUnchecked } from '../assess/comparison.ts';
+import { isColdStart, lacksBootCheck, sparesPeersTheCheck, startNoteOf } from '../assess/starts.ts';
 import { clusterName, latchedVersion } from '../assess/identity.ts';
 import { observedMediumOf } from '../assess/medium.ts';
 import { withSpecOf } from '../assess/trial.ts';
@@ -19,6 +19,8 @@ import { matchesDesired } from '../desired/user-fields.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import { namespacedName, withUID, type StepDefinitions } from './definition.ts';
+import type { Latch } from '../observed/latch.ts';
+import { latchStep, type LatchStep } from './claim.ts';
 
 /** A step that writes or deletes a ticket: the ConfigMap that a member's etcd needs to start. */
 export type TicketStep =
@@ -86,16 +88,24 @@ export function writeTicket(m: ObservedMember, ticket: ConfigMap): TicketStep {
 export const voidTicket = (o: Observed, m: ObservedMember): TicketStep =>
   writeTicket(m, voidedTicketOf(o, m, optionsAtStart(o, m)));
 
-/** The step that enables etcd's corruption check at boot again in a member's startup ConfigMap, after its data was compared. Its container keeps running. */
-export const reenableBootCheck = (o: Observed, m: ObservedMember): TicketStep[] =>
-  lacksBootCheck(o, m) ? [writeTicket(m, voidedTicketOf(o, m, ticketOptions(o, m)))] : [];
+/**
+ * The steps that record a start as checked, with these further notes. etcd's own check comes back first, for a restart
+ * by the kubelet. The container keeps running.
+ */
+export function acceptStart(o: Observed, m: ObservedMember, notes: Latch = {}): (TicketStep | LatchStep)[] {
+  const latch = { ...notes, ...startNoteOf(m) };
+  return [
+    ...(lacksBootCheck(o, m) ? [writeTicket(m, voidedTicketOf(o, m, ticketOptions(o, m)))] : []),
+    ...(Object.keys(latch).length === 0 ? [] : latchStep(m, latch)),
+  ];
+}
 
 /** The step that updates the ticket to the settings of the spec, before a container starts. None if the ticket is already right. */
 export function renewTicket(o: Observed, m: ObservedMember): TicketStep[] {
   if (m.ticket === undefined) return [];
   const own = { cluster: clusterName(o), member: m.name };
   const ticket = m.ticket.voided
-    ? voidedTicketOf(o, m, optionsAtStart(o, m))
+    ? voidedTicketOf(o, m, optionsAtStart(o, m, true))
     : ticketWithOptions({ ...own, options: ticketOptions(o, m) }, m.ticket.data);
   const isSame = matchesDesired(m.ticket.data, ticket.data) && matchesDesired(ticket.data, m.ticket.data);
   return isSame ? [] : [writeTicket(m, ticket)];
@@ -107,14 +117,15 @@ const voidedTicketOf = (o: Observed, m: ObservedMember, options: TicketOptions):
 
 /**
  * The etcd settings in the ticket (startup ConfigMap) for the member's next start. While a Pod exists, they can lose the corruption check at
- * boot, but not get it back: its absence says that the member's data was not compared.
+ * boot, but not get it back: its absence says that etcd has not checked the data. `isPlanned`: a start follows now.
  */
-function optionsAtStart(o: Observed, m: ObservedMember): TicketOptions {
+function optionsAtStart(o: Observed, m: ObservedMember, isPlanned = false): TicketOptions {
   const options = ticketOptions(o, m);
   const hasNotRun = m.pod === undefined || m.pod.container.state === 'pending';
-  const isWithout = (m.pod !== undefined && lacksBootCheck(o, m)) || (hasNotRun && startsUnchecked(o, m));
   // While no member serves, none takes its time to defragment.
-  return isWithout ? withoutBootstrapDefrag(withoutInitialCorruptCheck(options)) : options;
+  if (hasNotRun && isColdStart(o, m)) return withoutBootstrapDefrag(withoutInitialCorruptCheck(options));
+  const isWithout = (m.pod !== undefined && lacksBootCheck(o, m)) || (isPlanned && sparesPeersTheCheck(o, m));
+  return isWithout ? withoutInitialCorruptCheck(options) : options;
 }
 
 /** The step that deletes the member's ticket, if it has one. */

@@ -49,13 +49,16 @@ async function compact(): Promise<number> {
   return Number(revision);
 }
 
+/** The observation has the same revision each time. */
+const head = { revision: 0, since: now };
+
 const look = (minutes: number, last?: CompactionHashCheck, o = observed()) =>
   compareCompaction(etcd, asked, { ...o, now: now + minutes * minute }, last);
 
 test('nothing is compared before the second compaction', async () => {
-  expect(await look(0)).toEqual({ at: now });
+  expect(await look(0)).toEqual({ head, at: now });
   const revision = await compact();
-  expect(await look(1, { at: now })).toEqual({ at: now + minute, revision });
+  expect(await look(1, { at: now })).toEqual({ head, at: now + minute, revision });
   expect(etcd.asked).toEqual([]);
 });
 
@@ -64,9 +67,9 @@ test('each compaction is compared once, after the next one', async () => {
   const seen = await look(0);
   const revision = await compact();
   const next = await look(1, seen);
-  expect(next).toEqual({ at: now + minute, revision, equal: before });
+  expect(next).toEqual({ head, at: now + minute, revision, equal: before });
   expect(etcd.asked).toEqual(shorts.map((short) => `${short} ${String(before)}`));
-  expect(await look(2, next)).toEqual({ at: now + 2 * minute, revision, equal: before });
+  expect(await look(2, next)).toEqual({ head, at: now + 2 * minute, revision, equal: before });
   expect(etcd.asked).toHaveLength(3);
 });
 
@@ -97,7 +100,7 @@ test('a member that has started since then has no hash, and is not asked to read
   start('c');
   etcd.tick(3);
   const revision = await compact();
-  expect(await look(1, seen)).toEqual({ at: now + minute, revision });
+  expect(await look(1, seen)).toEqual({ head, at: now + minute, revision });
 });
 
 test('a hash that covers other revisions proves nothing', async () => {
@@ -105,7 +108,7 @@ test('a hash that covers other revisions proves nothing', async () => {
   const seen = await look(0);
   etcd.readsAgain = true;
   const revision = await compact();
-  expect(await look(1, seen)).toEqual({ at: now + minute, revision });
+  expect(await look(1, seen)).toEqual({ head, at: now + minute, revision });
 });
 
 test('etcd 3.4 keeps no hashes', async () => {
@@ -114,7 +117,7 @@ test('etcd 3.4 keeps no hashes', async () => {
   const seen = await look(0);
   if (disks[2] !== undefined) disks[2].damage = 'a value';
   const revision = await compact();
-  expect(await look(1, seen)).toEqual({ at: now + minute, revision });
+  expect(await look(1, seen)).toEqual({ head, at: now + minute, revision });
 });
 
 test('one healthy voter has nothing to compare', async () => {

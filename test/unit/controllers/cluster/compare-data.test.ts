@@ -13,6 +13,7 @@ import {
   nameOf,
   now,
   observed,
+  pod,
   running,
   withoutInitialCheck,
   unreachable,
@@ -23,30 +24,34 @@ import { withDatabaseSize, withOperation } from '../../../support/builders/full-
 
 const shorts = ['a', 'b', 'c'];
 const asked = shorts.map((short) => ({ name: nameOf(short), host: short, serverName: short }));
-const started = (short: string) => member(short, voter(), withoutInitialCheck());
+const neverCompacted = running({ compactions: { finished: 0, isRunning: false } });
+const started = (short: string) =>
+  member(short, voter(), neverCompacted, withoutInitialCheck(), pod({ inQuorum: false }));
 const coldStart = observed(members(...shorts.map(started)));
 
-/** Member c keeps the hash of an earlier compaction, also after a restart of the others. */
-class KeepsHash extends FakeEtcd {
+/** Records the requests for hashes, and lets them time out. */
+class RecordsHashes extends FakeEtcd {
   readonly disks = shorts.map(() => new FakeDisk());
   readonly asked: string[] = [];
-  keeps = false;
   /** The host that never answers in time. */
   slow = '';
   hashMs = 0;
+  running = 0;
+  mostAtOnce = 0;
 
   override async hashKV(at: Endpoint, revision: bigint, deadlineMs = 0): Promise<DataHash> {
     this.asked.push(`${at.host} ${String(revision)}`);
     if (at.host === this.slow || deadlineMs < this.hashMs) throw new EtcdError('DeadlineExceeded', 'no answer in time');
-    const answer = await super.hashKV(at, revision);
-    return this.keeps && at.host === 'c' && revision > 0n ? { ...answer, compactRevision: 1n } : answer;
+    this.running += 1;
+    this.mostAtOnce = Math.max(this.mostAtOnce, this.running);
+    return super.hashKV(at, revision).finally(() => (this.running -= 1));
   }
 }
 
-let etcd: KeepsHash;
+let etcd: RecordsHashes;
 
 beforeEach(async () => {
-  etcd = new KeepsHash();
+  etcd = new RecordsHashes();
   const initialCluster = shorts.map((short) => `${short}=http://${short}:2380`).join();
   for (const [index, short] of shorts.entries()) {
     const disk = etcd.disks[index] ?? new FakeDisk();
@@ -60,7 +65,8 @@ beforeEach(async () => {
 const damage = (...each: readonly string[]): void =>
   each.forEach((damage, index) => Object.assign(etcd.disks[index] ?? {}, { damage }));
 
-const compare = (o: Observed, last?: HashComparison) => compareData(etcd, asked, o, last);
+const compare = async (o: Observed, last?: HashComparison) =>
+  (await compareData(etcd, asked, o, { ...o, ...(last && { comparison: last }) })).comparison;
 
 test('all voters are asked for one revision, and the leader comes last', async () => {
   const found = await compare(coldStart);
@@ -75,11 +81,11 @@ test('all voters are asked for one revision, and the leader comes last', async (
   expect([etcd.asked.length, last.header.memberID]).toEqual([3, leader]);
 });
 
-test('a kept hash of an earlier compaction is not comparable, so all are asked for their latest revision', async () => {
-  etcd.keeps = true;
+test('at a compacted head a kept hash would read no data, so all are asked for their latest revision', async () => {
+  await etcd.compact({ host: 'a', serverName: 'a' }, 2n);
   const found = await compare(coldStart);
   expect(new Set(Object.values(found?.hashes ?? {})).size).toBe(1);
-  expect(etcd.asked.map((each) => each.split(' ')[1])).toEqual(['2', '2', '2', '0', '0', '0']);
+  expect(etcd.asked.map((each) => each.split(' ')[1])).toEqual(['0', '0', '0']);
 });
 
 test('a member that does not answer makes the comparison say nothing', async () => {
@@ -100,11 +106,14 @@ test('a large database gets the time to be read from disk', async () => {
 });
 
 describe('a large leader that clients use', () => {
-  const lateFollower = observed(members(member('a', voter()), member('b', voter()), started('c')), withDatabaseSize(8));
+  const lateFollower = observed(
+    members(member('a', voter(), neverCompacted), member('b', voter(), neverCompacted), started('c')),
+    withDatabaseSize(8),
+  );
 
   test('is not hashed for a follower that the other followers confirm', async () => {
     await compare(lateFollower);
-    expect(etcd.asked).toEqual(['b 2', 'c 2']);
+    expect(etcd.asked).toEqual(['c 2', 'b 2']);
   });
 
   test.each([
@@ -114,6 +123,17 @@ describe('a large leader that clients use', () => {
     disturb();
     await compare(lateFollower);
     expect(etcd.asked).toContain('a 2');
+  });
+
+  test('is not hashed, nor is another peer, if the started member gives no hash', async () => {
+    etcd.slow = 'c';
+    await compare(lateFollower);
+    expect(etcd.asked).toEqual(['c 2']);
+  });
+
+  test('and its followers hash one at a time', async () => {
+    await compare(observed(withDatabaseSize(8), withOperation({ type: 'CheckIntegrity' })));
+    expect([etcd.asked.length, etcd.mostAtOnce]).toEqual([3, 1]);
   });
 
   test('is hashed on request', async () => {

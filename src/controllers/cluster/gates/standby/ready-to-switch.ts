@@ -5,7 +5,7 @@ import { checksRightsWhileCorruptFrom } from '../../../../etcd/vulnerabilities.t
 import { formatExactBytes } from '../../../../values/quantity.ts';
 import { formatShortList, quoteIfUnusual, withFullStop } from '../../../../values/sentence.ts';
 import { shellQuote } from '../../../../values/shell-word.ts';
-import { lacksBootCheck } from '../../assess/comparison.ts';
+import { lacksBootCheck } from '../../assess/starts.ts';
 import { lostStandbyMemberNames } from '../../assess/standby/lost-members.ts';
 import { isLatched, latchedClusterID } from '../../assess/identity.ts';
 import { differsFromSpecAt } from '../../assess/outdated.ts';

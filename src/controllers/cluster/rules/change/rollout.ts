@@ -5,7 +5,7 @@
 //
 // A rollout waits for the first of these:
 // 1. An earlier rule that acts, pauses the cluster, or lacks one of the needs of this rule (plan.ts).
-// 2. `rollout.paused`, members that join or leave, or a voter that is not well or has failed with the new spec (below).
+// 2. `rollout.paused`, members that join or leave, or a voter that is not well, is not compared or has failed with the new spec (below).
 // 3. A maintenance window (gates/restart.ts).
 // 4. The steps before another version, the check of images, and the snapshot before (gates/version-gate.ts, gates/images.ts).
 // 5. A quorum without the member, and the connections of the others (below).
@@ -64,6 +64,7 @@ import type { Observed } from '../../observed/observed.ts';
 import { stepsToUpdate, type EndPod, dryRunNextPod } from '../../steps/member.ts';
 import { deletePod } from '../../steps/pod.ts';
 import type { Step } from '../../steps/step.ts';
+import { isStartAwaited } from '../../assess/starts.ts';
 
 /** The rule for the rolling update of members to the current spec and etcd version. */
 export const rolloutRule: Rule = {
@@ -202,7 +203,8 @@ function formatUnreadyMembers(o: Observed, members: readonly ObservedMember[]): 
 function describeUnreadiness(o: Observed, m: ObservedMember): string {
   const wrongVersion = describeVersionMismatch(o, m);
   if (wrongVersion !== undefined || !isHealthy(m)) return wrongVersion ?? detailedMemberProblem(o, m);
-  return isPodChanging(m) ? 'it is about to restart' : 'it is not ready yet';
+  if (isPodChanging(m)) return 'it is about to restart';
+  return isStartAwaited(o, m) ? 'its data is not compared yet' : 'it is not ready yet';
 }
 
 /** Whether the Pod has a new image, and the kubelet has not ended the old container yet. */
@@ -211,12 +213,13 @@ const isPodChanging = (m: ObservedMember): boolean => m.pod?.changing === true;
 /** Whether the Pod's containers are ready. With the readiness gate, which `isServingAndCaughtUp` checks, the kubelet reports Ready a second later. */
 const areContainersReady = (m: ObservedMember): boolean => m.pod?.containersReady === true;
 
-/** Whether the member is healthy, in quorum, caught up and on the right version, as etcd reports it. The kubelet can still say that the Pod is not ready. */
+/** Whether the member is healthy, in quorum, compared, caught up and on the right version, as etcd reports it. The kubelet can still say that the Pod is not ready. */
 const isServingAndCaughtUp = (o: Observed, m: ObservedMember): boolean =>
   isHealthy(m) &&
   m.pod?.inQuorum === true &&
   !m.pod.deleting &&
   !isPodChanging(m) &&
+  !isStartAwaited(o, m) &&
   describeVersionMismatch(o, m) === undefined &&
   (lagOf(o, m) ?? Infinity) <= caughtUpLagEntries;
 
@@ -243,7 +246,8 @@ function restartUnhealthyFirst(o: Observed, unready: readonly ObservedMember[]):
   const [m] = unready.filter(
     (each) => isOutdated(o, each) && (isReachableButUnhealthy(o, each) || isDownAndNeedsNewPod(o, each)),
   );
-  if (m === undefined || unready.length > 1 || trialOf(o) !== undefined) return undefined;
+  const failing = unready.filter((each) => !(isHealthy(each) && isStartAwaited(o, each)));
+  if (m === undefined || failing.length > 1 || trialOf(o) !== undefined) return undefined;
   const why = m.answer.reachable ? 'it does not serve clients' : 'it is down';
   const message = `The operator restarts ${m.name} first ${describeRestartPurpose(o, m)}, because ${why}.`;
   return actIfAny('RestartingMember', message, memberUpdateSteps(o, m, deletePod)) ?? snapshotGate(o);

@@ -1,7 +1,7 @@
 // Transfers leadership away from unsuitable members. A transfer takes milliseconds, and an election stops writes for about a second.
 // Why a leader that is mistaken about a voter hands over: docs/decisions/0006-when-a-member-is-connected.md
 import { unhealthyClusterMessage } from '../../../../etcd/quorum.ts';
-import { votersWithRightData } from '../../assess/comparison.ts';
+import { isDataSuspect, votersWithRightData } from '../../assess/comparison.ts';
 import { leaderSeesAsInactive, reportsConnection } from '../../assess/connections.ts';
 import { isInMemory } from '../../assess/medium.ts';
 import {
@@ -21,26 +21,30 @@ import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { moveLeaderTo } from '../../steps/etcd.ts';
 import { deletePod, setRole } from '../../steps/pod.ts';
+import { isWithoutAnyCheck } from '../../assess/starts.ts';
 
 /** The rule that transfers raft leadership away from an unsuitable member, or as an EtcdOperation asks. */
 export const leadershipRule: Rule = {
   name: 'leadership',
-  does: 'Moves leadership away from wrong data, from cordoned nodes, and from a leader that takes healthy members for disconnected. Moves it as an EtcdOperation asks.',
+  does: 'Moves leadership away from wrong or unchecked data, from cordoned nodes, and from a leader that takes healthy members for disconnected. Moves it as an EtcdOperation asks.',
   avoids: 'A drain causes an election, or etcd refuses to add or remove members.',
   decide(o) {
     const leader = leaderOf(o);
     if (leader === undefined || leader.pod?.deleting === true || !canTransferLeadership(o, leader)) return undefined;
+    if (isWithoutAnyCheck(o, leader) && !isDataSuspect(o))
+      return moveLeaderIfNeeded(o, leader, `the data of ${leader.name} is not compared yet`, () => true);
     // A voter that has just started is possibly connected to this leader only.
-    if (healthyVoters(o).length < voterCount(o)) return undefined;
-    return (
-      moveLeaderIfNeeded(o, leader, corruptLeaderCause(o, leader), hasMajorityData) ??
-      moveLeaderOnRequest(o, leader) ??
-      moveLeaderIfNeeded(o, leader, cordonedLeaderCause(o, leader), isOnSchedulableNode) ??
-      moveLeaderIfNeeded(o, leader, falseDisconnectCause(o, leader), isConnectedToAll) ??
-      restartToReconnect(o, leader)
-    );
+    return healthyVoters(o).length < voterCount(o) ? undefined : moveAmongHealthyVoters(o, leader);
   },
 };
+
+/** The transfers that wait until all voters are healthy, the most urgent first. */
+const moveAmongHealthyVoters = (o: Observed, leader: ObservedMember) =>
+  moveLeaderIfNeeded(o, leader, corruptLeaderCause(o, leader), hasMajorityData) ??
+  moveLeaderOnRequest(o, leader) ??
+  moveLeaderIfNeeded(o, leader, cordonedLeaderCause(o, leader), isOnSchedulableNode) ??
+  moveLeaderIfNeeded(o, leader, falseDisconnectCause(o, leader), isConnectedToAll) ??
+  restartToReconnect(o, leader);
 
 /** Carries out the oldest MoveLeader operation. The operation controller completes it when the member leads. */
 function moveLeaderOnRequest(o: Observed, leader: ObservedMember) {

@@ -4,7 +4,8 @@ import { quorumSize } from '../../../../etcd/quorum.ts';
 import { formatShortList } from '../../../../values/sentence.ts';
 import { rfc3339 } from '../../../../values/time.ts';
 import { awaitsAuth } from '../../assess/auth/auth.ts';
-import { lacksBootCheck } from '../../assess/comparison.ts';
+import { votersWithRightData } from '../../assess/comparison.ts';
+import { isGateHeldForComparison } from '../../assess/starts.ts';
 import { isConnected } from '../../assess/connections.ts';
 import { isLatched } from '../../assess/identity.ts';
 import { isForOperatorOnly } from '../../assess/auth/login.ts';
@@ -112,8 +113,9 @@ function gateOfUnverifiedMember(o: Observed, m: ObservedMember): ReadinessGate |
   if (!isLatched(m)) return closedGate('NotRecorded', 'The operator has not recorded the member on its PVC yet.');
   if (awaitsAuth(o)) return awaitingAuthGate;
   if (isForOperatorOnly(o, m)) return operatorOnlyGate;
-  const isCompared = m.latch.data !== 'Differs' && (m.pod?.inQuorum === true || !lacksBootCheck(o, m));
-  return isCompared ? undefined : notComparedGate;
+  // Equal hashes are enough: Kubernetes can refuse the note about them.
+  const isHeld = isGateHeldForComparison(o, m) && !votersWithRightData(o).includes(m);
+  return isHeld || m.latch.data === 'Differs' ? notComparedGate : undefined;
 }
 
 /** The closed readiness gate of a member until authentication is on. */

@@ -7,7 +7,7 @@ import { deepEqual } from '../../../../values/same.ts';
 import { formatShortList, withFullStop } from '../../../../values/sentence.ts';
 import { parseTimeMs } from '../../../../values/time.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
-import { hasFailedBootCheck } from '../../assess/comparison.ts';
+import { hasFailedBootCheck } from '../../assess/starts.ts';
 import { dataLossReason } from '../../assess/data.ts';
 import { isOnDeadNode, formatMemberNames } from '../../assess/members.ts';
 import {

@@ -31,7 +31,8 @@ import { latchStep } from '../../steps/claim.ts';
 import { deletePod } from '../../steps/pod.ts';
 import { orderFeeder } from '../../steps/standby/standby.ts';
 import type { Step } from '../../steps/step.ts';
-import { reenableBootCheck } from '../../steps/ticket.ts';
+import { acceptStart } from '../../steps/ticket.ts';
+import { lacksBootCheck } from '../../assess/starts.ts';
 
 /** The rule for a running standby: it starts replication, keeps members current and away from clients, and reports lag. */
 export const followingRule: Rule = {
@@ -88,7 +89,10 @@ function startReplication(o: Observed): RuleVerdict | undefined {
  * agent) has compared the members before it reports their revision.
  */
 function latchFollowingMembers(o: Observed): RuleVerdict | undefined {
-  const steps = (m: ObservedMember): Step[] => [...latchStarted(o, m), ...reenableBootCheck(o, m)];
+  const steps = (m: ObservedMember): Step[] => [
+    ...latchStarted(o, m),
+    ...(lacksBootCheck(o, m) ? acceptStart(o, m) : []),
+  ];
   const members = areAllReplicating(o) ? standbyMembers(o).filter((m) => steps(m).length > 0) : [];
   const message = `The operator records that these members follow: ${formatMemberNames(members)}.`;
   return actIfAny('RecordingMembers', message, members.flatMap(steps));

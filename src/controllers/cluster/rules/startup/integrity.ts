@@ -6,19 +6,22 @@ import {
   awaitsComparison,
   integrityDoubts,
   groupsByData,
-  hasFailedBootCheck,
+  isDataSuspect,
   hasNoDataMajority,
   outvotedVoters,
   votersWithRightData,
 } from '../../assess/comparison.ts';
 import { isDown } from '../../assess/down.ts';
-import { healthyVoters, formatMemberNames, voterCount, voters } from '../../assess/members.ts';
+import { healthyVoters, formatMemberNames, leaderOf, voterCount, voters } from '../../assess/members.ts';
 import { corruptVoters } from '../../gates/corrupt.ts';
-import { actIfAny, stalled, wait, type Held, type Rule, type RuleVerdict } from '../../gates/rule.ts';
+import { act, actIfAny, stalled, wait, type Held, type Rule, type RuleVerdict } from '../../gates/rule.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { latchStep } from '../../steps/claim.ts';
-import { reenableBootCheck } from '../../steps/ticket.ts';
+import { acceptStart } from '../../steps/ticket.ts';
+import { dueHashCompaction } from '../../assess/hash-compaction.ts';
+import { hasFailedBootCheck } from '../../assess/starts.ts';
+import { fullHashNotice, waitForStarts } from '../../gates/starts.ts';
 
 /** The rule that compares the members' data, and marks those that differ from the majority, so that clients stay away. */
 export const integrityRule: Rule = {
@@ -30,6 +33,7 @@ export const integrityRule: Rule = {
     acceptMatchingMembers(o) ??
     markOutvotedMembers(o) ??
     markSuspectMembers(o) ??
+    compactForHashes(o) ??
     reportDifferentData(o),
 };
 
@@ -49,10 +53,7 @@ const markDataDiffers = (m: ObservedMember) => latchStep(m, { data: 'Differs' })
 /** Marks members as verified that awaited a hash comparison and have the data of the majority, and enables their corruption check at boot again. */
 function acceptMatchingMembers(o: Observed): RuleVerdict | undefined {
   const equal = votersWithRightData(o).filter((m) => awaitsComparison(o, m));
-  const steps = equal.flatMap((m) => [
-    ...(m.latch.data === 'Differs' ? latchStep(m, { data: 'Same' }) : []),
-    ...reenableBootCheck(o, m),
-  ]);
+  const steps = equal.flatMap((m) => acceptStart(o, m, m.latch.data === 'Differs' ? { data: 'Same' } : {}));
   return actIfAny(
     'ComparingData',
     `Clients can use ${formatMemberNames(equal)}: most voters have the same data.`,
@@ -75,12 +76,22 @@ function markSuspectMembers(o: Observed): RuleVerdict | undefined {
   return actIfAny('ComparingData', message, down.flatMap(markDataDiffers));
 }
 
+/** Begins the compaction whose hashes a comparison waits for. */
+function compactForHashes(o: Observed): RuleVerdict | undefined {
+  const revision = dueHashCompaction(o);
+  const via = leaderOf(o) ?? healthyVoters(o)[0];
+  if (revision === undefined || via === undefined) return undefined;
+  const message = 'The operator compacts the oldest revision, so that all members hash their data without a pause.';
+  return act('ComparingData', message, [{ kind: 'Compact', member: via.name, revision, inBackground: true }]);
+}
+
 /** Reports members whose data differs from the majority, the lack of a majority, or a pending comparison. */
 function reportDifferentData(o: Observed): RuleVerdict | undefined {
   const wrong = outvotedVoters(o);
   if (wrong.length > 0) return reportOutvoted(o, wrong);
   if (hasNoDataMajority(o)) return reportUndecided(o);
-  return isComparisonPending(o) ? waitForComparison(o) : undefined;
+  if (!isComparisonPending(o)) return undefined;
+  return isDataSuspect(o) ? waitForComparison(o) : waitForStarts(o);
 }
 
 /** Whether data is in doubt, and the members have not given equal answers yet. An EtcdOperation that asks for a comparison holds nothing back. */
@@ -96,7 +107,7 @@ function waitForComparison(o: Observed): Held {
   const waiting = healthyVoters(o).filter((m) => awaitsComparison(o, m));
   const impact = waiting.length === 0 ? '' : `Clients cannot use ${formatMemberNames(waiting)} yet. `;
   return wait('ComparingData', `${corruptAlarmPrefix(o)}${impact}The operator compares the data of the members.`, {
-    next: 'Requests wait meanwhile: about 3 s for each GB of data, and 30 s from disk.',
+    next: fullHashNotice,
     lacks: ['same data', 'right data'],
   });
 }

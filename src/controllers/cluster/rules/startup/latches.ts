@@ -12,6 +12,7 @@ import { latchStep } from '../../steps/claim.ts';
 import { touchPod } from '../../steps/pod.ts';
 import type { Step } from '../../steps/step.ts';
 import { voidTicket } from '../../steps/ticket.ts';
+import { lacksBootCheck, startNoteOf } from '../../assess/starts.ts';
 
 /** The rule that records on each PVC which member runs on it, and then voids its ticket, so that it never starts on an empty disk. */
 export const latchesRule: Rule = {
@@ -74,7 +75,9 @@ const ranOnClaim = ({ claim, latch }: ObservedMember): boolean => claim === unde
 /** The step that records the member's identity and start time, once the identity is confirmed. */
 function latchStarted(o: Observed, m: ObservedMember): Step[] {
   const identity = confirmedIdentityOf(o, m);
-  return identity === undefined ? [] : latchStep(m, { ...identity, started: rfc3339(o.now) });
+  if (identity === undefined) return [];
+  // A first start has no old data to compare, except that of a restore.
+  return latchStep(m, { ...identity, started: rfc3339(o.now), ...(lacksBootCheck(o, m) ? {} : startNoteOf(m)) });
 }
 
 /** Annotates member Pods that still wait for their ticket (startup ConfigMap) although it exists, so that their kubelets read it at once. */

@@ -2,7 +2,7 @@
 // because the ticket decides how etcd starts.
 import { isMinorAbove } from '../../../../etcd/upgrade-path.ts';
 import { formatShortList } from '../../../../values/sentence.ts';
-import { startsUnchecked } from '../../assess/comparison.ts';
+import { isColdStart } from '../../assess/starts.ts';
 import { mayHavePod } from '../../assess/data.ts';
 import { hasStarted, isFormerMember, isNewMember, wasKnown } from '../../assess/identity.ts';
 import { isInMemory } from '../../assess/medium.ts';
@@ -147,7 +147,7 @@ function createMissingPods(o: Observed) {
   );
   // The canary is last: if Kubernetes refuses its Pod, no later step runs.
   missing.sort((a, b) => Number(followsSpec(o, a.name)) - Number(followsSpec(o, b.name)));
-  const starting = o.members.filter((m) => m.pod?.container.state === 'pending' && startsUnchecked(o, m));
+  const starting = o.members.filter((m) => m.pod?.container.state === 'pending' && isColdStart(o, m));
   const steps = [
     ...starting.flatMap((m) => renewTicket(o, m)),
     ...missing.flatMap((m): Step[] =>

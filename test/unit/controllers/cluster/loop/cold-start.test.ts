@@ -1,22 +1,11 @@
 // All Pods are deleted at once: the loop against fakes. Members then start without etcd's check at boot, and the operator compares their data.
 import { expect, jest, test } from '@jest/globals';
-import { hasInitialCorruptCheck } from '../../../../../src/etcd/arguments.ts';
-import { inQuorumGate } from '../../../../../src/crd/labels.ts';
 import { EtcdError } from '../../../../../src/errors.ts';
-import { findPodCondition, configMapKind, podKind } from '../../../../../src/kube/objects.ts';
-import { corruptDisk, expectHealed, membersOf } from '../../../../support/loop/corrupt.ts';
+import { podKind } from '../../../../../src/kube/objects.ts';
+import { bootChecks, corruptDisk, expectHealed, membersOf, served } from '../../../../support/loop/corrupt.ts';
 import { listAll, isSettled, createSettled } from '../../../../support/loop/lifecycle.ts';
 import { expectCompleteCluster, reconcileUntil } from '../../../../support/loop/loop-end.ts';
 import { TestEnv, TestOperator } from '../../../../support/loop/loop.ts';
-
-const checks = async (env: TestEnv) =>
-  (await listAll(env, configMapKind)).map(({ data }) => hasInitialCorruptCheck(data ?? {}));
-
-/** The members that clients can use. */
-const served = async (env: TestEnv): Promise<readonly string[]> =>
-  (await listAll(env, podKind))
-    .filter((pod) => findPodCondition(pod, inQuorumGate)?.status === 'True')
-    .map(({ metadata }) => metadata?.name ?? '');
 
 test('the check is back as soon as all members were compared, once', async () => {
   const env = new TestEnv();
@@ -24,11 +13,11 @@ test('the check is back as soon as all members were compared, once', async () =>
   const hashes = jest.spyOn(env.etcd, 'hashKV');
   await env.deletePods();
   const operator = new TestOperator(env);
-  await reconcileUntil(env, operator, async () => (await checks(env)).includes(false));
-  expect(await checks(env)).toEqual([false, false, false]);
+  await reconcileUntil(env, operator, async () => (await bootChecks(env)).includes(false));
+  expect(await bootChecks(env)).toEqual([false, false, false]);
   expect(await served(env)).toEqual([]);
   await reconcileUntil(env, operator, () => isSettled(env));
-  expect([await checks(env), hashes.mock.calls.length, operator.errors]).toEqual([[true, true, true], 3, []]);
+  expect([await bootChecks(env), hashes.mock.calls.length, operator.errors]).toEqual([[true, true, true], 3, []]);
   await expectCompleteCluster(env, 3);
 });
 
@@ -39,7 +28,7 @@ test('clients never use a member with other data, and another one takes its plac
   await corruptDisk(env, name);
   await env.deletePods();
   const operator = new TestOperator(env);
-  await reconcileUntil(env, operator, async () => (await checks(env)).includes(false));
+  await reconcileUntil(env, operator, async () => (await bootChecks(env)).includes(false));
   await reconcileUntil(env, operator, async () => {
     expect(await served(env)).not.toContain(name);
     return !(await membersOf(env)).some((m) => m.name === name);

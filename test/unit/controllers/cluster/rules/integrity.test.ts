@@ -1,4 +1,4 @@
-// Members that started without etcd's check at boot are compared before clients use them.
+// Members that have started are compared before clients use them.
 import { expect, test } from '@jest/globals';
 import { rulesBlockedBy } from '../../../../../src/controllers/cluster/plan.ts';
 import { integrityRule } from '../../../../../src/controllers/cluster/rules/startup/integrity.ts';
@@ -31,7 +31,7 @@ const restarted = pod({ container: { state: 'running', message: '', end: contain
 const allThatNeedData = rulesBlockedBy(['same data', 'right data']);
 
 testRuleTable(integrityRule, {
-  'members whose tickets have the check need no comparison': {
+  'members that were compared need no further comparison': {
     given: observed(),
   },
   'without the check in the spec, nothing is compared': {
@@ -45,36 +45,47 @@ testRuleTable(integrityRule, {
     expected: {
       kind: 'act',
       reason: 'ComparingData',
-      steps: ['WriteTicket shop-aaaaa', 'WriteTicket shop-bbbbb', 'WriteTicket shop-ccccc'],
+      steps: [
+        'WriteTicket shop-aaaaa',
+        'Latch shop-aaaaa',
+        'WriteTicket shop-bbbbb',
+        'Latch shop-bbbbb',
+        'WriteTicket shop-ccccc',
+        'Latch shop-ccccc',
+      ],
     },
   },
   'a majority does not wait for the last member': {
     given: observed(members(started('a'), started('b'), starting('c')), withComparedHashes({ a: 'x', b: 'x' })),
-    expected: { kind: 'act', reason: 'ComparingData', steps: ['WriteTicket shop-aaaaa', 'WriteTicket shop-bbbbb'] },
+    expected: {
+      kind: 'act',
+      reason: 'ComparingData',
+      steps: ['WriteTicket shop-aaaaa', 'Latch shop-aaaaa', 'WriteTicket shop-bbbbb', 'Latch shop-bbbbb'],
+    },
   },
   'a member that comes later is compared with the others': {
     given: observed(
       members(member('a', voter()), member('b', voter()), started('c')),
       withComparedHashes({ a: 'x', b: 'x', c: 'x' }),
     ),
-    expected: { kind: 'act', reason: 'ComparingData', steps: ['WriteTicket shop-ccccc'] },
+    expected: { kind: 'act', reason: 'ComparingData', steps: ['WriteTicket shop-ccccc', 'Latch shop-ccccc'] },
   },
   'two of five members are no majority': {
     given: observed(
       members(started('a'), started('b'), starting('c'), starting('d'), starting('e')),
       withComparedHashes({ a: 'x', b: 'x' }),
     ),
-    expected: { kind: 'wait', reason: 'ComparingData', holds: allThatNeedData },
+    expected: { kind: 'wait', reason: 'ComparingData', holds: rulesBlockedBy(['compared starts']) },
     names: ['shop-aaaaa', 'shop-bbbbb'],
   },
   'hashes that are not comparable say nothing': {
     given: observed(members(started('a'), started('b'), started('c')), withComparedHashes({ a: '', b: '', c: '' })),
-    expected: { kind: 'wait', reason: 'ComparingData', holds: allThatNeedData },
+    expected: { kind: 'wait', reason: 'ComparingData', holds: rulesBlockedBy(['compared starts']) },
     names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
   },
   'the only voter has nothing to compare': {
     given: observed(members(started('a'))),
-    expected: { kind: 'act', reason: 'ComparingData', steps: ['WriteTicket shop-aaaaa'] },
+    expected: { kind: 'act', reason: 'ComparingData', steps: ['WriteTicket shop-aaaaa', 'Latch shop-aaaaa'] },
   },
   'hashes that have differed for less than 3 s: a false alarm is possible': {
     given: observed(

@@ -4,6 +4,7 @@ import type { ResourceFacts } from '../../../../../src/controllers/cluster/obser
 import { rolloutRule } from '../../../../../src/controllers/cluster/rules/change/rollout.ts';
 import { connectedTo } from '../../../../support/builders/leaving-members.ts';
 import {
+  latched,
   down,
   members,
   now as moment,
@@ -91,6 +92,7 @@ testRuleTable(rolloutRule, {
       withB(
         lowered(60),
         pod({ containerID: 'next', container: { state: 'running', message: '', end: { code: 137 } } }),
+        latched(),
       ),
     ),
     expected: restartVerdict('shop-ccccc'),
