@@ -964,8 +964,12 @@ test/unit/agent/standby/mass-delete.test.ts:
   - a standby deletes keys in the order of the source
 test/contract/standby/standby-size.test.ts:
   - no member gets an entry with which it cannot restart
-  - the leader of a large source is hashed once
-  - an earlier hash does not count for a source that has restarted
+  - no member of a large source is hashed
+  - the members of a large standby have the hash of their snapshot
+  - no fence is raised until the standby was compared with the live source
+  - an earlier comparison does not count for a source that has restarted
+test/contract/standby/key-pages.test.ts:
+  - the pages of a comparison leave out no key, and are bounded in bytes
 test/contract/standby/standby-faults.test.ts:
   - an order that arrives late never fences after a TakeBack, and never ends a later fence
   - a feeder that could not reach the source for 10 s does not fence it afterwards

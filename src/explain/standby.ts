@@ -55,7 +55,7 @@ const formatFeederState = ({
     (all) => `The source answers at: ${all.map(({ address }) => address).join(', ') || 'no address'}`,
   ),
   ...optionalLine(copy?.revision, (revision) => `All members have revision ${revision}`),
-  ...optionalLine(copy?.compared, ({ revision, time }) => `Same hash as the source: revision ${revision} at ${time}`),
+  ...optionalLine(copy?.compared, ({ revision, time }) => `Same data as the source: revision ${revision} at ${time}`),
   ...optionalLine(halt, ({ cause, message }) => `Has stopped: ${cause}: ${message}`),
   ...optionalLine(trouble, ({ cause, message }) => `Tries again: ${cause}: ${message}`),
   ...optionalLine(switching, ({ operation, phase, failure }) =>

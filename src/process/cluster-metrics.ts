@@ -164,7 +164,7 @@ const clusterMetrics: readonly ClusterMetric[] = [
   },
   {
     name: 'standby_compared_timestamp_seconds',
-    help: 'When the source and all members of a standby last had the same hash.',
+    help: 'When the source and all members of a standby last had the same data.',
     labels: [],
     of: ({ standby }) => timestampSeries(standby?.comparedTime),
   },

@@ -2941,15 +2941,15 @@ spec:
                     comparedTime:
                       type: string
                       format: date-time
-                      description: When the source and all members last had the same hash of all keys and values.
+                      description: When the source and all members last had the same keys and values.
                     comparedRevision:
                       type: integer
                       format: int64
-                      description: The revision of that hash.
+                      description: The revision at which that comparison began.
                     leaderCheck:
                       type: string
                       maxLength: 64
-                      description: Present when the leader of a large source was hashed. It tells the next feeder not to repeat that.
+                      description: Present when the only member of a large source was compared. It tells the next feeder not to repeat that.
                     sourceClusterID:
                       type: string
                       maxLength: 32

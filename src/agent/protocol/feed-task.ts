@@ -97,7 +97,7 @@ export interface StandbyTarget {
   readonly leaderCheck?: string;
 }
 
-/** When, and at which revision, all members of a standby had the same HashKV as its source. */
+/** When, and at which revision, all members of a standby had the data of its source. Pages can have later revisions. */
 export interface HashComparison {
   readonly revision: string;
   readonly time: string;
@@ -168,8 +168,6 @@ export interface SourceState extends SourcePosition {
   readonly version: string;
   /** Bytes. */
   readonly size: number;
-  /** The source is so large that its clients notice a hash of its leader. Absent in earlier releases. */
-  readonly hashPausesWrites?: boolean;
   /** Bytes. Absent if the source has none, or does not show it. */
   readonly quota?: number;
   /** What the source shows only over HTTP, which its client port does not serve. Absent in earlier releases. */
@@ -237,9 +235,9 @@ export interface ReplicationState {
   readonly revision?: string;
   /** The standby has all writes that the source had acknowledged before this time. Its lag is `time` minus this. */
   readonly completeTime?: string;
-  /** When all members last had the hash of the source. */
+  /** When all members last had the data of the source. */
   readonly compared?: HashComparison;
-  /** Identifies the check that the leader of a large source has passed, and need not repeat. Empty if there is none. Absent in earlier releases. */
+  /** The base, and the process of a large source's only member, that `compared` holds for. Else empty. Absent in earlier releases. */
   readonly leaderCheck?: string;
   /** The members have the users, roles and passwords that the source had at the last poll. */
   readonly hasUsers: boolean;

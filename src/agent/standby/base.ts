@@ -5,6 +5,8 @@ import { restoredRaftIndex } from '../../etcd/first-index.ts';
 import { exponentialDelayMs } from '../../values/backoff.ts';
 import type { StandbyBase, FeederState, SourcePosition } from '../protocol/feed-task.ts';
 import type { BaseMetadata } from './fetch-base.ts';
+import { hashDatabaseFile } from '../formats/database-hash.ts';
+import { isTooLargeToHash, type KeyspaceHash } from './hash.ts';
 import { SourceWatch } from './source-watch.ts';
 import { saveSnapshotFile, type SnapshotFile } from './snapshot-file.ts';
 import type { FeederContext } from './tools.ts';
@@ -20,6 +22,8 @@ export interface TakenBase {
   readonly base: StandbyBase;
   readonly header: BaseMetadata;
   readonly file: SnapshotFile;
+  /** Computed while the members are restored. Undefined for a small source, which is hashed itself. */
+  readonly hash: Promise<KeyspaceHash | undefined> | undefined;
 }
 
 /** The error for source URLs that lead to different etcd clusters. */
@@ -124,6 +128,16 @@ export class BaseSnapshotter implements Disposable {
       },
       header: { ...versions, contains, database: { size }, ...indexes },
       file,
+      hash: isTooLargeToHash(size) ? hashOfFile(file, signal) : undefined,
     };
   }
+}
+
+/** The HashKV that members must have after a restore of this file. Undefined if the file does not tell. */
+async function hashOfFile({ path }: SnapshotFile, signal: AbortSignal): Promise<KeyspaceHash | undefined> {
+  // Without this hash, the members are compared with the source before their first entry.
+  const found = await hashDatabaseFile(path, { signal }).catch(() => undefined);
+  if (found === undefined || found.isAmbiguous) return undefined;
+  // Etcd says -1 before its first compaction.
+  return { hash: found.hash, compactRevision: found.compactRevision === 0n ? -1n : found.compactRevision };
 }

@@ -1,93 +1,195 @@
-// Compares the hashes of the members of a standby with each other, and with the source.
-// Danger avoided: an earlier comparison vouches for a source that was restored since.
+// Compares the members of a standby with each other by HashKV, and with the source: a small one by HashKV too, and a
+// large one by pages.
+// Dangers avoided: a hash stops the clients of a large source, or an earlier comparison vouches for a source that was
+// restored since.
 import { setTimeout as delay } from 'node:timers/promises';
 import { Cluster } from '../../etcd/gen/rpc_pb.ts';
 import { rfc3339 } from '../../values/time.ts';
 import { encodeRaftRequest } from '../history/requests.ts';
-import type { HashComparison } from '../protocol/feed-task.ts';
-import { HaltError, toSourceError } from './errors.ts';
-import { compareKeyspaceHashes, hashAtRevision, type KeyspaceHash } from './hash.ts';
-import { isLargeLeader, type LeaderHashes } from './leader-hashes.ts';
+import type { HashComparison, StandbyTarget, SwitchObstacle } from '../protocol/feed-task.ts';
+import { HaltError, incomparableHistoryError, LeaderUnreachableError, throwAsSourceError } from './errors.ts';
+import { compareKeyspaceHashes, hashAtRevision, isTooLargeToHash, type KeyspaceHash } from './hash.ts';
 import type { StandbyMembers } from './members.ts';
+import { PageComparison, type PageVerdict } from './page-comparison.ts';
 import type { SourceClient } from './source-client.ts';
 import type { SourceConnection } from './source-connection.ts';
 import type { Mutex } from '../waiting.ts';
 
-/** Gets the hash of the source at a revision. Undefined if there is none. `isLastAttempt`: a difference would halt the standby. */
-type SourceHash = (revision: bigint, isLastAttempt?: boolean) => Promise<KeyspaceHash | undefined>;
+/** Gets the hash of the source at a revision. Undefined if there is none. */
+type SourceHash = (revision: bigint) => Promise<KeyspaceHash | undefined>;
 
-/** What is needed to compare the HashKV of a standby with that of its source: the members, and the record of earlier comparisons. */
-export interface ComparerInputs {
-  readonly members: Pick<StandbyMembers, 'revision' | 'hashes' | 'apply'>;
-  readonly leaderHashes: LeaderHashes;
-  /** The last comparison before the current watch began, possibly by another feeder. */
-  readonly comparedBefore: HashComparison | undefined;
+/** Runs one step of a comparison until it succeeds, and not during a switch. */
+export type StepRunner = <T>(step: () => Promise<T>) => Promise<T>;
+
+/** The last comparison that has passed. It outlasts a watch, and the operator keeps it for the next feeder. */
+export interface LastComparison {
+  compared: HashComparison | undefined;
+  /** As in `ReplicationState`. */
+  leaderCheck: string;
 }
 
-/** Compares the HashKV of a standby's members with that of the source, for as long as one watch on the source lasts. */
-export class HashComparer {
+/** What is needed to compare a standby with its source. */
+export interface ComparerInputs {
+  readonly copy: StandbyTarget;
+  readonly members: StandbyMembers;
+  readonly lastComparison: LastComparison;
+  /** The hash of a large base snapshot, if the members have exactly its data, and the watch has run since. */
+  readonly baseHash: KeyspaceHash | undefined;
+}
+
+/** `members`: that of all that feeds the members. `hashes`: that of the work that a switch waits for. */
+type ComparerMutexes = Readonly<Record<'members' | 'hashes', Mutex>>;
+
+/** A comparison by pages that has begun, with what held at its beginning. */
+interface OpenComparison {
+  readonly pages: PageComparison;
+  readonly revision: bigint;
+  readonly leaderCheck: string;
+  readonly wasInDoubt: boolean;
+}
+
+/** The most data in use that is hashed again behind the fence, where the source accepts no writes. */
+const maxHashBytesWhileFenced = 16n << 20n;
+
+/** Compares a standby with its source, for as long as one watch lasts. Its methods throw a `HaltError` if they differ. */
+export class StandbyComparer {
   compared: HashComparison | undefined;
+  /** Present while voters of a large source differ from each other. */
+  sourceDifference: SwitchObstacle | undefined;
   readonly #inputs: ComparerInputs;
   readonly #source: SourceClient;
-  readonly #mutex: Mutex;
+  readonly #mutexes: ComparerMutexes;
+  #open: OpenComparison | undefined;
 
-  /** `mutex`: that of all that feeds the members. */
-  constructor(inputs: ComparerInputs, source: SourceClient, mutex: Mutex) {
+  constructor(inputs: ComparerInputs, source: SourceClient, mutexes: ComparerMutexes) {
     this.#inputs = inputs;
     this.#source = source;
-    this.#mutex = mutex;
+    this.#mutexes = mutexes;
   }
 
-  /** Compares with a follower of the source if it has one. Throws a `HaltError` if hashes differ. */
-  async compare(): Promise<void> {
-    using connection = await this.#source.connectToFollower();
-    if (await isLargeLeader(connection).catch(throwAsSourceError)) await this.#compareWithLargeLeader(connection);
-    else await this.#compareWith((revision) => hashOfSource(connection, revision));
+  /** Whether a comparison by pages waits to be continued. */
+  get hasPagesLeft(): boolean {
+    return this.#open !== undefined;
   }
 
-  /** Compares over the open connection: behind the fence, a health check can turn new ones away. False: compactions were in the way. */
-  compareInSwitch(): Promise<boolean> {
-    return this.#compareWith((revision) =>
-      this.#source.withConnection((connection) => hashOfSource(connection, revision)),
+  /**
+   * The comparison before the first entry: members of different snapshots can have equal logs, and a source can have
+   * got another history. The pages can wait if the members have the hash of the base.
+   */
+  async compareAtStart(run: StepRunner): Promise<void> {
+    const { baseHash, lastComparison } = this.#inputs;
+    await run(() => this.#begin(baseHash));
+    const { isInDoubt } = this.#source;
+    if (!isInDoubt && lastComparison.leaderCheck !== '' && lastComparison.leaderCheck === this.#open?.leaderCheck) {
+      this.compared = lastComparison.compared;
+      this.#open = undefined;
+    } else if (isInDoubt || baseHash === undefined) await this.#comparePages(run, throwAsSourceError);
+    if (this.compared === undefined && this.#source.isInDoubt) throw incomparableHistoryError();
+  }
+
+  /** Begins a comparison, or continues the open one. */
+  async compare(run: StepRunner): Promise<void> {
+    if (this.#open === undefined) await run(() => this.#begin(undefined));
+    // Replication goes on without the leader, and the checks before a switch report it.
+    await this.#comparePages(run, (error) =>
+      error instanceof LeaderUnreachableError ? undefined : throwAsSourceError(error),
     );
   }
 
-  /** An earlier comparison counts while the same process answers. Where that is unknown, it counts while the watch lasts. */
-  async #compareWithLargeLeader(connection: SourceConnection): Promise<void> {
-    const { leaderHashes, comparedBefore } = this.#inputs;
-    const run = await processStartOfOnlyMember(connection).catch(throwAsSourceError);
-    let earlier = this.compared;
-    if (run !== undefined) earlier = leaderHashes.hasPassed(run) ? (earlier ?? comparedBefore) : undefined;
-    if (earlier !== undefined && !this.#source.isInDoubt) {
-      // The members are still compared with each other.
-      await this.#compareWith(() => Promise.resolve(undefined));
-      this.compared = earlier;
-      return;
-    }
-    let hash: ReturnType<SourceHash> | undefined;
-    const hashOnce: SourceHash = (revision, isLastAttempt = false) => {
-      if (hash === undefined || isLastAttempt) hash = leaderHashes.run(() => hashOfSource(connection, revision));
-      return hash;
-    };
-    if (await this.#compareWith(hashOnce)) leaderHashes.recordPass(run);
+  /**
+   * The final comparison. For much data, the last one counts: each member has confirmed each revision since. Uses the
+   * open connection, because a health check can turn new ones away. False: compactions were in the way.
+   */
+  async compareWhileFenced(): Promise<boolean> {
+    const source = this.#source;
+    const { dbSize, dbSizeInUse } = await source.withConnection((connection) => connection.call().status());
+    if (isTooLargeToHash(dbSize) || dbSizeInUse > maxHashBytesWhileFenced) return this.compared !== undefined;
+    return this.#mutexes.hashes.runExclusive(() =>
+      this.#compareHashes((revision) => source.withConnection((connection) => hashOfSource(connection, revision))),
+    );
   }
 
-  async #compareWith(sourceHash: SourceHash): Promise<boolean> {
-    const { members, leaderHashes } = this.#inputs;
-    const { revision = 0n } = members;
+  /** Compares all hashes. For a large source, that leaves out the source, and opens a comparison by pages. */
+  #begin(baseHash: KeyspaceHash | undefined): Promise<void> {
+    const { members, copy } = this.#inputs;
+    const source = this.#source;
+    return this.#mutexes.hashes.runExclusive(async () => {
+      // Any voter will do for replication. The checks before a switch report a leader that is out of reach.
+      using connection = await source.connectToLeader().catch(() => source.connect());
+      const { dbSize } = await connection.call().status().catch(throwAsSourceError);
+      if (!isTooLargeToHash(dbSize)) {
+        await this.#compareHashes((revision) => hashOfSource(connection, revision));
+        return;
+      }
+      const start = await processStartOfOnlyMember(connection).catch(throwAsSourceError);
+      await this.#compareMembers(baseHash);
+      this.#open = {
+        pages: new PageComparison(members, source, this.#mutexes.hashes),
+        revision: members.revision ?? 0n,
+        leaderCheck: start === undefined ? '' : `${copy.base}/${start}`,
+        wasInDoubt: source.isInDoubt,
+      };
+    });
+  }
+
+  /** Continues the open comparison until it is complete, or until a page has to wait. */
+  async #comparePages(run: StepRunner, onError: (error: unknown) => undefined): Promise<void> {
+    const open = this.#open;
+    if (open === undefined) return;
+    using pages = open.pages;
+    while (!pages.isComplete) {
+      const verdict = await run(() => pages.compareNextPage().catch(onError));
+      if (verdict === undefined || verdict.kind === 'Compacted') return;
+      if (verdict.kind !== 'Equal') return this.#reportDifference(verdict, run);
+      this.sourceDifference = undefined;
+    }
+    this.#open = undefined;
+    this.#record(comparedNow(open.revision), open.leaderCheck);
+    // A doubt that came later also concerns the first pages.
+    if (open.wasInDoubt) this.#source.isInDoubt = false;
+  }
+
+  async #reportDifference(verdict: PageVerdict, run: StepRunner): Promise<void> {
+    const { revision = 0n } = this.#inputs.members;
+    this.#record(undefined);
+    if (verdict.kind === 'MembersDiffer') {
+      const message = `The members of the source have different data: ${verdict.memberIDs.join(', ')} against the others and the standby. Replace the damaged member.`;
+      this.sourceDifference = { cause: 'MembersDiffer', message };
+      return;
+    }
+    // The pages are those of one member. If the others differ from it, a new base repairs that.
+    await run(() => this.#mutexes.hashes.runExclusive(() => this.#compareMembers(undefined)));
+    throw otherHistoryError(revision);
+  }
+
+  /** Compares the members with each other, and with the hash of their snapshot. */
+  async #compareMembers(baseHash: KeyspaceHash | undefined): Promise<void> {
+    const { members, copy } = this.#inputs;
+    if (baseHash !== undefined) {
+      const verdict = compareKeyspaceHashes([baseHash, ...(await members.hashes(members.revision ?? 0n))]);
+      if (verdict === 'Equal') return;
+      if (verdict === 'Different')
+        throw new HaltError('CopyDiffers', 'A member of the standby has other data than its snapshot.');
+    }
+    if (copy.members.length > 1) await this.#compareHashes(() => Promise.resolve(undefined));
+  }
+
+  async #compareHashes(sourceHash: SourceHash): Promise<boolean> {
+    const { revision = 0n } = this.#inputs.members;
     // While etcd deletes old values in the background, some can still count.
     for (let left = 3; ; left -= 1) {
-      const { own, theirs } = await this.#hashes(revision, (at) => sourceHash(at, left === 0));
+      const { own, theirs } = await this.#hashes(revision, sourceHash);
       const verdict = compareKeyspaceHashes([...own, theirs]);
       if (verdict === 'Equal') {
-        this.compared = { revision: String(revision), time: rfc3339(Date.now()) };
+        this.#record(comparedNow(revision));
         this.#source.isInDoubt = false;
         return true;
       }
-      if (verdict === 'Unknown' && compareKeyspaceHashes(own) !== 'Different') return false;
+      const doMembersDiffer = compareKeyspaceHashes(own) === 'Different';
+      if (verdict === 'Unknown' && !doMembersDiffer) return false;
       if (left === 0) {
-        leaderHashes.passed = '';
-        throw hashMismatchError(own, revision);
+        this.#record(undefined);
+        throw doMembersDiffer ? membersDifferError(revision) : otherHistoryError(revision);
       }
       await delay(100);
     }
@@ -103,15 +205,18 @@ export class HashComparer {
     )
       return { own, theirs };
     const compaction = encodeRaftRequest({ compaction: { revision: theirs.compactRevision } });
-    await this.#mutex.runExclusive(() => members.apply([compaction]));
+    await this.#mutexes.members.runExclusive(() => members.apply([compaction]));
     return { own: await members.hashes(revision), theirs };
+  }
+
+  #record(compared: HashComparison | undefined, leaderCheck = ''): void {
+    this.compared = compared;
+    Object.assign(this.#inputs.lastComparison, { compared, leaderCheck });
   }
 }
 
-/** A `catch` handler that rethrows an error of a call to the source etcd as a classified error of the feeder. */
-function throwAsSourceError(error: unknown): never {
-  throw toSourceError(error);
-}
+/** The record of a comparison that has just passed. */
+const comparedNow = (revision: bigint): HashComparison => ({ revision: String(revision), time: rfc3339(Date.now()) });
 
 /** The HashKV of a member of the source cluster, once it has applied the revision. */
 const hashOfSource = (connection: SourceConnection, revision: bigint): ReturnType<SourceHash> =>
@@ -130,11 +235,10 @@ async function processStartOfOnlyMember(connection: SourceConnection): Promise<s
   return members.length === 1 ? (await connection.metrics())('process_start_time_seconds')?.toString() : undefined;
 }
 
-/** The error that halts replication when the standby's members differ from each other or from the source. */
-const hashMismatchError = (own: readonly (KeyspaceHash | undefined)[], revision: bigint): HaltError =>
-  compareKeyspaceHashes(own) === 'Different'
-    ? new HaltError('CopyDiffers', `At revision ${revision}, the members of the standby have different data.`)
-    : new HaltError(
-        'OtherHistory',
-        `At revision ${revision}, the source has other data than all members of the standby.`,
-      );
+/** The error that halts replication when the standby's members differ from each other. */
+const membersDifferError = (revision: bigint): HaltError =>
+  new HaltError('CopyDiffers', `At revision ${revision}, the members of the standby have different data.`);
+
+/** The error that halts replication when all members of the standby differ from the source. */
+const otherHistoryError = (revision: bigint): HaltError =>
+  new HaltError('OtherHistory', `At revision ${revision}, the source has other data than all members of the standby.`);

@@ -24,6 +24,14 @@ export class HaltError extends Error {
   }
 }
 
+/** Only followers of the source answer at the known addresses. */
+export class LeaderUnreachableError extends RetryableError {
+  constructor() {
+    const advice = `Add its URL to ${endpointsField('urls')}, or move the leadership.`;
+    super('SourceUnreachable', `No address leads to the leader of the source, whose data must be compared. ${advice}`);
+  }
+}
+
 /** An error of the replication agent: one that it retries, or one that halts replication. */
 export type FeederError = RetryableError | HaltError;
 
@@ -81,6 +89,11 @@ export function toSourceError(error: unknown): FeederError {
     );
   }
   return new RetryableError(code === 'Refused' ? 'SourceRefused' : 'SourceUnreachable', `${errorClause(message)}.`);
+}
+
+/** For `catch`: rethrows an error of a call to the source etcd as a classified error of the feeder. */
+export function throwAsSourceError(error: unknown): never {
+  throw toSourceError(error);
 }
 
 /** Converts whatever a call to a standby member has thrown to a classified error of the feeder, the replication agent. */

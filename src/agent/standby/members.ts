@@ -10,7 +10,7 @@ import { toEtcdError } from '../../etcd/grpc-errors.ts';
 import { AuthSession } from '../../etcd/login.ts';
 import { databaseReadAllowanceMs } from '../../etcd/read-allowance.ts';
 import { isVersionAtLeast } from '../../etcd/versions.ts';
-import { memberCallTimeoutMs } from '../history/follow/member-connection.ts';
+import { memberCallTimeoutMs, MemberConnection } from '../history/follow/member-connection.ts';
 import type { StoredLeasesAndAuth } from '../history/leases-and-auth.ts';
 import { readClientIdentity } from '../identity.ts';
 import { totalBytes } from '../../etcd/byte-writer.ts';
@@ -20,6 +20,7 @@ import { memberCertificateFolder } from '../protocol/task.ts';
 import { parseClientURL, httpGet, type ClientAddress } from './address.ts';
 import { feederFolders, type ReplicationState, type StandbyTarget } from '../protocol/feed-task.ts';
 import { hashAtRevision, type KeyspaceHash } from './hash.ts';
+import type { RangeReader } from './key-pages.ts';
 import { metricLookup, QuotaReader } from './quota.ts';
 import { saveSnapshotFile } from './snapshot-file.ts';
 import { loginTimeoutMs, largeGrpcWindow } from './source-connection.ts';
@@ -35,6 +36,8 @@ type MemberURLs = StandbyTarget['members'][number];
 /** A standby member with the feeder's connection to it, its last status and its last error. */
 interface TrackedMember extends MemberURLs {
   connection?: EtcdConnection | undefined;
+  /** For calls on bytes over `connection`. */
+  raw?: MemberConnection | undefined;
   status?: StatusResponse;
   readonly quota: QuotaReader;
   problem?: FeederError | undefined;
@@ -166,15 +169,25 @@ export class StandbyMembers implements Disposable {
     return (await counting.catch(() => undefined))?.count;
   }
 
+  /** Runs reads of many keys at one member. */
+  readRanges<T>(reads: (member: RangeReader) => Promise<T>): Promise<T> {
+    const member = this.#first;
+    return this.#callMember(member, async (link) => {
+      if (member.raw === undefined || (await member.raw.isLost())) {
+        const { clusterId: clusterID = 0n, memberId = 0n } = (await link.call().status()).header ?? {};
+        member.raw = new MemberConnection({ ...this.#addressOf(member), clusterID }, memberId, link.connection);
+      }
+      return reads(member.raw);
+    });
+  }
+
   hashes(revision: bigint): Promise<readonly (KeyspaceHash | undefined)[]> {
     return Promise.all(this.#all.map((member) => this.#callMember(member, (link) => hashAtRevision(link, revision))));
   }
 
   /** Reads the leases, users and passwords from a snapshot of one member. If they are `known`, this only logs in. */
   async readLeasesAndAuth(known?: StoredLeasesAndAuth): Promise<StoredLeasesAndAuth> {
-    const [member] = this.#all;
-    if (member === undefined) throw new HaltError('CopyDiffers', 'The standby has no member.');
-    return this.#callMember(member, async (link) => {
+    return this.#callMember(this.#first, async (link) => {
       // Logs in also where the status needs no user.
       await link.call().sendUnary(KV.method.range, { key: new Uint8Array([0]), countOnly: true, serializable: true });
       this.#hasAuthenticated = true;
@@ -229,7 +242,16 @@ export class StandbyMembers implements Disposable {
 
   [Symbol.dispose](): void {
     this.#feeder[Symbol.dispose]();
-    for (const { connection } of this.#all) connection?.client.close();
+    for (const { connection, raw } of this.#all) {
+      raw?.[Symbol.dispose]();
+      connection?.client.close();
+    }
+  }
+
+  get #first(): TrackedMember {
+    const [member] = this.#all;
+    if (member === undefined) throw new HaltError('CopyDiffers', 'The standby has no member.');
+    return member;
   }
 
   async #revisionOnceApplied(
@@ -288,6 +310,8 @@ export class StandbyMembers implements Disposable {
       // The member has possibly another address, and the feeder a new certificate.
       member.connection?.retire();
       member.connection = undefined;
+      member.raw?.[Symbol.dispose]();
+      member.raw = undefined;
       throw await this.#classifyError(error, member);
     }
   }

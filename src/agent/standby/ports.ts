@@ -44,6 +44,8 @@ export type ReplicatorPort = Pick<
   Replicator,
   | 'hasBegun'
   | 'revision'
+  | 'compared'
+  | 'sourceDifference'
   | 'enterSwitch'
   | 'waitForBackgroundWork'
   | 'catchUpOnLeases'

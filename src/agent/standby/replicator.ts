@@ -5,16 +5,15 @@ import { isVersionAtLeast } from '../../etcd/versions.ts';
 import { isNeededAtRevision, type HistoryEntry, type HistoryEntryContent } from '../history/entry.ts';
 import type { StoredLeasesAndAuth } from '../history/leases-and-auth.ts';
 import { RaftRequestBuilder } from '../history/requests.ts';
-import { HashComparer, type ComparerInputs } from './comparer.ts';
+import { StandbyComparer, type ComparerInputs } from './comparer.ts';
 import { Defragmenter } from './defragmenter.ts';
-import type { HashComparison, StandbyTarget } from '../protocol/feed-task.ts';
+import type { HashComparison, SwitchObstacle } from '../protocol/feed-task.ts';
 import { assertUserChangeAuthorized } from './fence-rights.ts';
 import { deletedRangeOf, rangeDeleteRequest } from './mass-delete.ts';
-import type { StandbyMembers } from './members.ts';
 import type { SourceWatch } from './source-watch.ts';
 import type { SourceConnection } from './source-connection.ts';
 import type { FeederContext } from './tools.ts';
-import { incomparableHistoryError, HaltError, isWrongSourceHalt, RetryableError, type FeederError } from './errors.ts';
+import { HaltError, isWrongSourceHalt, RetryableError, type FeederError } from './errors.ts';
 import { changedPasswords, isAuthEnabledIn, userChangeRequests, type AuthData } from './users.ts';
 import { abortableSleep, Mutex, retryPauseMs } from '../waiting.ts';
 
@@ -30,25 +29,19 @@ const leaseLookupsAtOnce = 256;
 const userSyncIntervalMs = 1_000;
 /** How often the standby's members are checked for whether they need a defragmentation. */
 const spaceCheckIntervalMs = 1_000;
-/** The least time between two routine hash comparisons of the source and the standby. */
+/** The least time between two routine comparisons of the source and the standby. */
 const compareIntervalMs = 600_000;
-
-/**
- * The largest database that is hashed again behind the fence, where the source accepts no writes. A hash takes about 3 s for each GB in memory, and far longer
- * from the disk.
- */
-const maxHashBytesWhileFenced = 16n << 20n;
+/** The pause before a comparison without a result is continued or repeated. */
+const compareRetryMs = 1_000;
 
 /** What replication starts with: the standby, its members, the watch on the source, and the members' leases and users. */
 export interface ReplicatorInputs extends ComparerInputs {
-  readonly copy: StandbyTarget;
-  readonly members: StandbyMembers;
   readonly reading: SourceWatch;
   /** The leases and users of the members, at the beginning. */
   readonly leasesAndAuth: StoredLeasesAndAuth;
 }
 
-/** Applies the source's changes to the members of a standby, syncs users, and compares the hashes of both sides. */
+/** Applies the source's changes to the members of a standby, syncs users, and compares both sides. */
 export class Replicator {
   /** The members were compared, and get entries. */
   hasBegun = false;
@@ -56,7 +49,7 @@ export class Replicator {
   /** The standby has all writes that the source had acknowledged before this time, in milliseconds since the epoch. */
   completeTime: number | undefined;
   readonly #inputs: ReplicatorInputs;
-  readonly #comparer: HashComparer;
+  readonly #comparer: StandbyComparer;
   readonly #defragmenter: Defragmenter;
   readonly #tools: FeederContext;
   readonly #requests: RaftRequestBuilder;
@@ -73,7 +66,7 @@ export class Replicator {
     this.#tools = tools;
     this.#requests = new RaftRequestBuilder(inputs.leasesAndAuth);
     this.#users = inputs.leasesAndAuth;
-    this.#comparer = new HashComparer(inputs, tools.source, this.#mutexes.members);
+    this.#comparer = new StandbyComparer(inputs, tools.source, this.#mutexes);
     this.#defragmenter = new Defragmenter(inputs.members, tools.source, this.#mutexes.members);
   }
 
@@ -89,14 +82,17 @@ export class Replicator {
     return this.#comparer.compared;
   }
 
+  get sourceDifference(): SwitchObstacle | undefined {
+    return this.#comparer.sourceDifference;
+  }
+
   get revision(): bigint {
     return this.#inputs.members.revision ?? 0n;
   }
 
-  /** Compares hashes before the first entry. Members of different snapshots can have equal logs, and a source can have got another history. */
+  /** Compares what must be equal before the first entry. */
   async begin(signal: AbortSignal): Promise<void> {
-    await this.#retryUntilSuccess(() => this.#compareHashes(signal), signal);
-    if (this.compared === undefined && this.#tools.source.isInDoubt) throw incomparableHistoryError();
+    await this.#comparer.compareAtStart((step) => this.#retryUntilSuccess(step, signal));
     this.hasBegun = true;
     this.#tools.notifier.notify();
   }
@@ -111,16 +107,20 @@ export class Replicator {
         next = pauseMs(Math.min(performance.now() - start, 60_000));
       }
     };
-    // A hash reads all keys, and new passwords need a snapshot. So both keep the source busy for a small part of the time.
-    const untilHash = (tookMs: number) =>
-      this.compared === undefined ? userSyncIntervalMs + 5 * tookMs : compareIntervalMs + 100 * tookMs;
+    // A comparison reads all keys, and new passwords need a snapshot. So both keep the source busy for a small part of
+    // the time.
+    const untilComparison = (tookMs: number) => {
+      if (this.#comparer.hasPagesLeft) return compareRetryMs;
+      return this.compared === undefined ? compareRetryMs + 5 * tookMs : compareIntervalMs + 100 * tookMs;
+    };
+    const compare = () => this.#comparer.compare((step) => this.#retryUntilSuccess(step, signal));
     await Promise.race([
       this.#applySpooledEntries(signal),
       repeat(
         () => this.syncUsers('Routine'),
         (tookMs) => userSyncIntervalMs + tookMs,
       ),
-      repeat(() => this.#compareHashes(signal), untilHash, untilHash(0)),
+      repeat(compare, untilComparison, untilComparison(0)),
       repeat(
         () => this.#mutexes.hashes.runExclusive(() => this.#defragmenter.defragmentIfNeeded()),
         () => spaceCheckIntervalMs,
@@ -166,11 +166,8 @@ export class Replicator {
     if (lastRevision > this.revision) await this.#waitForRevision(lastRevision, signal);
   }
 
-  /** The final comparison, behind the fence. For much data, the last equal hash counts: each member has confirmed each revision since. */
-  async compareWhileFenced(): Promise<boolean> {
-    const { dbSizeInUse } = await this.#tools.source.withConnection((connection) => connection.call().status());
-    if (dbSizeInUse > maxHashBytesWhileFenced && this.compared !== undefined) return true;
-    return this.#mutexes.hashes.runExclusive(() => this.#comparer.compareInSwitch());
+  compareWhileFenced(): Promise<boolean> {
+    return this.#comparer.compareWhileFenced();
   }
 
   /**
@@ -237,27 +234,20 @@ export class Replicator {
   }
 
   /** Repeats the work until it succeeds, but not during a switch. */
-  async #retryUntilSuccess(work: () => Promise<unknown>, signal: AbortSignal): Promise<void> {
+  async #retryUntilSuccess<T>(work: () => Promise<T>, signal: AbortSignal): Promise<T> {
     for (let retries = 0; ; retries += 1) {
       await this.#tools.notifier.waitUntil(() => !this.#isSwitching, signal);
       const start = performance.now();
       try {
-        await work();
-        return void this.#problems.delete(work);
+        const result = await work();
+        this.#problems.delete(work);
+        return result;
       } catch (error) {
         if (!(error instanceof RetryableError) && !isWrongSourceHalt(error)) throw error;
         this.#problems.set(work, error);
       }
       await abortableSleep(retryPauseMs(retries, performance.now() - start), signal);
     }
-  }
-
-  async #compareHashes(signal: AbortSignal): Promise<void> {
-    await this.#inputs.leaderHashes.waitForBackOff(signal);
-    await this.#mutexes.hashes.runExclusive(async () => {
-      // A switch that has begun meanwhile compares by itself.
-      if (!this.#isSwitching) await this.#comparer.compare();
-    });
   }
 
   /** Grants the source's leases that the standby lacks, and returns all of them. The stream reports a lease without keys, and the end of a lease, late. */

@@ -3,9 +3,9 @@ import { withoutUndefined } from '../../values/without-undefined.ts';
 import type { StoredLeasesAndAuth } from '../history/leases-and-auth.ts';
 import { LeadershipError } from '../replay/lead-error.ts';
 import type { BaseSnapshotter } from './base.ts';
-import type { HashComparison, ReplicationState, StandbyTarget } from '../protocol/feed-task.ts';
+import type { ReplicationState, StandbyTarget } from '../protocol/feed-task.ts';
 import { Replicator } from './replicator.ts';
-import { LeaderHashes } from './leader-hashes.ts';
+import type { LastComparison } from './comparer.ts';
 import { StandbyMembers } from './members.ts';
 import { SourceWatch } from './source-watch.ts';
 import type { FeederContext } from './tools.ts';
@@ -24,7 +24,6 @@ const otherHistoryRetryMs = (tookMs: number): number => 10 * Math.min(tookMs, 30
 /** Acts as the raft leader of one standby's members, and restarts replication to them after errors. */
 export class StandbySession implements Disposable {
   readonly copy: StandbyTarget;
-  readonly leaderHashes: LeaderHashes;
   members: StandbyMembers | undefined;
   replicator: Replicator | undefined;
   /** The members have removed the votes. */
@@ -34,15 +33,14 @@ export class StandbySession implements Disposable {
   readonly #tools: FeederContext;
   readonly #stopping = new AbortController();
   #attempt: AbortController | undefined;
-  #comparedBefore: HashComparison | undefined;
+  readonly #lastComparison: LastComparison;
   #problem: FeederError | undefined;
 
   constructor(standby: StandbyTarget, tools: FeederContext, base: BaseSnapshotter | undefined) {
     this.copy = standby;
     this.#tools = tools;
     this.base = base;
-    this.leaderHashes = new LeaderHashes(standby, this.#stopping.signal);
-    this.#comparedBefore = standby.compared;
+    this.#lastComparison = { compared: standby.compared, leaderCheck: standby.leaderCheck ?? '' };
     void this.#run(this.#stopping.signal);
   }
 
@@ -65,7 +63,7 @@ export class StandbySession implements Disposable {
       revision: revision?.toString(),
       completeTime: completeTime === undefined ? undefined : new Date(completeTime).toISOString(),
       compared,
-      leaderCheck: this.leaderHashes.passed,
+      leaderCheck: this.#lastComparison.leaderCheck,
       hasUsers,
       defragmentationFailure,
     });
@@ -111,7 +109,6 @@ export class StandbySession implements Disposable {
       (error) => error,
     );
     attempt.abort();
-    this.#comparedBefore = this.replicator?.compared ?? this.#comparedBefore;
     signal.throwIfAborted();
     if (members.fatalError !== undefined) throw members.fatalError;
     const { why } = (this.#problem = toMemberError(failed));
@@ -125,18 +122,19 @@ export class StandbySession implements Disposable {
   }
 
   async #replicate(members: StandbyMembers, signal: AbortSignal): Promise<void> {
-    const { copy, leaderHashes } = this;
+    const { copy } = this;
     const tools = this.#tools;
     await members.apply([]);
     const { revision = 0n } = members;
     tools.source.advancePosition({ ...copy.origin, revision: String(revision) });
     using reading = this.base?.releaseWatch() ?? new SourceWatch(tools, revision);
     const ofBase = this.base?.leasesAndAuthAt(revision);
+    const baseHash = ofBase && (await this.base?.taken?.hash);
     // Makes room for the snapshot of a member.
     this.base?.[Symbol.dispose]();
     this.base = undefined;
     const leasesAndAuth = await this.#readLeasesAndAuth(members, ofBase, signal);
-    const inputs = { copy, members, reading, leasesAndAuth, leaderHashes, comparedBefore: this.#comparedBefore };
+    const inputs = { copy, members, reading, leasesAndAuth, baseHash, lastComparison: this.#lastComparison };
     const feeding = (this.replicator = new Replicator(inputs, tools));
     await feeding.begin(signal);
     this.#problem = undefined;

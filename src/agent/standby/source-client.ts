@@ -10,13 +10,24 @@ import type { SourceEndpoint, FeedTask, SourcePosition } from '../protocol/feed-
 import { acceptsConnections } from '../../etcd/port-probe.ts';
 import { SourceConnection } from './source-connection.ts';
 import { readSourceIdentity, readSourceCredentials } from './source-secrets.ts';
-import { endpointsField, HaltError, toSourceError, RetryableError, type FeederError } from './errors.ts';
+import {
+  endpointsField,
+  HaltError,
+  LeaderUnreachableError,
+  throwAsSourceError,
+  toSourceError,
+  RetryableError,
+  type FeederError,
+} from './errors.ts';
 
 /** The delay before the next address is tried, in parallel to the earlier ones. A lost node answers nothing. */
 const connectStaggerMs = 200;
 
 /** How long an address is still tried after its last answer. A Service drops members that are not ready, as those behind a fence are. */
 const addressRetentionMs = 600_000;
+
+/** How many connections are opened in search of the leader. A load balancer chooses a member for each one. */
+const leaderSearchAttempts = 24;
 
 /** Which members of the source cluster a new connection accepts. */
 export interface SourceConnectOptions {
@@ -43,7 +54,7 @@ interface ResolvedAddresses {
 
 /** Connects to the source of a standby, and checks that it is the same cluster and has not gone back in time. */
 export class SourceClient {
-  /** The source has had less than before, or other data. Until a hash is equal again, a new base could replace the last good data. */
+  /** The source has had less than before, or other data. Until it is found equal again, a new base could replace the last good data. */
   isInDoubt = false;
   /** The URLs have no https, so a password goes in plain text. */
   readonly isPlain: boolean;
@@ -131,16 +142,33 @@ export class SourceClient {
     return this.connect({ notLeader: true }).catch(() => this.connect());
   }
 
-  /** One connection to each voter that answers. */
-  async connectToEach(): Promise<readonly SourceConnection[]> {
+  async connectToLeader(): Promise<SourceConnection> {
+    for (let rotation = 0; rotation < leaderSearchAttempts; rotation += 1) {
+      // A search that fails is repeated, and must not flood the source.
+      await delay(10 * rotation);
+      using unwanted = new DisposableStack();
+      const connection = unwanted.use(await this.connect({ rotation }));
+      const { leader } = await connection.call().status().catch(throwAsSourceError);
+      if (leader !== connection.memberID) continue;
+      unwanted.move();
+      return connection;
+    }
+    throw new LeaderUnreachableError();
+  }
+
+  /** One connection to the leader, and then one to each other voter that answers. */
+  async connectToEach(): Promise<readonly [SourceConnection, ...SourceConnection[]]> {
+    const leader = await this.connectToLeader();
     const { addresses } = await this.#usableAddresses();
     // A member that is down serves no client, so it stands in the way of no switch.
     const connections = (
       await Promise.all(addresses.map((each) => this.#openAndCheck(each, {}).catch(() => [])))
     ).flat();
-    const distinct = [...new Map(connections.map((connection) => [connection.memberID, connection])).values()];
-    for (const connection of connections) if (!distinct.includes(connection)) connection[Symbol.dispose]();
-    return distinct;
+    const byID = new Map(connections.map((connection) => [connection.memberID, connection]));
+    byID.delete(leader.memberID);
+    for (const connection of connections)
+      if (byID.get(connection.memberID) !== connection) connection[Symbol.dispose]();
+    return [leader, ...byID.values()];
   }
 
   /** Whether the password in the Secret works now. */

@@ -4,15 +4,13 @@ import { Cluster } from '../../etcd/gen/rpc_pb.ts';
 import { fenceRolePrefix } from '../../etcd/auth.ts';
 import { isVersionAtLeast } from '../../etcd/versions.ts';
 import { errorClause } from '../failure.ts';
-import { maxHashBytesOnLeader } from '../snapshot/member.ts';
 import { severalClustersError } from './base.ts';
-import type { SourceEndpoint, FeederState, SwitchObstacle, SourceState } from '../protocol/feed-task.ts';
+import type { SourceEndpoint, FeederState, SwitchObstacle, SourceState, StandbyTarget } from '../protocol/feed-task.ts';
 import { listCorruptAlarms, readFence } from '../history/fence.ts';
 import { checksRightsBehindFence } from './fence-rights.ts';
 import { compareSourceMembers, findMissingNames, findSwitchObstacles } from './switch-obstacles.ts';
-import { isLargeLeader, type LeaderHashes } from './leader-hashes.ts';
+import { isTooLargeToHash } from './hash.ts';
 import { clientURLsOf } from './member-urls.ts';
-import type { StandbySession } from './session.ts';
 import { QuotaReader } from './quota.ts';
 import type { SourceConnection } from './source-connection.ts';
 import type { FeederContext } from './tools.ts';
@@ -32,7 +30,10 @@ const sourceCheckIntervalsMs = {
 };
 
 /** What the checks before a cutover need of the standby. */
-type MonitoredStandby = Pick<StandbySession, 'copy' | 'leaderHashes'>;
+interface MonitoredStandby {
+  readonly copy: StandbyTarget;
+  readonly replicator: { readonly sourceDifference: SwitchObstacle | undefined } | undefined;
+}
 
 /** What the monitor of the source asks the feeder: which standby follows, and whether a cutover runs. */
 export interface MonitorContext {
@@ -175,7 +176,6 @@ export class SourceMonitor {
       time,
       version,
       size: Number(dbSize),
-      hashPausesWrites: dbSize > maxHashBytesOnLeader,
       ...(quota === undefined || quota <= 0 ? {} : { quota }),
       unchecked: quota === undefined ? ['Quota'] : [],
       hasAuth: isOn,
@@ -216,7 +216,7 @@ export class SourceMonitor {
     }
   }
 
-  async #findingsOf({ copy: { base, members }, leaderHashes }: MonitoredStandby): Promise<ObstacleCheckResult> {
+  async #findingsOf({ copy: { base, members }, replicator }: MonitoredStandby): Promise<ObstacleCheckResult> {
     const { source, task } = this.#tools;
     const given = { urls: task.source.urls, clientNames: task.clientNames ?? [] };
     using connection = await source.connect();
@@ -225,25 +225,26 @@ export class SourceMonitor {
     const clientURLs = members.map(({ clientURL }) => clientURL);
     const inputs = { ...given, members: clientURLs, identity: connection.identity, get };
     const [found, missingNames] = await Promise.all([findSwitchObstacles(inputs), findMissingNames(inputs)]);
-    const differences = await this.#differencesFor(base, leaderHashes);
+    const differences = await this.#differencesFor(base);
     if (differences === undefined) throw new Error('the members of the source have compacted different revisions');
     const checksRights = await checksRightsBehindFence(source, connection);
     return {
       base,
-      all: [...found, ...differences],
+      all: [...found, ...differences].concat(replicator?.sourceDifference ?? []),
       missingNames,
       checksRights,
       isV2Unchecked: canHaveV2 && get === undefined,
     };
   }
 
-  async #differencesFor(base: string, leaderHashes: LeaderHashes): Promise<readonly SwitchObstacle[] | undefined> {
+  async #differencesFor(base: string): Promise<readonly SwitchObstacle[] | undefined> {
     const before = this.#differences?.base === base ? this.#differences : undefined;
     if (before !== undefined && performance.now() < before.until) return before.all;
-    await leaderHashes.waitForBackOff();
     const connections = await this.#tools.source.connectToEach();
     try {
-      const all = await compareWithLeaderOnce(connections, leaderHashes);
+      const { dbSize } = await connections[0].call().status();
+      // The members of a large source are compared by pages, together with the standby.
+      const all = isTooLargeToHash(dbSize) ? [] : await compareSourceMembers(connections);
       if (all === undefined) return before?.all;
       // Somebody is possibly replacing the odd member.
       this.#differences = {
@@ -256,18 +257,4 @@ export class SourceMonitor {
       for (const connection of connections) connection[Symbol.dispose]();
     }
   }
-}
-
-/**
- * Compares the HashKV of the source cluster's members. Leaves out a leader with a large database once it has passed this check, because hashing stalls its
- * clients.
- */
-async function compareWithLeaderOnce(connections: readonly SourceConnection[], leaderHashes: LeaderHashes) {
-  if (connections.length < 2) return [];
-  const isLarge = await Promise.all(connections.map(isLargeLeader));
-  if (!isLarge.includes(true) || leaderHashes.hasPassed('members'))
-    return compareSourceMembers(connections.filter((_, at) => isLarge[at] === false));
-  const found = await leaderHashes.run(() => compareSourceMembers(connections));
-  if (found?.length === 0) leaderHashes.recordPass('members');
-  return found;
 }

@@ -127,6 +127,7 @@ export class SwitchAttempt {
     const { source, notifier } = this.#tools;
     const feeding = await this.#waitForReplication(session, signal);
     // All that can take long comes before the outage.
+    await notifier.waitUntil(() => feeding.compared !== undefined || session.replicator !== feeding, signal);
     await whileReplicating(session, feeding, notifier, signal, (inputs) => feeding.catchUpOnLeases(inputs));
     const before = await source.withConnection((connection) => connection.call().linearizableRead());
     await Promise.all([

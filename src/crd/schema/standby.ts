@@ -131,10 +131,10 @@ export const standbyStatusSchema = object('The progress of the live migration. A
   currentTime: Type.Optional(
     time('The members have all that the source had at this time. The operator writes this every few seconds.'),
   ),
-  comparedTime: Type.Optional(time('When the source and all members last had the same hash of all keys and values.')),
-  comparedRevision: optionalCount('The revision of that hash.'),
+  comparedTime: Type.Optional(time('When the source and all members last had the same keys and values.')),
+  comparedRevision: optionalCount('The revision at which that comparison began.'),
   leaderCheck: Type.Optional(
-    text('Present when the leader of a large source was hashed. It tells the next feeder not to repeat that.', {
+    text('Present when the only member of a large source was compared. It tells the next feeder not to repeat that.', {
       maxLength: 64,
     }),
   ),

@@ -139,7 +139,6 @@ export function formatManifestNotes(
   });
   const all = [
     `${name} replicates the etcd of the StatefulSet ${metadataNameOf(set)}. Nothing changes there until the switch.`,
-    'With more than 64 MiB of data, its writes pause once for a hash: 3 to 30 s for each GB.',
     ...parts,
     ...(additions === undefined
       ? []

@@ -74,14 +74,14 @@ type AgoFormatter = (time: string) => string;
 const sourceDetail = ({ standby }: EtcdClusterStatus): string =>
   standby?.sourceVersion === undefined ? '' : `from etcd ${standby.sourceVersion}`;
 
-/** The replication lag and the last hash comparison, for the migration progress table. */
+/** The replication lag and the last comparison, for the migration progress table. */
 function replicationDetail({ standby }: EtcdClusterStatus, ago: AgoFormatter): string {
   if (standby?.phase !== 'Following') return '';
   const { behind, currentTime, comparedTime } = standby;
   return [
     behind === undefined ? [] : `${String(behind)} ${behind === 1 ? 'revision' : 'revisions'} behind`,
     currentTime === undefined ? [] : `complete ${ago(currentTime)}`,
-    comparedTime === undefined ? 'not compared yet' : `same hash ${ago(comparedTime)}`,
+    comparedTime === undefined ? 'not compared yet' : `same data ${ago(comparedTime)}`,
   ]
     .flat()
     .join(', ');

@@ -6,6 +6,8 @@
  */
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
+import { LeaderUnreachableError } from '../../../src/agent/standby/errors.ts';
+import { SourceClient } from '../../../src/agent/standby/source-client.ts';
 import { feederFolders, type FeederState } from '../../../src/agent/protocol/feed-task.ts';
 import { isNearQuota } from '../../../src/etcd/standby-space.ts';
 import type { Minor } from '../../../src/etcd/versions.ts';
@@ -157,6 +159,16 @@ describe('the checks before a switch', () => {
       missingNames,
       unchecked: ['V2Keys', 'Quota'],
     });
+  });
+
+  test('the members of the source are not compared without their leader', async () => {
+    await using move = await Migration.open({ from: '3.6', sizes: [3, 1] });
+    const statuses = await Promise.all(move.sources.map((at) => move.env.etcd.status(at)));
+    const followers = move.sourceSettings.urls.filter(
+      (_, at) => statuses[at]?.leader !== statuses[at]?.header.memberID,
+    );
+    const source = new SourceClient({ urls: followers }, move.env.folder);
+    await expect(source.connectToEach()).rejects.toThrow(LeaderUnreachableError);
   });
 
   test('a check that fails is a finding until it works again', async () => {

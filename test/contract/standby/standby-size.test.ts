@@ -4,21 +4,16 @@
  * @level full
  * @builds etcd-3.4, etcd-3.6
  */
-import { create, toBinary } from '@bufbuild/protobuf';
+import { open, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { HashComparer } from '../../../src/agent/standby/comparer.ts';
-import { hashAtRevision } from '../../../src/agent/standby/hash.ts';
-import { LeaderHashes } from '../../../src/agent/standby/leader-hashes.ts';
-import { SourceClient } from '../../../src/agent/standby/source-client.ts';
-import { Mutex } from '../../../src/agent/waiting.ts';
 import { MemberCall } from '../../../src/etcd/call.ts';
 import { EtcdConnection } from '../../../src/etcd/connection.ts';
-import { HashKVResponseSchema, KV } from '../../../src/etcd/gen/rpc_pb.ts';
+import { KV } from '../../../src/etcd/gen/rpc_pb.ts';
 import { metricSamples } from '../../../src/values/prometheus.ts';
 import type { MemberSite } from '../../support/environments/etcd.ts';
 import { freeze } from '../../support/environments/freeze.ts';
 import { base64 } from '../../support/environments/gateway.ts';
-import { startGrpcProxy } from '../../support/environments/grpc-proxy.ts';
 import { Migration } from '../../support/environments/migration.ts';
 
 const oneMiB = 'x'.repeat(2 ** 20);
@@ -68,71 +63,152 @@ async function callsOf({ host }: MemberSite, method: string): Promise<number> {
 
 /** Waits for all checks, and keeps their result for the next feeder, as the operator does. */
 async function finishChecks(move: Migration): Promise<void> {
-  const { copy } = await move.waitForState(({ source }) => source?.findings?.length === 0);
+  const { copy } = await move.waitForState(
+    (state) => state.source?.findings?.length === 0 && state.copy?.compared !== undefined,
+  );
   const { compared, leaderCheck = '' } = copy ?? {};
   move.copy = { ...move.copy, leaderCheck, ...(compared && { compared }) };
 }
 
-test('the only member of a large source is hashed once, unless it could have been restored', async () => {
+test('the only member of a large source is compared once, unless it could have been restored', async () => {
   await using move = await Migration.open({ from: '3.6' });
   await fill(move, 'first');
   await move.begin();
   await finishChecks(move);
-  await move.startFeeder();
+  await move.put('later');
   await move.follow();
+  await move.startFeeder();
+  expect((await move.follow()).copy?.compared).toEqual(move.copy.compared);
   await move.fence('first');
   await move.takeBack('first');
-  expect(await callsOf(move.source, 'HashKV')).toBe(1);
+  expect(await callsOf(move.source, 'HashKV')).toBe(0);
 
   await move.endFeeder();
   await move.env.stop(move.source);
   await move.env.wipe(move.source);
   move.startSource(move.source);
-  await move.until(() => fill(move, 'other'));
+  await move.until(() => fill(move, 'other', 67));
   await move.startFeeder();
   await move.order({ kind: 'Follow', copy: move.copy });
   const state = await move.waitForState(({ halt, copy }) => (halt ?? copy?.compared) !== undefined);
   expect(state).toMatchObject({ halt: { cause: 'OtherHistory' }, copy: { leaderCheck: '' } });
 });
 
-test('the leader of a large source is hashed once', async () => {
-  await using move = await Migration.open({ from: '3.6', sizes: [3, 1] });
+/** The HashKV and Compact calls that all members of the source have got. */
+async function stallingCalls({ sources }: Migration): Promise<number> {
+  const counts = await Promise.all(sources.flatMap((at) => [callsOf(at, 'HashKV'), callsOf(at, 'Compact')]));
+  return counts.reduce((sum, count) => sum + count);
+}
+
+const markedValue = 'the value that gets damaged';
+
+/** Makes the source large, with a value for `flipBit` in its last page. */
+async function fillAndMark(move: Migration): Promise<void> {
+  await fill(move, 'marked', 1, Buffer.from(markedValue));
   await fill(move, 'first');
+}
+
+/** Flips a bit of the marked value in the database file. A running member has that file mapped, and serves the change. */
+async function flipBit({ env }: Migration, { name }: MemberSite): Promise<void> {
+  const path = join(env.folder, name, 'member/snap/db');
+  const bytes = await readFile(path);
+  expect(bytes.includes(markedValue)).toBe(true);
+  await using file = await open(path, 'r+');
+  for (let at = bytes.indexOf(markedValue); at >= 0; at = bytes.indexOf(markedValue, at + 1))
+    await file.write(Buffer.of(bytes.readUInt8(at) ^ 1), 0, 1, at);
+}
+
+/** Orders a fence without waiting for the checks, and resolves to the state at its end. */
+const fenceAtOnce = (move: Migration) =>
+  move.until(async () => {
+    const state = await move.order({ kind: 'Fence', ...move.switchOrderFields('first'), clusterID: 'c0ffee' });
+    return state.switch?.phase !== 'Fencing' && state;
+  });
+
+test.each([
+  ['the only member', 1, 'OtherHistory'],
+  ['the last member', 3, 'CopyDiffers'],
+] as const)('a flipped bit in %s of a large standby is found before the fence', async (_, size, cause) => {
+  await using move = await Migration.open({ from: '3.6', sizes: [1, size] });
+  await fillAndMark(move);
   await move.begin();
-  await finishChecks(move);
-  const hashes = () => Promise.all(move.sources.map((at) => callsOf(at, 'HashKV')));
-  const before = await hashes();
+  await flipBit(move, move.members.at(-1) ?? move.member);
   await move.startFeeder();
-  await move.follow();
-  await finishChecks(move);
-  const statuses = await Promise.all(move.sources.map((at) => move.env.etcd.status(at)));
-  expect(before).not.toContain(0);
-  expect((await hashes()).map((count, at) => count === before[at])).toEqual(
-    statuses.map(({ leader, header }) => leader === header.memberID),
-  );
+  expect(await fenceAtOnce(move)).toMatchObject({ switch: { phase: 'Failed' }, halt: { cause } });
+  await move.put('not fenced');
+  expect(await stallingCalls(move)).toBe(0);
 });
 
-test('a large leader is hashed again before a difference halts the standby', async () => {
+test.each([false, true])(
+  'a member that differs from a large snapshot starts over (compacted: %s)',
+  async (compacts) => {
+    await using move = await Migration.open({ from: '3.6' });
+    await fillAndMark(move);
+    const { revision } = (await move.put('first-0')).header;
+    if (compacts) await move.callAsRoot('kv/compaction', { revision, physical: true });
+    await move.startFeeder();
+    const base = await move.takeBase();
+    await move.restore(base);
+    await flipBit(move, move.member);
+    await move.order({ kind: 'Follow', copy: move.copy });
+    const state = await move.waitForState(({ halt, copy }) => (halt ?? copy?.revision) !== undefined);
+    expect(state.halt?.cause).toBe('CopyDiffers');
+    await move.restore(await move.takeBase({ instead: base.id, origin: base.origin }));
+    await move.follow();
+    expect(await callsOf(move.source, 'HashKV')).toBe(0);
+  },
+);
+
+test('the hash of the snapshot does not replace the comparison with the live source', async () => {
   await using move = await Migration.open({ from: '3.6' });
+  await fillAndMark(move);
+  await move.startFeeder();
+  await move.restore(await move.takeBase());
+  await flipBit(move, move.source);
+  expect(await fenceAtOnce(move)).toMatchObject({ switch: { phase: 'Failed' }, halt: { cause: 'OtherHistory' } });
+  await expect(move.put('not fenced')).resolves.toBeDefined();
+});
+
+test('a damaged leader of a large source is named, and no member is hashed', async () => {
+  await using move = await Migration.open({ from: '3.6', sizes: [3, 1] });
+  await fillAndMark(move);
+  await move.startFeeder();
+  await move.restore(await move.takeBase());
+  const statuses = await Promise.all(move.sources.map((at) => move.env.etcd.status(at)));
+  const at = statuses.findIndex(({ leader, header }) => leader === header.memberID);
+  const leader = move.sources[at] ?? move.source;
+  await flipBit(move, leader);
+  await move.order({ kind: 'Follow', copy: move.copy });
+  const state = await move.waitForState(({ source, copy }) => (source?.findings?.[0] ?? copy?.compared) !== undefined);
+  const message = expect.stringContaining(statuses[at]?.leader?.toString(16) ?? 'no leader');
+  expect(state.source?.findings).toEqual([{ cause: 'MembersDiffer', message }]);
+  expect(state.copy?.compared).toBeUndefined();
+  expect(await stallingCalls(move)).toBe(0);
+  await move.env.stop(leader);
+  await finishChecks(move);
+});
+
+test('a large source with users is compared across versions, under writes and compactions', async () => {
+  await using move = await Migration.open({ from: '3.4', to: '3.6', copyTLS: { client: 'Allow' } });
   await fill(move, 'first');
-  using direct = await new SourceClient(move.sourceSettings, move.env.folder).connect();
-  const revision = await direct.call().linearizableRead();
-  const right = await hashAtRevision(direct, revision);
-  const wrong = toBinary(HashKVResponseSchema, create(HashKVResponseSchema, { ...right, hash: 1 }));
-  let hashes = 0;
-  using proxy = await startGrpcProxy(move.source.host, (stream, headers) => {
-    if (headers[':path']?.endsWith('/HashKV') !== true || ++hashes > 1) return false;
-    stream.respond({ 'content-type': 'application/grpc' }, { waitForTrailers: true });
-    stream.on('wantTrailers', () => stream.sendTrailers({ 'grpc-status': '0' }));
-    stream.end(Buffer.from([0, 0, 0, 0, wrong.length, ...wrong]));
-    return true;
+  await move.enableAuth();
+  await move.startFeeder();
+  await move.restore(await move.takeBase());
+  await move.order({ kind: 'Follow', copy: move.copy });
+  let writes = 0;
+  let compacted: string | undefined;
+  const state = await move.until(async () => {
+    writes += 1;
+    await move.put(`first-${writes % 66}-new`);
+    const now = await move.state();
+    const revision = now.copy?.revision;
+    if (revision !== compacted && revision !== undefined) await move.callAsRoot('kv/compaction', { revision });
+    compacted = revision;
+    return (now.halt ?? now.copy?.compared) !== undefined && now;
   });
-  const members = { revision, hashes: () => Promise.resolve([right]), apply: () => Promise.resolve() };
-  const leaderHashes = new LeaderHashes(move.copy, new AbortController().signal);
-  const source = new SourceClient({ urls: [proxy.url] }, move.env.folder);
-  const comparer = new HashComparer({ members, leaderHashes, comparedBefore: undefined }, source, new Mutex());
-  await expect(comparer.compare()).resolves.toBeUndefined();
-  expect([comparer.compared?.revision, hashes]).toEqual([String(revision), 2]);
+  expect([state.halt, await callsOf(move.source, 'HashKV')]).toEqual([undefined, 0]);
+  await move.follow();
+  await move.takeOver('first', await move.fence('first'));
 });
 
 test('the first feeder takes one snapshot, and knows the leases in it', async () => {

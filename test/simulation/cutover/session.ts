@@ -2,7 +2,6 @@
 // It compares no hashes and does not check the fence, so only the code of the cutover prevents a lost write.
 import type { ReplicationState, StandbyTarget } from '../../../src/agent/protocol/feed-task.ts';
 import { RetryableError } from '../../../src/agent/standby/errors.ts';
-import { LeaderHashes } from '../../../src/agent/standby/leader-hashes.ts';
 import type { ReplicatorPort, SessionPort } from '../../../src/agent/standby/ports.ts';
 import { rfc3339 } from '../../../src/values/time.ts';
 import type { FeederProcess } from './process.ts';
@@ -45,6 +44,8 @@ export function startSession(feeder: FeederProcess, copy: StandbyTarget): Sessio
     get revision() {
       return members.revision ?? 0n;
     },
+    compared: initial.copy?.compared,
+    sourceDifference: undefined,
     enterSwitch: () => undefined,
     waitForBackgroundWork: done,
     catchUpOnLeases: done,
@@ -66,7 +67,6 @@ export function startSession(feeder: FeederProcess, copy: StandbyTarget): Sessio
     members,
     replicator,
     isTakenOver: false,
-    leaderHashes: new LeaderHashes(copy, feeder.killed.signal),
     base: undefined,
     halt: undefined,
     problem: undefined,

@@ -34,6 +34,8 @@ const requestWriter = new ByteWriter();
 export interface RawResponse {
   readonly revision: bigint;
   readonly reader: BinaryReader;
+  /** What `reader` reads. */
+  readonly bytes: Uint8Array;
 }
 
 /** A gRPC connection to one etcd member, for calls and a watch. Each answer must come from that member. */
@@ -68,7 +70,11 @@ export class MemberConnection implements Disposable {
   }
 
   /** A unary call on bytes, for the methods that carry many keys or leases. Each version of etcd has them. */
-  async sendRaw(method: 'KV/Txn' | 'Lease/LeaseLeases', message: Uint8Array, limits: CallLimits): Promise<RawResponse> {
+  async sendRaw(
+    method: 'KV/Range' | 'KV/Txn' | 'Lease/LeaseLeases',
+    message: Uint8Array,
+    limits: CallLimits,
+  ): Promise<RawResponse> {
     this.#activity.hasCalled = true;
     return this.#readResponse(
       await this.#withLogin(limits.deadline, (session, token) => session.unary({ method, message, token }, limits)),
@@ -111,7 +117,7 @@ export class MemberConnection implements Disposable {
     const reader = readerOf(response);
     const header = readHeader(reader, seekField(reader, bytesTag(1), reader.len) ? readFieldEnd(reader) : 0);
     this.#verifyHeader(header);
-    return { revision: header.revision, reader };
+    return { revision: header.revision, reader, bytes: response };
   }
 
   /** The IDs of all leases that this member has applied. */

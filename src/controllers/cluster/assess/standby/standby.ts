@@ -151,7 +151,7 @@ export function describeStandbyForFeeder(o: Observed): StandbyTarget {
   };
 }
 
-/** A standby's last hash comparison with the source's leader, from the status. It spares a new feeder (replication agent) another HashKV call there. */
+/** A standby's last comparison with the source's leader, from the status. It spares a new feeder another one. */
 function earlierLeaderCheck({ cluster }: Observed): Pick<StandbyTarget, 'compared' | 'leaderCheck'> {
   const { leaderCheck, comparedRevision, comparedTime: time } = cluster.status?.standby ?? {};
   if (leaderCheck === undefined || comparedRevision === undefined || time === undefined) return {};

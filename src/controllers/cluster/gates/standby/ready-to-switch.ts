@@ -234,7 +234,7 @@ function replicationObstacles(o: Observed, state: FeederState | undefined): read
       compared === undefined,
       'NotCompared',
       'The data was not compared with that of the source yet.',
-      'Wait. If this stays, let the source compact less often.',
+      'Wait: gigabytes take minutes. If this stays, let the source compact less often.',
     ),
     ...obstacleIf(hasUsers !== true, 'UsersDiffer', 'The members lack the last changes of users and roles.', 'Wait.'),
     ...unreadyMemberObstacles(o),

@@ -28,7 +28,7 @@ const feederErrorAdvice: Readonly<Record<FeederErrorCause, string>> = {
   NameUnknown: `Correct the host in ${endpointsField('urls')}. A Service of another namespace is NAME.NAMESPACE.svc.`,
   SourceUnreachable: `Check that the source runs, and host and port in ${endpointsField('urls')}. A NetworkPolicy at the source must let Pods with the label app.kubernetes.io/name=etcd-feeder in.`,
   SourceBusy:
-    'A hash or a large delete can take minutes. If this stays, check the CPU, memory and disk of the source, and any proxy in front of it.',
+    'A large delete can take minutes. If this stays, check the CPU, memory and disk of the source, and any proxy in front of it.',
   SourceHasNoLeader: 'If this stays, repair the source.',
   NotEtcd: `Set ${endpointsField('urls')} to the client port of etcd, usually 2379.`,
   NeedsHTTPS: `Write https in ${endpointsField('urls')}, and name the CA in ${endpointsField('tlsSecret')}.`,
@@ -68,14 +68,6 @@ const transientErrorTimeoutMs = (o: Observed): number => 300_000 + sourceReadAll
 /** The extra time allowed for work that reads all data of a standby's source, by its database size. */
 export const sourceReadAllowanceMs = ({ standby }: Observed): number =>
   databaseReadAllowanceMs(standby?.state?.source?.size ?? 0);
-
-/** The status text that warns that writes at a standby's large source pause while its leader computes a data hash. Empty for a small source. */
-export const hashPauseNotice = ({ standby }: Observed): Pick<Held, 'next'> =>
-  standby?.state?.source?.hashPausesWrites === true
-    ? {
-        next: 'Once for this standby, writes at the source pause while its leader computes a hash: about 3 s for each GB in memory, and 30 s for each GB on disk.',
-      }
-    : {};
 
 /** A wait or stall for the error that the feeder reports. The feeder retries by itself. */
 export function reportFeederError(o: Observed): Held | undefined {

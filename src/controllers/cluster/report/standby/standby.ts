@@ -114,7 +114,7 @@ function replicationStatusFields(o: Observed) {
 }
 
 /**
- * `status.standby.leaderCheck`: identifies the data hash check that the leader of a large source has passed, and need not repeat. The status
+ * `status.standby.leaderCheck`: identifies the comparison that the leader of a large source has passed, and need not repeat. The status
  * keeps it while no feeder (replication agent) reports; an empty report clears it.
  */
 function leaderCheckOf(o: Observed): string | undefined {

@@ -27,7 +27,7 @@ import { desiredVoidedTicket } from '../../desired/ticket.ts';
 import { notedTLS } from '../../desired/tls.ts';
 import { runRestorePodJob, type RestoreContext } from '../../gates/restore/restore.ts';
 import { actIfAny, stalled, wait, type Rule, type RuleVerdict } from '../../gates/rule.ts';
-import { hashPauseNotice, waitForUsableSource } from '../../gates/standby/source.ts';
+import { waitForUsableSource } from '../../gates/standby/source.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import type { ReplicationNote } from '../../observed/standby/standby.ts';
@@ -59,7 +59,7 @@ function distributeBase(o: Observed, record: Bootstrap): RuleVerdict | undefined
     return createStandbyClaims(o, record, base) ?? restoreBaseToAll(o, record, base) ?? startStandbyMembers(o, record);
   const { state } = o.standby ?? {};
   // Without an answer, the rule `feeder` says why.
-  return state && (waitForUsableSource(o) ?? waitForBase(o, state) ?? requestBase(o, state));
+  return state && (waitForUsableSource(o) ?? waitForBase(state) ?? requestBase(o, state));
 }
 
 /** The replication agent's snapshot of the source, if new standby members can start from it: not once others have replicated on top of it. */
@@ -71,11 +71,10 @@ function offeredBase(o: Observed): ReplicationNote | undefined {
 }
 
 /** Waits while the feeder takes the base snapshot. */
-function waitForBase(o: Observed, { base, halt, source }: FeederState): RuleVerdict | undefined {
+function waitForBase({ base, halt, source }: FeederState): RuleVerdict | undefined {
   if (base === undefined || 'id' in base || halt !== undefined) return undefined;
   const total = source?.size ?? 0;
   return wait('Copying', 'The feeder takes a snapshot of the source.', {
-    ...hashPauseNotice(o),
     progress: { done: Math.floor((total * base.progressPercent) / 100), total, unit: 'Bytes' },
   });
 }
@@ -126,7 +125,7 @@ function restoreBaseToMember(
   const context: RestoreContext = {
     record,
     impact: 'The standby does not start',
-    next: hashPauseNotice(o).next ?? 'The members then start together.',
+    next: 'The members then start together.',
     correct: 'An edit of the spec corrects the Pod.',
     lacks: [],
   };

@@ -19,12 +19,7 @@ import { formatMembersNotInState } from '../../assess/member-problems.ts';
 import { specProblems } from '../../assess/wanted.ts';
 import { standbySpaceObstacles } from '../../gates/standby-space.ts';
 import { actIfAny, wait, type Rule, type RuleVerdict } from '../../gates/rule.ts';
-import {
-  hashPauseNotice,
-  reportFeederError,
-  waitForReplication,
-  stallIfSourceChanged,
-} from '../../gates/standby/source.ts';
+import { reportFeederError, waitForReplication, stallIfSourceChanged } from '../../gates/standby/source.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { latchStep } from '../../steps/claim.ts';
@@ -144,7 +139,7 @@ function waitForCatchUp(o: Observed): RuleVerdict | undefined {
   if (!areAllReplicating(o)) {
     const others = standbyMembers(o).filter((m) => !isReplicating(o, m));
     const what = others.length === 0 ? 'compares the members' : `waits for ${formatMemberNames(others)}`;
-    return wait('CopyBehind', `The standby does not follow yet: the feeder ${what}.`, hashPauseNotice(o));
+    return wait('CopyBehind', `The standby does not follow yet: the feeder ${what}.`);
   }
   if ((replicationLagMs(o) ?? Infinity) <= maxLagMs) return undefined;
   return wait(

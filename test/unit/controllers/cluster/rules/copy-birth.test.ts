@@ -64,11 +64,9 @@ test('members that start together do not wait for the check at boot, and get it 
   expect([ticket?.data, birth('Following').members[0]?.ticket?.data].map(hasCheck)).toEqual([false, true]);
 });
 
-test('the snapshot of a large source has a progress, and announces the pause for the hash', () => {
+test('the snapshot of the source has a progress', () => {
   const taking = withFeederState(first, { base: { progressPercent: 41 } });
-  expect(standbyBootstrapRule.decide(taking)).not.toHaveProperty('next');
-  expect(standbyBootstrapRule.decide(withSource(taking, { size: 200, hashPausesWrites: true }))).toMatchObject({
+  expect(standbyBootstrapRule.decide(withSource(taking, { size: 200 }))).toMatchObject({
     progress: { done: 82, total: 200, unit: 'Bytes' },
-    next: expect.any(String),
   });
 });
