@@ -32,6 +32,7 @@ import { replayHistory } from './replay/replay.ts';
 import { feederFolders } from './protocol/feed-task.ts';
 import type { InventoryLine } from './protocol/inventory-task.ts';
 import { fetchBaseFromFeeder } from './standby/fetch-base.ts';
+import type { TimingsLine } from './standby/phase-timer.ts';
 import { runFeeder, type FeederStateLine } from './standby/serve.ts';
 import { takeSnapshot } from './snapshot/take-snapshot.ts';
 import {
@@ -129,7 +130,7 @@ async function runRecorder(task: RecordTask, stopping: AbortSignal): Promise<Age
 const readMemberIdentity = () => readClientIdentity(join(root, memberCertificateFolder));
 
 /** Writes a progress or state report to stdout as one line of JSON, for the operator to read. */
-const logLine = (line: ProgressLine | HistoryStateLine | FeederStateLine | CheckProgressLine): unknown =>
+const logLine = (line: ProgressLine | HistoryStateLine | FeederStateLine | TimingsLine | CheckProgressLine): unknown =>
   process.stdout.write(`${JSON.stringify(line)}\n`);
 
 /** Writes the task's result to the Pod's termination message, and exits. */

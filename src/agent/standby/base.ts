@@ -7,6 +7,7 @@ import type { StandbyBase, FeederState, SourcePosition } from '../protocol/feed-
 import type { BaseMetadata } from './fetch-base.ts';
 import { hashDatabaseFile } from '../formats/database-hash.ts';
 import { isTooLargeToHash, type KeyspaceHash } from './hash.ts';
+import type { PhaseTimer } from './phase-timer.ts';
 import { SourceWatch } from './source-watch.ts';
 import { saveSnapshotFile, type SnapshotFile } from './snapshot-file.ts';
 import type { FeederContext } from './tools.ts';
@@ -36,6 +37,7 @@ export const severalClustersError = (): RetryableError =>
 /** Starts a watch on the source, and then takes the base snapshot. Retries until it succeeds. */
 export class BaseSnapshotter implements Disposable {
   taken: TakenBase | undefined;
+  readonly timer: PhaseTimer;
   readonly #tools: FeederContext;
   readonly #stopping = new AbortController();
   #watch: SourceWatch | undefined;
@@ -45,6 +47,8 @@ export class BaseSnapshotter implements Disposable {
   /** `origin`: what the source must continue. */
   constructor(tools: FeederContext, origin: SourcePosition | undefined) {
     this.#tools = tools;
+    this.timer = tools.createTimer();
+    this.timer.begin('snapshot');
     void this.#run(origin, this.#stopping.signal);
   }
 
@@ -83,6 +87,7 @@ export class BaseSnapshotter implements Disposable {
     ) {
       try {
         this.taken = await this.#take(signal);
+        this.timer.begin('restore');
         this.#problem = undefined;
         if (signal.aborted) this[Symbol.dispose]();
         return this.#tools.notifier.notify();

@@ -11,6 +11,7 @@ import { HaltError, incomparableHistoryError, LeaderUnreachableError, throwAsSou
 import { compareKeyspaceHashes, hashAtRevision, isTooLargeToHash, type KeyspaceHash } from './hash.ts';
 import type { StandbyMembers } from './members.ts';
 import { PageComparison, type PageVerdict } from './page-comparison.ts';
+import type { PhaseTimer } from './phase-timer.ts';
 import type { SourceClient } from './source-client.ts';
 import type { SourceConnection } from './source-connection.ts';
 import type { Mutex } from '../waiting.ts';
@@ -32,6 +33,7 @@ export interface LastComparison {
 export interface ComparerInputs {
   readonly copy: StandbyTarget;
   readonly members: StandbyMembers;
+  readonly timer: PhaseTimer;
   readonly lastComparison: LastComparison;
   /** The hash of a large base snapshot, if the members have exactly its data, and the watch has run since. */
   readonly baseHash: KeyspaceHash | undefined;
@@ -77,11 +79,13 @@ export class StandbyComparer {
    * got another history. The pages can wait if the members have the hash of the base.
    */
   async compareAtStart(run: StepRunner): Promise<void> {
-    const { baseHash, lastComparison } = this.#inputs;
+    const { baseHash, lastComparison, timer } = this.#inputs;
+    timer.begin('hashes');
     await run(() => this.#begin(baseHash));
+    if (this.hasPagesLeft) timer.begin('pages');
     const { isInDoubt } = this.#source;
-    if (!isInDoubt && lastComparison.leaderCheck !== '' && lastComparison.leaderCheck === this.#open?.leaderCheck) {
-      this.compared = lastComparison.compared;
+    if (!isInDoubt && this.#hasPassedBefore) {
+      this.#record(lastComparison.compared, lastComparison.leaderCheck);
       this.#open = undefined;
     } else if (isInDoubt || baseHash === undefined) await this.#comparePages(run, throwAsSourceError);
     if (this.compared === undefined && this.#source.isInDoubt) throw incomparableHistoryError();
@@ -107,6 +111,12 @@ export class StandbyComparer {
     return this.#mutexes.hashes.runExclusive(() =>
       this.#compareHashes((revision) => source.withConnection((connection) => hashOfSource(connection, revision))),
     );
+  }
+
+  /** Whether the last comparison was with the process that is now the only member of the source. */
+  get #hasPassedBefore(): boolean {
+    const { leaderCheck } = this.#inputs.lastComparison;
+    return leaderCheck !== '' && leaderCheck === this.#open?.leaderCheck;
   }
 
   /** Compares all hashes. For a large source, that leaves out the source, and opens a comparison by pages. */
@@ -212,6 +222,7 @@ export class StandbyComparer {
   #record(compared: HashComparison | undefined, leaderCheck = ''): void {
     this.compared = compared;
     Object.assign(this.#inputs.lastComparison, { compared, leaderCheck });
+    if (compared !== undefined) this.#inputs.timer.finish('Compared');
   }
 }
 

@@ -16,6 +16,7 @@ export interface FeederPorts {
   readonly number: number;
   readonly clock: AgentClock;
   readonly notifier: Notifier;
+  readonly createTimer: FeederContext['createTimer'];
   readonly source: SourcePort;
   /** Reads the source's users and roles again, among them the roles of fences. */
   readonly refreshUsers: () => Promise<unknown>;
@@ -60,6 +61,7 @@ export const feederPorts = (tools: FeederContext): FeederPorts => ({
   number: tools.task.number,
   clock: processClock,
   notifier: tools.notifier,
+  createTimer: tools.createTimer,
   source: tools.source,
   refreshUsers: () => tools.source.withConnection((connection) => tools.users.fingerprint(connection, true)),
   createMonitor: (context) => new SourceMonitor(tools, context),

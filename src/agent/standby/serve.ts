@@ -12,11 +12,12 @@ import { SourceClient } from './source-client.ts';
 import { feederFolders, feederKeyFile, feederPort, type FeederState, type FeedTask } from '../protocol/feed-task.ts';
 import { FeederService } from './feeder-service.ts';
 import { baseHeaderName } from './fetch-base.ts';
+import { PhaseTimer, type TimingsLine } from './phase-timer.ts';
 import { feederPorts } from './ports.ts';
 import { createPskServer } from '../protocol/psk-tls.ts';
 import { SourceUsers } from './source-users.ts';
 import { defaultSpoolLimits } from './spool.ts';
-import { Notifier } from '../waiting.ts';
+import { Notifier, processClock } from '../waiting.ts';
 
 /** The line in which the feeder (replication agent) logs its state, after each change that a person would look for. */
 export interface FeederStateLine {
@@ -27,7 +28,7 @@ export interface FeederStateLine {
 export interface FeederServerOptions {
   /** Has the mounted folders. */
   readonly root: string;
-  readonly say: (line: FeederStateLine) => unknown;
+  readonly say: (line: FeederStateLine | TimingsLine) => unknown;
   readonly stopping: AbortSignal;
 }
 
@@ -40,7 +41,8 @@ export async function runFeeder(task: FeedTask, { root, say, stopping }: FeederS
   const source = new SourceClient(task.source, root);
   const notifier = new Notifier();
   const users = new SourceUsers(source, folder);
-  const ports = feederPorts({ task, root, folder, source, users, notifier, limits: defaultSpoolLimits });
+  const createTimer = () => new PhaseTimer(processClock, say);
+  const ports = feederPorts({ task, root, folder, source, users, notifier, limits: defaultSpoolLimits, createTimer });
   using feed = new FeederService(ports, stopping);
   const server = createPskServer(
     () => readPreSharedKey(root),

@@ -7,6 +7,7 @@ import type { ReplicationState, StandbyTarget } from '../protocol/feed-task.ts';
 import { Replicator } from './replicator.ts';
 import type { LastComparison } from './comparer.ts';
 import { StandbyMembers } from './members.ts';
+import type { PhaseTimer } from './phase-timer.ts';
 import { SourceWatch } from './source-watch.ts';
 import type { FeederContext } from './tools.ts';
 import { HaltError, toMemberError, type FeederError } from './errors.ts';
@@ -31,6 +32,7 @@ export class StandbySession implements Disposable {
   /** The base of these members. Absent in a later feeder, and when they follow. */
   base: BaseSnapshotter | undefined;
   readonly #tools: FeederContext;
+  readonly #timer: PhaseTimer;
   readonly #stopping = new AbortController();
   #attempt: AbortController | undefined;
   readonly #lastComparison: LastComparison;
@@ -41,6 +43,8 @@ export class StandbySession implements Disposable {
     this.#tools = tools;
     this.base = base;
     this.#lastComparison = { compared: standby.compared, leaderCheck: standby.leaderCheck ?? '' };
+    this.#timer = base?.timer ?? tools.createTimer();
+    this.#timer.begin('startMembers');
     void this.#run(this.#stopping.signal);
   }
 
@@ -124,17 +128,20 @@ export class StandbySession implements Disposable {
   async #replicate(members: StandbyMembers, signal: AbortSignal): Promise<void> {
     const { copy } = this;
     const tools = this.#tools;
+    const timer = this.#timer;
     await members.apply([]);
     const { revision = 0n } = members;
     tools.source.advancePosition({ ...copy.origin, revision: String(revision) });
     using reading = this.base?.releaseWatch() ?? new SourceWatch(tools, revision);
     const ofBase = this.base?.leasesAndAuthAt(revision);
+    timer.begin('snapshotHash');
     const baseHash = ofBase && (await this.base?.taken?.hash);
     // Makes room for the snapshot of a member.
     this.base?.[Symbol.dispose]();
     this.base = undefined;
+    timer.begin('readLeasesAndUsers');
     const leasesAndAuth = await this.#readLeasesAndAuth(members, ofBase, signal);
-    const inputs = { copy, members, reading, leasesAndAuth, baseHash, lastComparison: this.#lastComparison };
+    const inputs = { copy, members, reading, leasesAndAuth, baseHash, timer, lastComparison: this.#lastComparison };
     const feeding = (this.replicator = new Replicator(inputs, tools));
     await feeding.begin(signal);
     this.#problem = undefined;

@@ -3,6 +3,7 @@
 // Danger avoided: the source accepts a write that the standby does not get.
 import { errorClause } from '../failure.ts';
 import { AttemptFence, FenceOrderExpiredError, type FenceTools } from './attempt-fence.ts';
+import type { PhaseTimer } from './phase-timer.ts';
 import type { FeederPorts, ReplicatorPort, SessionPort } from './ports.ts';
 import type { SwitchFailure, SwitchState } from '../protocol/feed-task.ts';
 import { FenceRefusedError } from '../history/fence.ts';
@@ -33,6 +34,7 @@ export class SwitchAttempt {
   phase: SwitchState['phase'] | undefined;
   readonly #attemptFence: AttemptFence;
   readonly #tools: SwitchTools;
+  readonly #timer: PhaseTimer;
   /** Aborted when the switch is taken back. */
   readonly #forward = new AbortController();
   #order = new AbortController();
@@ -45,6 +47,7 @@ export class SwitchAttempt {
     this.operation = operation;
     this.#attemptFence = new AttemptFence(clusterID, operation, tools);
     this.#tools = tools;
+    this.#timer = tools.createTimer();
   }
 
   get state(): SwitchState {
@@ -120,11 +123,14 @@ export class SwitchAttempt {
   #setPhase(phase: SwitchState['phase'], failure: SwitchState['failure']): void {
     this.phase = phase;
     this.#failure = failure;
+    if (phase === 'Equal' || phase === 'Failed') this.#timer.begin('waitForOperator');
+    if (phase === 'TakenOver' || phase === 'TakenBack') this.#timer.finish(phase);
     this.#tools.notifier.notify();
   }
 
   async #fence(session: SessionPort, signal: AbortSignal): Promise<void> {
     const { source, notifier } = this.#tools;
+    this.#timer.begin('prepare');
     const feeding = await this.#waitForReplication(session, signal);
     // All that can take long comes before the outage.
     await notifier.waitUntil(() => feeding.compared !== undefined || session.replicator !== feeding, signal);
@@ -137,10 +143,13 @@ export class SwitchAttempt {
     feeding.enterSwitch(this.#forward.signal);
     await feeding.waitForBackgroundWork();
     if (session.replicator !== feeding) throw notFollowingError(session);
+    this.#timer.begin('raiseFence');
     const revision = await this.#attemptFence.raise(signal);
+    this.#timer.begin('lastWritesAndLeases');
     await whileReplicating(session, feeding, notifier, signal, (inputs) =>
       feeding.syncToFinalRevision(revision, inputs),
     );
+    this.#timer.begin('compare');
     const [isEqual] = await Promise.all([feeding.compareWhileFenced(), feeding.syncUsers('BehindFence')]);
     if (!isEqual)
       throw new RetryableError('SourceRefused', 'The source and the standby have compacted different revisions.');
@@ -161,14 +170,17 @@ export class SwitchAttempt {
     const { members } = session;
     if (members === undefined) throw notFollowingError(session);
     if (!session.isTakenOver) {
+      this.#timer.begin('checkFence');
       await this.#replicateLastWrites(session, signal);
       const { revision: reached = 0n } = members;
       if (reached < revision)
         throw new RetryableError('MembersUnreachable', `The members have revision ${reached} instead of ${revision}.`);
+      this.#timer.begin('removeVotes');
       await members.takeOver();
       this.#revision = reached;
       session.isTakenOver = true;
     }
+    this.#timer.begin('election');
     await members.completeTakeover();
   }
 
@@ -231,6 +243,7 @@ export class SwitchAttempt {
 
   async #takeBack(signal: AbortSignal): Promise<void> {
     const { clock, refreshUsers, pollSource } = this.#tools;
+    this.#timer.begin('endFence');
     await this.#attemptFence.end(signal);
     const refreshed = refreshUsers().then(pollSource);
     // Only makes the answer current. The next poll does the same, and reports its error.

@@ -2,6 +2,7 @@
 import type { SourceClient } from './source-client.ts';
 import type { FeedTask } from '../protocol/feed-task.ts';
 import type { SourceUsers } from './source-users.ts';
+import type { PhaseTimer } from './phase-timer.ts';
 import type { SpoolLimits } from './spool.ts';
 import type { Notifier } from '../waiting.ts';
 
@@ -16,4 +17,5 @@ export interface FeederContext {
   readonly users: SourceUsers;
   readonly notifier: Notifier;
   readonly limits: SpoolLimits;
+  readonly createTimer: () => PhaseTimer;
 }

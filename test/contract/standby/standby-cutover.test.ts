@@ -206,3 +206,18 @@ test.each(['3.5', '3.6'] as const)('a full copy with etcd %s is defragmented bef
   await expect(move.put('first write', { value }, move.member)).resolves.toBeDefined();
   expect(copy?.members.map(({ space }) => space && isNearQuota(space, options.quotaBytes))).toEqual([false, false]);
 });
+
+test('the feeder logs the time of each phase', async () => {
+  await using move = await Migration.open({ from: '3.6' });
+  await move.begin();
+  await move.fence('first');
+  await move.takeBack('first');
+  await move.takeOver('second', await move.fence('second'));
+  await move.endFeeder('SIGTERM');
+  const fencing = ['prepare', 'raiseFence', 'lastWritesAndLeases', 'compare', 'waitForOperator'];
+  expect(move.timings.map(({ until, phasesMs }) => [until, Object.keys(phasesMs)])).toEqual([
+    ['Compared', ['snapshot', 'restore', 'startMembers', 'snapshotHash', 'readLeasesAndUsers', 'hashes']],
+    ['TakenBack', [...fencing, 'endFence']],
+    ['TakenOver', [...fencing, 'checkFence', 'removeVotes', 'election']],
+  ]);
+});

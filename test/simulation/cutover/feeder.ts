@@ -2,6 +2,7 @@
 import { listCorruptAlarms, readFence } from '../../../src/agent/history/fence.ts';
 import { toSourceError } from '../../../src/agent/standby/errors.ts';
 import { FeederService } from '../../../src/agent/standby/feeder-service.ts';
+import { PhaseTimer } from '../../../src/agent/standby/phase-timer.ts';
 import type { FeederPorts, MonitorPort } from '../../../src/agent/standby/ports.ts';
 import { rfc3339 } from '../../../src/values/time.ts';
 import type { FeederProcess } from './process.ts';
@@ -13,6 +14,7 @@ export function startFeeder(feeder: FeederProcess): FeederService {
     number,
     clock,
     notifier,
+    createTimer: () => new PhaseTimer(clock, () => undefined),
     source: {
       isInDoubt: false,
       setExpectedPosition: () => undefined,

@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { finishRestore } from '../../../src/agent/restore/finish-restore.ts';
 import { feederClient } from '../../../src/agent/protocol/feeder-client.ts';
 import { feederFolders, feederKeyFile, sourcePasswordFile } from '../../../src/agent/protocol/feed-task.ts';
@@ -14,6 +15,7 @@ import type {
   FeederOrder,
 } from '../../../src/agent/protocol/feed-task.ts';
 import { fetchBaseFromFeeder } from '../../../src/agent/standby/fetch-base.ts';
+import type { TimingsLine } from '../../../src/agent/standby/phase-timer.ts';
 import { memberCertificateFolder, taskVariable } from '../../../src/agent/protocol/task.ts';
 import type { EtcdOptions } from '../../../src/etcd/arguments.ts';
 import type { ClientIdentity } from '../../../src/etcd/credentials.ts';
@@ -70,6 +72,8 @@ export class Migration implements AsyncDisposable {
   /** Of the source, for the calls of the test. */
   rootPassword: string | undefined;
   pid = 0;
+  /** From the logs of all feeders. */
+  readonly timings: TimingsLine['timings'][] = [];
   readonly #shape: MigrationOptions;
   #number = 0;
   #last: FeederState | undefined;
@@ -146,7 +150,10 @@ export class Migration implements AsyncDisposable {
     const env = { ...this.environment, [taskVariable]: JSON.stringify(task) };
     const child = spawn('setpriv', ['--pdeathsig', 'KILL', ...command], {
       env,
-      stdio: ['ignore', 'ignore', 'inherit'],
+      stdio: ['ignore', 'pipe', 'inherit'],
+    });
+    createInterface(child.stdout).on('line', (line) => {
+      if (line.startsWith('{"timings"')) this.timings.push(JSON.parse(line).timings);
     });
     const ended = once(child, 'close');
     return { pid: child.pid ?? 0, kill: (signal: 'SIGKILL' | 'SIGTERM') => (child.kill(signal), ended) };
