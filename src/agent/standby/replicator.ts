@@ -3,6 +3,7 @@
 import { Lease } from '../../etcd/gen/stream_pb.ts';
 import { isVersionAtLeast } from '../../etcd/versions.ts';
 import { isNeededAtRevision, type HistoryEntry, type HistoryEntryContent } from '../history/entry.ts';
+import { leaseCallTimeoutMs } from '../history/follow/lease-lookups.ts';
 import type { StoredLeasesAndAuth } from '../history/leases-and-auth.ts';
 import { RaftRequestBuilder } from '../history/requests.ts';
 import { StandbyComparer, type ComparerInputs } from './comparer.ts';
@@ -141,17 +142,21 @@ export class Replicator {
   }
 
   /** Gives the members the leases that the stream has not reported yet, so that few are left to look up behind the fence. */
-  catchUpOnLeases(signal: AbortSignal): Promise<void> {
-    return this.#mutexes.members.runExclusive(async () => void (await this.#grantMissingLeases(signal)));
+  async catchUpOnLeases(signal: AbortSignal): Promise<void> {
+    // Replication goes on during the list, so that no lag builds up.
+    const leases = await this.#listLeases();
+    await this.#mutexes.members.runExclusive(() => this.#grantMissingLeases(leases, signal));
   }
 
   /** For a source that accepts no writes. Resolves when the standby has this revision, and exactly the leases of the source. */
   async syncToFinalRevision(revision: bigint, signal: AbortSignal): Promise<void> {
     const { source } = this.#tools;
     const running = this.#switch;
-    await this.#waitForRevision(revision, signal);
+    const [listed] = await Promise.all([this.#listLeases(), this.#waitForRevision(revision, signal)]);
     await this.#mutexes.members.runExclusive(async () => {
-      const leases = await this.#grantMissingLeases(signal);
+      // If somebody has ended the fence, later writes can have leases that the list lacks.
+      const leases = this.revision === revision ? listed : await this.#listLeases();
+      await this.#grantMissingLeases(leases, signal);
       // Otherwise the standby would delete the keys of a lease by itself.
       if ((await source.withConnection((connection) => connection.call().linearizableRead())) !== this.revision)
         throw new RetryableError('SourceRefused', 'The source accepts writes.');
@@ -250,13 +255,17 @@ export class Replicator {
     }
   }
 
-  /** Grants the source's leases that the standby lacks, and returns all of them. The stream reports a lease without keys, and the end of a lease, late. */
-  async #grantMissingLeases(signal: AbortSignal): Promise<readonly bigint[]> {
-    const { source } = this.#tools;
-    const leases = await source.withConnection(async (connection) => {
+  /** All leases of the source. The stream reports a lease without keys, and the end of a lease, late. */
+  #listLeases(): Promise<readonly bigint[]> {
+    return this.#tools.source.withConnection(async (connection) => {
       await connection.call().linearizableRead();
-      return (await connection.call().sendUnary(Lease.method.leaseLeases, {})).leases.map(({ ID }) => ID);
+      return [...(await connection.listLeases(Date.now() + leaseCallTimeoutMs))];
     });
+  }
+
+  /** Grants those of the source's leases that the standby lacks. */
+  async #grantMissingLeases(leases: readonly bigint[], signal: AbortSignal): Promise<void> {
+    const { source } = this.#tools;
     const missing = leases.filter((lease) => !this.#requests.hasLease(lease));
     while (missing.length > 0) {
       const batch = missing.splice(-leaseLookupsAtOnce);
@@ -266,7 +275,6 @@ export class Replicator {
       signal.throwIfAborted();
       await this.#applyLeaseChanges(grants.flat());
     }
-    return leases;
   }
 
   #applyLeaseChanges(contents: readonly HistoryEntryContent[]): Promise<void> {

@@ -135,13 +135,12 @@ export class SwitchAttempt {
     // All that can take long comes before the outage.
     await notifier.waitUntil(() => feeding.compared !== undefined || session.replicator !== feeding, signal);
     await whileReplicating(session, feeding, notifier, signal, (inputs) => feeding.catchUpOnLeases(inputs));
-    const before = await source.withConnection((connection) => connection.call().linearizableRead());
-    await Promise.all([
-      feeding.syncUsers('BeforeFence'),
-      notifier.waitUntil(() => feeding.revision >= before || session.replicator !== feeding, signal),
-    ]);
+    await feeding.syncUsers('BeforeFence');
     feeding.enterSwitch(this.#forward.signal);
     await feeding.waitForBackgroundWork();
+    // Last, because the members fall behind during a hash or a snapshot.
+    const before = await source.withConnection((connection) => connection.call().linearizableRead());
+    await notifier.waitUntil(() => feeding.revision >= before || session.replicator !== feeding, signal);
     if (session.replicator !== feeding) throw notFollowingError(session);
     this.#timer.begin('raiseFence');
     const revision = await this.#attemptFence.raise(signal);
