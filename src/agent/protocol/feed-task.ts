@@ -173,6 +173,8 @@ export interface SourceState extends SourcePosition {
   /** What the source shows only over HTTP, which its client port does not serve. Absent in earlier releases. */
   readonly unchecked?: readonly ('V2Keys' | 'Quota')[];
   readonly hasAuth: boolean;
+  /** The source has users or roles, and shows no auth revision. Absent in earlier releases. */
+  readonly needsSnapshotBehindFence?: boolean;
   /** A voter has a version that checks no admin rights behind a fence, or does not answer. Comes with `findings`. */
   readonly skipsRightsBehindFence?: true;
   /** All URLs have http, and the feeder sends a password. */

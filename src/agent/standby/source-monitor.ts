@@ -13,6 +13,7 @@ import { isTooLargeToHash } from './hash.ts';
 import { clientURLsOf } from './member-urls.ts';
 import { QuotaReader } from './quota.ts';
 import type { SourceConnection } from './source-connection.ts';
+import { hidesChanges } from './source-users.ts';
 import type { FeederContext } from './tools.ts';
 import { toSourceError, toReportedError, type FeederError } from './errors.ts';
 import { abortableSleep } from '../waiting.ts';
@@ -163,7 +164,7 @@ export class SourceMonitor {
     const origin = await source.checkPosition(connection);
     const status = await connection.call().status();
     const { version, dbSize, errors } = status;
-    const [{ members }, { isOn, fences }, { alarms }, corrupt] = await Promise.all([
+    const [{ members }, auth, { alarms }, corrupt] = await Promise.all([
       connection.call().sendUnary(Cluster.method.memberList, {}),
       users.fingerprint(connection),
       errors.length === 0 ? { alarms: [] } : readFence(connection, ''),
@@ -178,11 +179,12 @@ export class SourceMonitor {
       size: Number(dbSize),
       ...(quota === undefined || quota <= 0 ? {} : { quota }),
       unchecked: quota === undefined ? ['Quota'] : [],
-      hasAuth: isOn,
+      hasAuth: auth.isOn,
+      needsSnapshotBehindFence: hidesChanges(auth),
       ...(isPasswordPlain ? { isPasswordPlain } : {}),
       alarms,
       corruptAlarms: corrupt,
-      fencedFor: fences.map((role) => role.slice(fenceRolePrefix.length)),
+      fencedFor: auth.fences.map((role) => role.slice(fenceRolePrefix.length)),
       members: members.map((m) => ({
         id: toHex(m.ID),
         name: m.name,

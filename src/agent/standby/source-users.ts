@@ -22,6 +22,9 @@ export interface AuthFingerprint {
   readonly hasAny: boolean;
 }
 
+/** Whether only a snapshot shows a change of the source's users and roles. */
+export const hidesChanges = ({ hasAny, revision }: AuthFingerprint): boolean => hasAny && revision === undefined;
+
 /** How long the summary of an etcd 3.4 source's authentication state is cached. Each check of whether authentication is on makes that etcd log a warning. */
 const legacyFingerprintCacheMs = 5_000;
 
@@ -81,10 +84,9 @@ export class SourceUsers {
     if (!mark.hasAny) return noUsers;
     if (this.#stored === undefined) return undefined;
     const { leasesAndAuth, users, time } = this.#stored;
-    const isSame =
-      mark.revision === undefined
-        ? !isLast && performance.now() - time < blindRefreshMs
-        : mark.revision === authRevisionWithFences(leasesAndAuth, mark.fences);
+    const isSame = hidesChanges(mark)
+      ? !isLast && performance.now() - time < blindRefreshMs
+      : mark.revision === authRevisionWithFences(leasesAndAuth, mark.fences);
     return isSame && mark.isOn === isAuthEnabledIn(leasesAndAuth) ? users : undefined;
   }
 

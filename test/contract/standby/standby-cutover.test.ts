@@ -14,6 +14,7 @@ import type { Minor } from '../../../src/etcd/versions.ts';
 import { freeze } from '../../support/environments/freeze.ts';
 import { base64 } from '../../support/environments/gateway.ts';
 import { startServiceProxy } from '../../support/environments/migration-clients.ts';
+import { startGrpcProxy } from '../../support/environments/grpc-proxy.ts';
 import { filesOf, Migration } from '../../support/environments/migration.ts';
 import { startStandaloneEtcd } from '../../support/environments/restores.ts';
 import { peerName } from '../../support/environments/standby-members.ts';
@@ -131,6 +132,20 @@ describe('the checks before a switch', () => {
     await move.begin();
     expect((await stateAfter(move, 4_000)).source).toMatchObject({ findings: [], ...expected });
     await move.takeOver('first', await move.fence('first'));
+  });
+
+  test('etcd 3.4 without metrics needs a snapshot behind the fence once it has a user', async () => {
+    await using move = await Migration.open({ from: '3.4' });
+    using grpcOnly = await startGrpcProxy(move.source.host, () => false);
+    const needsSnapshotAt = async (url: string) => {
+      move.sourceSettings = { urls: [url] };
+      await move.startFeeder();
+      return (await move.nextSourceState())?.needsSnapshotBehindFence;
+    };
+    expect(await needsSnapshotAt(grpcOnly.url)).toBe(false);
+    await move.callAsRoot('auth/user/add', { name: 'app', password: 'app' });
+    expect(await needsSnapshotAt(grpcOnly.url)).toBe(true);
+    expect(await needsSnapshotAt(`http://${move.source.host}:2379`)).toBe(false);
   });
 
   test('a client port with TLS and without HTTP shows its certificate', async () => {

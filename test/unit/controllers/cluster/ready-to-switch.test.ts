@@ -143,6 +143,7 @@ test.each<[string, readonly string[], ...Modifier[]]>([
     [],
     withSourceState({ hasAuth: true, skipsRightsBehindFence: true }),
   ],
+  ['a source whose users only a snapshot shows', [], withSourceState({ needsSnapshotBehindFence: true })],
   ['a source without HTTP', [], withSourceState({ unchecked: ['V2Keys', 'Quota'] })],
   [
     'a source that answers only behind one address',

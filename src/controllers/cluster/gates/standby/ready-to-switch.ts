@@ -299,6 +299,14 @@ function uncheckedPermissionNotes({ standby }: Observed): readonly string[] {
   ];
 }
 
+/** A note if the feeder must read the users from a snapshot while the source is fenced. */
+function fencedSnapshotNotes({ standby }: Observed): readonly string[] {
+  if (standby?.state?.source?.needsSnapshotBehindFence !== true) return [];
+  return [
+    'A switch blocks writes during snapshots of the source, and fails after 10 s: etcd 3.4 without metrics shows changes of users in no other way. Upgrade a large source to 3.5 first.',
+  ];
+}
+
 /**
  * A note if the source protects its data with users or TLS, and the standby has no peer TLS. The members and the votes of the feeder then accept raft
  * messages from anybody.
@@ -330,6 +338,7 @@ export function manualSwitchTasks(o: Observed): readonly string[] {
     ...preStopHookNotes(o),
     ...unverifiedPasswordNotes(o),
     ...uncheckedPermissionNotes(o),
+    ...fencedSnapshotNotes(o),
     ...openPeerPortNotes(o),
     ...(o.standby?.state?.source?.unchecked ?? []).map((what) => uncheckedNotes[what]),
     ...singleAddressNotes(o),
