@@ -1,6 +1,7 @@
 // The feeder's answer to the rollback of a cutover.
 import { describe, expect, test } from '@jest/globals';
 import { raiseFence } from '../../../src/agent/history/fence.ts';
+import { PhaseTimer } from '../../../src/agent/standby/phase-timer.ts';
 import { SwitchAttempt, type SwitchTools } from '../../../src/agent/standby/switch.ts';
 import { Mutex, Notifier, processClock } from '../../../src/agent/waiting.ts';
 import { attemptAlarmID } from '../../../src/etcd/fence-alarms.ts';
@@ -30,6 +31,7 @@ async function startRollback() {
     number: 1,
     clock: { ...processClock, timeout: () => timeout.signal, sleep: () => new Promise(() => undefined) },
     notifier: new Notifier(),
+    createTimer: () => new PhaseTimer(processClock, () => undefined),
     atFence: new Mutex(),
     stopping: new AbortController().signal,
     source: {
