@@ -965,6 +965,7 @@ test/unit/agent/standby/mass-delete.test.ts:
 test/contract/standby/standby-size.test.ts:
   - no member gets an entry with which it cannot restart
   - no member of a large source is hashed
+  - a feeder starts over instead of catching up with a large backlog
   - the members of a large standby have the hash of their snapshot
   - no fence is raised until the standby was compared with the live source
   - an earlier comparison does not count for a source that has restarted

@@ -248,6 +248,7 @@ export interface ReplicationState {
 /** Why replication has halted, where a new base snapshot fixes it. */
 export type ReseedCause =
   | 'Compacted' // the source has forgotten revisions that the copy does not have
+  | 'Backlog' // catching up would harm the source
   | 'RevisionSkipped' // the source has left out a revision
   | 'RevisionTooLarge' // members before etcd 3.5.5 could not restart with it in their log
   | 'CopyDiffers' // the members differ from each other, or a write has led to another revision than at the source

@@ -104,9 +104,9 @@ export const toMemberError = (error: unknown, who = 'A member of the standby'): 
 export const isWrongSourceHalt = (error: unknown): error is HaltError =>
   error instanceof HaltError && ['OtherCluster', 'LowerRevision', 'LowerTerm'].includes(error.why);
 
-/** The error that halts replication if the source has possibly gone back in time. It is reported in place of Compacted. */
+/** The error that halts replication if the source has possibly gone back in time. It is reported in place of Compacted or Backlog. */
 export const incomparableHistoryError = (): HaltError =>
   new HaltError(
     'OtherHistory',
-    'The source has gone back in time, and has compacted the revisions that the standby has.',
+    'The source has gone back in time, and has compacted the revisions that the standby has, or is far beyond them.',
   );

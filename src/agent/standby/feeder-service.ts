@@ -96,7 +96,7 @@ export class FeederService implements Disposable {
     const ofSource = this.#monitor.problem;
     const own = (this.#base ?? this.#session)?.problem;
     if (!(own instanceof HaltError) || isWrongSourceHalt(ofSource)) return ofSource ?? own;
-    if (own.why !== 'Compacted' || !this.#tools.source.isInDoubt) return own;
+    if (!['Compacted', 'Backlog'].includes(own.why) || !this.#tools.source.isInDoubt) return own;
     return incomparableHistoryError();
   }
 

@@ -136,7 +136,7 @@ export class SourceClient {
     return first;
   }
 
-  /** Connects to a raft follower if there is one. For a hash, during which a member answers no client. */
+  /** Connects to a raft follower if there is one. For a watch with a backlog. */
   connectToFollower(): Promise<SourceConnection> {
     // Without a follower, the leader will do. The error of that attempt counts.
     return this.connect({ notLeader: true }).catch(() => this.connect());

@@ -79,6 +79,8 @@ export class SourceWatch implements Disposable {
 function haltErrorOf(cause: InterruptionCause): HaltError {
   if (cause === 'Compacted')
     return new HaltError(cause, 'The source has compacted revisions that the standby does not have.');
+  if (cause === 'Backlog')
+    return new HaltError(cause, 'The standby is too far behind: catching up could stall the writes of the source.');
   if (cause === 'RevisionSkipped') return new HaltError(cause, 'The source has left out a revision.');
   return new HaltError(
     'OtherHistory',

@@ -118,11 +118,11 @@ async function flipBit({ env }: Migration, { name }: MemberSite): Promise<void> 
     await file.write(Buffer.of(bytes.readUInt8(at) ^ 1), 0, 1, at);
 }
 
-/** Orders a fence without waiting for the checks, and resolves to the state at its end. */
+/** Orders a fence without waiting for the checks, and resolves to the state once it stands or has failed. */
 const fenceAtOnce = (move: Migration) =>
   move.until(async () => {
     const state = await move.order({ kind: 'Fence', ...move.switchOrderFields('first'), clusterID: 'c0ffee' });
-    return state.switch?.phase !== 'Fencing' && state;
+    return (state.switch?.phase !== 'Fencing' || state.source?.fencedFor.length === 1) && state;
   });
 
 test.each([
@@ -209,6 +209,21 @@ test('a large source with users is compared across versions, under writes and co
   expect([state.halt, await callsOf(move.source, 'HashKV')]).toEqual([undefined, 0]);
   await move.follow();
   await move.takeOver('first', await move.fence('first'));
+});
+
+test('a backlog beyond the limits starts the standby over, and as many writes during its restore do not', async () => {
+  await using move = await Migration.open({ from: '3.6' });
+  await move.begin();
+  await move.endFeeder();
+  await fill(move, 'missed', 70);
+  await move.startFeeder();
+  await move.order({ kind: 'Follow', copy: move.copy });
+  const state = await move.waitForState(({ halt, copy }) => (halt ?? copy?.completeTime) !== undefined);
+  expect(state.halt?.cause).toBe('Backlog');
+  const base = await move.takeBase({ instead: move.copy.base, origin: move.copy.origin });
+  await fill(move, 'missed', 70);
+  await move.restore(base);
+  expect((await move.follow()).copy?.revision).toBe('141');
 });
 
 test('the first feeder takes one snapshot, and knows the leases in it', async () => {

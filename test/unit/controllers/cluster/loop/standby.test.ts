@@ -125,6 +125,7 @@ type Event = (env: TestEnv, first: string) => unknown;
 
 test.each<[string, Event, number]>([
   ['the source has compacted', (env) => env.feeders.halt('Compacted'), 3],
+  ['the feeder is too far behind', (env) => env.feeders.halt('Backlog'), 3],
   ['a PVC is deleted', (env, first) => deleteNamed(env, claimKind, first), 3],
   ['a disk is empty', async (env, first) => [await env.kubelet.wipe(first), env.kubelet.kill(first)], 3],
   ['the size changes', (env) => editSpec(env, { size: 1 }), 1],
