@@ -6,6 +6,7 @@ import type { DataHash, Endpoint, Etcd, EtcdStatus } from '../../etcd/etcd.ts';
 import type { SnapshotContents } from '../formats/database-reader.ts';
 import { AgentError, errorClause } from '../failure.ts';
 import type { SnapshotManifest, SnapshotTask } from '../protocol/task.ts';
+import { isTooLargeToHash } from '../../etcd/read-allowance.ts';
 
 /** The etcd calls that a snapshot needs beside its stream: Status and HashKV. */
 export type MemberCalls = Pick<Etcd, 'status' | 'hashKV'>;
@@ -67,9 +68,6 @@ async function waitForStatus({ etcd, connectMs }: MemberTools, at: Endpoint): Pr
   }
 }
 
-/** The largest database that an agent lets a serving member hash. Leader or not, it blocks its writes meanwhile. */
-export const maxHashBytesOnLeader = 64n * 1024n * 1024n;
-
 /** The timeout of a HashKV call. */
 const hashTimeoutMs = 120_000;
 
@@ -93,7 +91,7 @@ const missingAfterCompaction = missingHash('Etcd has compacted revisions meanwhi
 /** Gets the HashKV of a small database before the stream, because etcd possibly compacts this revision meanwhile. */
 export async function hashBeforeSnapshot(etcd: MemberCalls, member: ReadyMember): Promise<DataHash | MissingHash> {
   const { dbSize, header } = member.status;
-  return dbSize > maxHashBytesOnLeader ? { lasts: true } : requestHashKV(etcd, member, header.revision);
+  return isTooLargeToHash(dbSize) ? { lasts: true } : requestHashKV(etcd, member, header.revision);
 }
 
 /**

@@ -6,7 +6,7 @@ import { exponentialDelayMs } from '../../values/backoff.ts';
 import type { StandbyBase, FeederState, SourcePosition } from '../protocol/feed-task.ts';
 import type { BaseMetadata } from './fetch-base.ts';
 import { hashDatabaseFile } from '../formats/database-hash.ts';
-import { isTooLargeToHash, type KeyspaceHash } from './hash.ts';
+import type { KeyspaceHash } from './hash.ts';
 import type { PhaseTimer } from './phase-timer.ts';
 import { SourceWatch } from './source-watch.ts';
 import { saveSnapshotFile, type SnapshotFile } from './snapshot-file.ts';
@@ -14,6 +14,7 @@ import type { FeederContext } from './tools.ts';
 import { endpointsField, toSourceError, RetryableError, type FeederError } from './errors.ts';
 import { isAuthEnabledIn } from './users.ts';
 import { abortableSleep } from '../waiting.ts';
+import { isTooLargeToHash } from '../../etcd/read-allowance.ts';
 
 /** The backoff between attempts to take a standby's base snapshot. */
 const snapshotBackOff = { firstMs: 500, maxMs: 60_000 };

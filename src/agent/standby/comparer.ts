@@ -8,13 +8,14 @@ import { rfc3339 } from '../../values/time.ts';
 import { encodeRaftRequest } from '../history/requests.ts';
 import type { HashComparison, StandbyTarget, SwitchObstacle } from '../protocol/feed-task.ts';
 import { HaltError, incomparableHistoryError, LeaderUnreachableError, throwAsSourceError } from './errors.ts';
-import { compareKeyspaceHashes, hashAtRevision, isTooLargeToHash, type KeyspaceHash } from './hash.ts';
+import { compareKeyspaceHashes, hashAtRevision, type KeyspaceHash } from './hash.ts';
 import type { StandbyMembers } from './members.ts';
 import { PageComparison, type PageVerdict } from './page-comparison.ts';
 import type { PhaseTimer } from './phase-timer.ts';
 import type { SourceClient } from './source-client.ts';
 import type { SourceConnection } from './source-connection.ts';
 import type { Mutex } from '../waiting.ts';
+import { isTooLargeToHash } from '../../etcd/read-allowance.ts';
 
 /** Gets the hash of the source at a revision. Undefined if there is none. */
 type SourceHash = (revision: bigint) => Promise<KeyspaceHash | undefined>;

@@ -3,13 +3,9 @@ import type { MemberCall } from '../../etcd/call.ts';
 import { KV, Maintenance, type HashKVResponse } from '../../etcd/gen/rpc_pb.ts';
 import { toEtcdError } from '../../etcd/grpc-errors.ts';
 import { databaseReadAllowanceMs } from '../../etcd/read-allowance.ts';
-import { maxHashBytesOnLeader } from '../snapshot/member.ts';
 
 /** The HashKV of a member, with the compact revision that it depends on. */
 export type KeyspaceHash = Pick<HashKVResponse, 'hash' | 'compactRevision'>;
-
-/** Whether the clients of a member with this database would notice a HashKV, during which it applies no write. */
-export const isTooLargeToHash = (dbSize: bigint | number): boolean => dbSize > maxHashBytesOnLeader;
 
 /** The timeout of a HashKV call, before the allowance for the database's size. */
 const hashTimeoutMs = 60_000;

@@ -9,7 +9,6 @@ import type { SourceEndpoint, FeederState, SwitchObstacle, SourceState, StandbyT
 import { listCorruptAlarms, readFence } from '../history/fence.ts';
 import { checksRightsBehindFence } from './fence-rights.ts';
 import { compareSourceMembers, findMissingNames, findSwitchObstacles } from './switch-obstacles.ts';
-import { isTooLargeToHash } from './hash.ts';
 import { clientURLsOf } from './member-urls.ts';
 import { QuotaReader } from './quota.ts';
 import type { SourceConnection } from './source-connection.ts';
@@ -17,6 +16,7 @@ import { hidesChanges } from './source-users.ts';
 import type { FeederContext } from './tools.ts';
 import { toSourceError, toReportedError, type FeederError } from './errors.ts';
 import { abortableSleep } from '../waiting.ts';
+import { isTooLargeToHash } from '../../etcd/read-allowance.ts';
 
 /**
  * How often the feeder runs each of its checks of the source cluster. Each survey opens a connection to each address, and each comparison makes each member

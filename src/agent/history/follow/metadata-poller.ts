@@ -6,10 +6,10 @@ import { Auth, Maintenance } from '../../../etcd/gen/rpc_pb.ts';
 import { toEtcdError } from '../../../etcd/grpc-errors.ts';
 import { deepEqual } from '../../../values/same.ts';
 import { maxRevision } from '../../formats/bucket-facts.ts';
-import { maxHashBytesOnLeader } from '../../snapshot/member.ts';
 import type { MemberConnection } from './member-connection.ts';
 import type { SourceCluster } from './source.ts';
 import type { WatchTail } from './tail.ts';
+import { isTooLargeToHash } from '../../../etcd/read-allowance.ts';
 
 /**
  * How often users and roles are polled from an etcd without the AuthStatus call, where no auth revision shows a change. Each poll costs a raft log entry for
@@ -110,7 +110,7 @@ export class MetadataPoller {
   async pollCompactionHash(): Promise<void> {
     const revision = this.#unhashedCompaction;
     this.#unhashedCompaction = undefined;
-    if (revision === undefined || (await this.#connection.call().status()).dbSize <= maxHashBytesOnLeader) return;
+    if (revision === undefined || !isTooLargeToHash((await this.#connection.call().status()).dbSize)) return;
     const { hash, compactRevision } = await this.#connection.call().sendUnary(Maintenance.method.hashKV, { revision });
     this.#tail.emitMetadata([
       { kind: 'Hash', hash: { hash, revision, compactRevision: maxRevision(compactRevision) } },
@@ -120,7 +120,7 @@ export class MetadataPoller {
   /** Emits the HashKV of a small database, if possible of another member than the watched one. */
   async pollHash(source: Pick<SourceCluster, 'connectToFollower'>): Promise<void> {
     const { leader, dbSize } = await this.#connection.call().status();
-    if (dbSize > maxHashBytesOnLeader) return;
+    if (isTooLargeToHash(dbSize)) return;
     using follower = await source.connectToFollower(this.#connection, leader);
     const call = (follower ?? this.#connection).call(120_000);
     await call.linearizableRead();

@@ -10,6 +10,7 @@ import { hasStarted, latchedVersion } from './identity.ts';
 import { healthyVoters, isHealthy, isVoter, presumedVoters, voterCount, voters } from './members.ts';
 import { largestDatabaseBytes, readAllowanceMs } from './space.ts';
 import { hasTimerLasted, uncomparedTimer } from './timers.ts';
+import { isTooLargeToHash } from '../../../etcd/read-allowance.ts';
 
 /**
  * Whether the member starts while the others are no quorum, and so without etcd's corruption check at boot. With it,
@@ -49,7 +50,7 @@ export const lacksBootCheck = (o: Observed, { ticket, latch }: ObservedMember): 
   hasInitialCorruptCheck(versionVariables(o.cluster.spec, latch.version ?? latchedVersion(o) ?? ''));
 
 /** Whether a full hash takes so long that clients notice it. */
-export const isHashDisruptive = (o: Observed): boolean => largestDatabaseBytes(o) > 64 * 2 ** 20;
+export const isHashDisruptive = (o: Observed): boolean => isTooLargeToHash(largestDatabaseBytes(o));
 
 /** The time limit of one hash. Generous: etcd hashes on after a timeout, and a retry would block the member again. */
 export const hashDeadlineMs = (o: Observed): number => 60_000 + 2 * readAllowanceMs(o);
