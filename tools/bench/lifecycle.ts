@@ -41,7 +41,7 @@ export async function measureLifecycle(
   if (chosen.includes('upgrade')) await env.local.loadImage((await ensureImage('etcd-3.7', report)).archive);
   await inNamespace(env, 'lifecycle', report, async (scenarioRun) => {
     await using monitor = new Monitor(scenarioRun, gigabytes, report);
-    const run = { ...scenarioRun, gigabytes, monitor };
+    const run = { ...scenarioRun, gigabytes, monitor, report };
     await createCertificate(scenarioRun, [sourceName, clusterName]);
     await createBackupClaim(run);
     await fill(run, chosen.includes('migrate') ? sourceName : clusterName);

@@ -18,6 +18,7 @@ import { tlsSecret, tlsSpec } from './tls.ts';
 export interface LifecycleRun extends LocalTrial {
   readonly gigabytes: number;
   readonly monitor: Monitor;
+  readonly report: (line: string) => void;
 }
 
 /** The name of the EtcdCluster that the benchmark `lifecycle` measures. */

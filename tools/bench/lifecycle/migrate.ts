@@ -1,6 +1,7 @@
 // The step `migrate`: a standby copies the source and takes over, while a client writes to the Service of the source.
+import { errorMessage } from '../../../src/errors.ts';
 import { applyCluster, conditionOf, getCluster } from '../../../test/support/e2e/etcdcluster.ts';
-import { claimKind, etcdClusters } from '../../../test/support/e2e/kinds.ts';
+import { claimKind, etcdClusters, podKind } from '../../../test/support/e2e/kinds.ts';
 import { memberClaims, secureMemberURLs } from '../../../test/support/e2e/members.ts';
 import { startWriter } from '../../../test/support/e2e/writer.ts';
 import {
@@ -33,9 +34,12 @@ export async function migrate(run: LifecycleRun): Promise<void> {
     async () => `${await pause()}, ${baseline}`,
   );
   const { clusterID } = (await getCluster(run, clusterName)).status ?? {};
+  // Without the log, the figures of the steps are still worth having.
+  const phases = readPhases(run).catch((error: unknown) => [`no phases: ${errorMessage(error)}`]);
   await monitor.measure('cutover', () => runOperation(run, 'Switch', { clusterID }), describePause(writer));
   await writer.verify(1);
   await changeSpec(run, { standby: null });
+  for (const line of await phases) run.report(line);
   // Frees the disk for the next steps.
   await api.delete(etcdClusters, source);
   for (const { metadata } of await memberClaims(run, sourceName))
@@ -52,4 +56,12 @@ async function createStandby(run: LifecycleRun): Promise<void> {
     'ReadyToSwitch',
     async () => conditionOf(await getCluster(run, clusterName), 'ReadyToSwitch')?.status === 'True',
   );
+}
+
+/** The lines with the times of the phases in the feeder's log. Resolves when the feeder has ended. */
+async function readPhases({ api, namespace }: LifecycleRun): Promise<readonly string[]> {
+  const feeder = (await api.list(podKind, { namespace })).find(({ metadata }) => metadata.name.includes('-feeder-'));
+  const path = `/api/v1/namespaces/${namespace}/pods/${feeder?.metadata.name}/log?follow=true`;
+  const log = await api.raw('GET', path, { deadlineMs: 600_000 });
+  return log.split('\n').filter((line) => line.startsWith('{"timings"'));
 }
