@@ -168,6 +168,8 @@ export interface SourceState extends SourcePosition {
   readonly version: string;
   /** Bytes. */
   readonly size: number;
+  /** Only feeders of the previous release send this. Nothing depends on it. */
+  readonly hashPausesWrites?: boolean;
   /** Bytes. Absent if the source has none, or does not show it. */
   readonly quota?: number;
   /** What the source shows only over HTTP, which its client port does not serve. Absent in earlier releases. */
