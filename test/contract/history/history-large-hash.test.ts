@@ -2,7 +2,7 @@
  * Above 64 MiB, neither a snapshot nor the recorder makes a member hash all keys.
  *
  * @level full
- * @builds etcd-3.4 etcd-3.5 etcd-3.6 etcd-3.7
+ * @builds etcd-3.4, etcd-3.5, etcd-3.6, etcd-3.7
  */
 import { expect, test } from '@jest/globals';
 import { BulkClient, memberMetric } from '../../support/environments/bulk-client.ts';
