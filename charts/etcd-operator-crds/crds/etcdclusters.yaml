@@ -721,7 +721,7 @@ spec:
                   properties:
                     checkAtBoot:
                       type: boolean
-                      description: "A member that starts compares its data with the other members first. If the data differs, the member does not start. A change restarts the members, one at a time. Default: true."
+                      description: "The data of a member that starts is compared with that of the other members. A new Pod gets clients only after that. A change restarts the members, one at a time. Default: true."
                       default: true
                     onCorruption:
                       type: string
