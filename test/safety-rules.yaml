@@ -124,7 +124,7 @@ test/unit/controllers/cluster/check-at-boot.test.ts:
   - a missing check at boot stays as the note that the member was not compared
   - members that start together do not defragment first
 test/unit/controllers/cluster/compare-compactions.test.ts:
-  - 'the last compaction is not asked for: a member that has just started would read all its data'
+  - 'the last compaction is asked for only if each member has its hash: a member that has just started would read all its data'
   - hashes of different compactions are not compared
 test/unit/controllers/cluster/compare-data.test.ts:
   - hashes are compared only for the same revisions

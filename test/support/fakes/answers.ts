@@ -57,10 +57,11 @@ export function dataHashOf(run: RunningMember, asked: bigint): DataHash {
 export const lastCompacted = (log: readonly LogEntry[]): bigint =>
   log.reduce((last, entry) => (entry.type === 'compact' ? entry.revision : last), -1n);
 
-/** The hash that a fake member kept from its compaction at this revision. Only etcd 3.5 and later keep them, and only since the process started. */
+/** The hash that a fake member kept from its compaction at this revision. Only etcd 3.5 and later keep them, and only the last ten since the process started. */
 function compactionHash(run: RunningMember, revision: bigint): DataHash | undefined {
   const at = run.log.findIndex((entry) => entry.type === 'compact' && entry.revision === revision);
   if (at < run.startedAt || minorNumberOf(run.version) < 5) return undefined;
+  if (run.log.slice(at).filter(({ type }) => type === 'compact').length > 10) return undefined;
   return hashOf(run, revision, lastCompacted(run.log.slice(0, at)));
 }
 

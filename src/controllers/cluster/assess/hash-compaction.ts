@@ -46,6 +46,10 @@ const canUseKeptHashes = (o: Observed): boolean =>
   isHashDisruptive(o) &&
   isRoutineComparison(o) &&
   (isComparedVoterServing(o) || uncomparedVoters(o).some(({ pod }) => pod?.inQuorum === true)) &&
+  keepsCompactionHashes(o);
+
+/** Whether the etcd versions of all voters keep the hashes of their compactions. */
+export const keepsCompactionHashes = (o: Observed): boolean =>
   voterVersions(o).every((version) => isVersionAtLeast(version, '3.5.5'));
 
 /** What the metrics of a voter say about its compactions. */

@@ -1,6 +1,6 @@
 // Asks voters for a hash of their data.
 import { toEtcdEndpoint, type MemberTarget } from '../../../etcd/endpoint.ts';
-import type { DataHash, Endpoint, Etcd, EtcdStatus } from '../../../etcd/etcd.ts';
+import type { Endpoint, Etcd, EtcdStatus } from '../../../etcd/etcd.ts';
 import {
   groupsByData,
   isComparisonComplete,
@@ -8,8 +8,8 @@ import {
   isRoutineComparison,
   reasonsToCompare,
 } from '../assess/comparison.ts';
-import { healthyVoters, reachableAnswerOf, voterCount } from '../assess/members.ts';
-import type { CompactionHashCheck, HashComparison } from '../observed/answer.ts';
+import { healthyVoters, reachableAnswerOf } from '../assess/members.ts';
+import type { HashComparison } from '../observed/answer.ts';
 import type { Observed } from '../observed/observed.ts';
 import { needsComparison } from './what-to-read.ts';
 import { withLongDeadline } from '../../../kube/request-counts.ts';
@@ -17,6 +17,7 @@ import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { chooseHashes } from '../assess/hash-compaction.ts';
 import { hashDeadlineMs, isHashDisruptive, uncomparedVoters } from '../assess/starts.ts';
 import type { ObservedMember } from '../observed/member.ts';
+import { fetchCompactRevision, undefinedOnError } from './compactions.ts';
 
 /** What an observation knows about the comparison of the voters' data. */
 type ComparisonFacts = Pick<Observed, 'comparison' | 'hashCompaction'>;
@@ -156,60 +157,3 @@ function isPointlessToContinue(o: Observed, group: readonly Voter[]): boolean {
 }
 
 const isLeader = ({ status }: Voter): boolean => status.leader === status.header.memberID;
-
-// Finds different data without an alarm, and without cost for clients: each voter keeps a hash of its data at each compaction.
-
-/** How often the last compaction is looked up. The metrics page with the compacted revision is long, and compactions are some minutes apart. */
-export const compactionCheckIntervalMs = 60_000;
-
-/** After a new compaction, compares the hashes that the voters have kept. `last`: from the last observation. */
-export async function compareCompaction(
-  etcd: Etcd,
-  asked: readonly MemberTarget[],
-  o: Observed,
-  last: CompactionHashCheck | undefined,
-): Promise<CompactionHashCheck | undefined> {
-  if (last !== undefined && o.now - last.at < compactionCheckIntervalMs) return last;
-  const names = healthyVoters(o).map(({ name }) => name);
-  const voters = asked.filter(({ name }) => names.includes(name));
-  const [first] = voters;
-  if (first === undefined || voters.length === 1) return last;
-  const revision = (await fetchCompactRevision(etcd, toEtcdEndpoint(first))) ?? -1;
-  const seen = { at: o.now, head: headOf(o, last) };
-  if (revision <= 0 || revision === last?.revision) return { ...last, ...seen };
-  return { ...seen, revision, ...(await compareKeptHashes(etcd, voters, last?.revision, voterCount(o))) };
-}
-
-/** The latest revision of the voters, and since when the operator sees it. */
-function headOf(o: Observed, last?: CompactionHashCheck): NonNullable<CompactionHashCheck['head']> {
-  const revision = Math.max(...healthyVoters(o).map((m) => reachableAnswerOf(m)?.headerRevision ?? 0));
-  return revision === last?.head?.revision ? last.head : { revision, since: o.now };
-}
-
-/** Reads a member's last compacted revision from its metrics: -1 before the first. Undefined if the request fails. */
-const fetchCompactRevision = async (etcd: Etcd, at: Endpoint): Promise<number | undefined> =>
-  (await undefinedOnError(etcd.metrics(at)))?.compactRevision;
-
-/**
- * Compares the hashes that the voters have kept. Only for the compaction before the last one. A member that has started since then has no hash of it, and
- * says so at once. For the last one, such a member would read all its data.
- */
-async function compareKeptHashes(
-  etcd: Etcd,
-  asked: readonly MemberTarget[],
-  before: number | undefined,
-  voters: number,
-): Promise<Pick<CompactionHashCheck, 'differs' | 'equal'>> {
-  if (before === undefined) return {};
-  const kept = await Promise.all(asked.map((a) => undefinedOnError(etcd.hashKV(toEtcdEndpoint(a), BigInt(before)))));
-  const found = kept.filter((hash) => hash !== undefined);
-  if (found.some((a) => found.some((b) => hashesDiffer(a, b)))) return { differs: true };
-  const comparable = found.filter(({ compactRevision }) => compactRevision === found[0]?.compactRevision);
-  return comparable.length === voters ? { equal: before } : {};
-}
-
-/** Whether two HashKV results prove different data: the same compact revision, but another hash. */
-const hashesDiffer = (a: DataHash, b: DataHash): boolean =>
-  a.compactRevision === b.compactRevision && a.hash !== b.hash;
-
-const undefinedOnError = <T>(answer: Promise<T>): Promise<T | undefined> => answer.catch(() => undefined);

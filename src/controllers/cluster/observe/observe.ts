@@ -28,7 +28,8 @@ import {
   readLogs,
 } from './by-name.ts';
 import { observeCheckLeftovers } from './check.ts';
-import { compareCompaction, compareData } from './comparison.ts';
+import { compareCompaction } from './compactions.ts';
+import { compareData } from './comparison.ts';
 import type { EtcdReads } from './etcd-reads.ts';
 import { observeAuth, observeEtcd, withEmptyLogs, withMetrics } from './etcd.ts';
 import { observeRestoreProgress } from './restore/progress.ts';

@@ -231,10 +231,14 @@ export interface CompactionHashCheck {
   readonly at: number;
   /** The revision that was compacted last. Absent before the first compaction. */
   readonly revision?: number;
-  /** Two voters have kept different hashes of the compaction before that one. */
+  /** Two voters have kept different hashes of the compaction that was compared last. */
   readonly differs?: true;
-  /** The revision of that earlier compaction, if all voters have kept the same hash of it. */
+  /** The revision of that compaction, if all voters have kept the same hash of it. */
   readonly equal?: number;
+  /** No voter had a hash of that compaction any more. */
+  readonly isExpired?: true;
+  /** Of a large cluster: a compaction after which all voters were idle, and how many each container had finished. */
+  readonly finished?: { readonly revision: number; readonly counts: Readonly<Record<string, number>> };
   /** The latest revision, and since when the operator sees it. Absent in the dumps of earlier releases. */
   readonly head?: { readonly revision: number; readonly since: number };
 }

@@ -9,7 +9,7 @@ import { reachableAnswerOf, isVoter } from '../assess/members.ts';
 import { runningTimers } from '../assess/running-timers.ts';
 import { sizeUpdateIntervalMs } from '../assess/space.ts';
 import { decide } from '../decide.ts';
-import { compactionCheckIntervalMs } from '../observe/comparison.ts';
+import { nextCompactionCheckAt } from '../observe/compactions.ts';
 import { secretCacheTtlMs } from '../observe/auth/login.ts';
 import type { Observation } from '../observe/observe.ts';
 import type { ObservedMember } from '../observed/member.ts';
@@ -95,11 +95,11 @@ const maxIdleMs = 60_000;
 /** When the next periodic read is due, of what no watch reports: Secrets, users, and the hashes of compactions. Or when new sizes are due in the status. */
 function nextReadAt({ now, members, auth, login, collectorCA, compaction, earlier }: Observed): number {
   const numbersDue = (earlier?.numbersAt ?? 0) + sizeUpdateIntervalMs;
-  const comparedAt = members.filter(isVoter).length > 1 ? compaction?.at : undefined;
+  const isCompared = compaction !== undefined && members.filter(isVoter).length > 1;
   return Math.min(
     now + maxIdleMs,
     ...[auth, login, collectorCA].map((read) => (read?.at ?? Infinity) + secretCacheTtlMs),
-    (comparedAt ?? Infinity) + compactionCheckIntervalMs,
+    isCompared ? nextCompactionCheckAt(compaction) : Infinity,
     numbersDue > now ? numbersDue : Infinity,
   );
 }

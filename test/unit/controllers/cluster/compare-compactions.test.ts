@@ -1,11 +1,12 @@
 // Voters whose data differs are found by the hashes that they keep of compactions: once for each compaction, and without a full read.
 import { beforeEach, expect, test } from '@jest/globals';
-import { compareCompaction } from '../../../../src/controllers/cluster/observe/comparison.ts';
+import { compareCompaction } from '../../../../src/controllers/cluster/observe/compactions.ts';
 import type { CompactionHashCheck } from '../../../../src/controllers/cluster/observed/answer.ts';
 import type { DataHash, Endpoint } from '../../../../src/etcd/etcd.ts';
 import { FakeEtcd } from '../../../support/fakes/etcd.ts';
-import { down, member, members, nameOf, now, observed, voter } from '../../../support/builders/observed.ts';
+import { down, member, members, nameOf, now, observed, running, voter } from '../../../support/builders/observed.ts';
 import { FakeDisk } from '../../../support/fakes/raft-log.ts';
+import { withDatabaseSize } from '../../../support/builders/full-databases.ts';
 
 const shorts = ['a', 'b', 'c'];
 const asked = shorts.map((short) => ({ name: nameOf(short), host: short, serverName: short }));
@@ -58,7 +59,7 @@ const look = (minutes: number, last?: CompactionHashCheck, o = observed()) =>
 test('nothing is compared before the second compaction', async () => {
   expect(await look(0)).toEqual({ head, at: now });
   const revision = await compact();
-  expect(await look(1, { at: now })).toEqual({ head, at: now + minute, revision });
+  expect(await look(1, { head, at: now })).toEqual({ head, at: now + minute, revision });
   expect(etcd.asked).toEqual([]);
 });
 
@@ -117,7 +118,34 @@ test('etcd 3.4 keeps no hashes', async () => {
   const seen = await look(0);
   if (disks[2] !== undefined) disks[2].damage = 'a value';
   const revision = await compact();
-  expect(await look(1, seen)).toEqual({ head, at: now + minute, revision });
+  const old = observed(members(...shorts.map((short) => member(short, voter(), running({ version: '3.4.31' })))));
+  expect(await look(1, seen, old)).toEqual({ head, at: now + minute, revision });
+});
+
+test('a client that compacts more than ten times a minute does not hide different data', async () => {
+  await compact();
+  const seen = await look(0);
+  if (disks[2] !== undefined) disks[2].damage = 'a value';
+  for (let times = 0; times < 20; times += 1) await compact();
+  const missed = await look(1, seen);
+  await compact();
+  expect([missed?.differs, (await look(1.1, missed))?.differs]).toEqual([undefined, true]);
+});
+
+test.each([
+  ['is compared if it was the only one', 1, 3],
+  ['is not asked for if it has possibly overlapped another one', 2, 0],
+])('the last compaction of a large cluster %s', async (_, compactions, requests) => {
+  const large = observed(withDatabaseSize(1));
+  await compact();
+  const idle = await look(1, await look(0, undefined, large), large);
+  expect(etcd.asked).toEqual([]);
+  for (let times = 0; times < compactions; times += 1) await compact();
+  const seen = await look(2, idle, large);
+  if (disks[2] !== undefined) disks[2].damage = 'a value';
+  etcd.asked.length = 0;
+  const found = await look(4, await look(3, seen, large), large);
+  expect([etcd.asked.length, found?.differs === true]).toEqual([requests, requests > 0]);
 });
 
 test('one healthy voter has nothing to compare', async () => {
