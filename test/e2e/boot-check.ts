@@ -1,4 +1,4 @@
-// Starts at which etcd's own corruption check compares nothing and passes. The operator finds the damage.
+// Starts at which etcd's own check compares nothing, or stops the wrong member. The operator finds the damage.
 import { metricValue } from '../../src/values/prometheus.ts';
 import { corruptValue, expectReplaced, putValue } from '../support/e2e/damage.ts';
 import { compact, followerOf, leaderOf, put, statusOf } from '../support/e2e/etcd.ts';
@@ -55,6 +55,20 @@ const compactedMeanwhile: Scenario = {
   },
 };
 
+/** etcd's check stops a healthy member, because a running peer is damaged. */
+const besideDamaged: Scenario = {
+  ...local,
+  name: 'boot-check-beside-damaged',
+  level: 'full',
+  run: async (run) => {
+    await writeKeys(run, await createCompacted(run), 5);
+    const victim = await leaderOf(run, 'etcd');
+    await corruptValue(run, victim);
+    await deletePods(run, [await followerOf(run, 'etcd')]);
+    await expectReplaced(run, victim);
+  },
+};
+
 /** Above 64 MiB: a healthy restart, a damaged follower in a new Pod, and a damaged leader that the kubelet restarts. */
 const large = (minor: '3.4' | '3.5' | '3.6' | '3.7', version: string): Scenario => ({
   ...local,
@@ -89,6 +103,7 @@ const large = (minor: '3.4' | '3.5' | '3.6' | '3.7', version: string): Scenario 
 export const bootCheck: readonly Scenario[] = [
   quiet,
   compactedMeanwhile,
+  besideDamaged,
   large('3.4', v34),
   large('3.5', v35),
   large('3.6', v36),

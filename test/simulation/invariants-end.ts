@@ -275,6 +275,7 @@ const repairRulesWithMembership: readonly string[] = [...repairRules, 'roles'];
 const reasonsThatMayBlockRepairs = new Set([
   'MembershipDiverged',
   'ForeignCluster',
+  'ComparisonStalled',
   'Corrupt',
   'ReplacingCorrupt',
   'ForeignMember',

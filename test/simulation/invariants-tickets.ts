@@ -1,7 +1,7 @@
 // Invariants on what a step may write into a member's ticket.
 import { quorumSize } from '../../src/etcd/quorum.ts';
 import type { StepCase, StepInvariants } from './invariants-versions.ts';
-import { hasLargeFile } from './invariants-data.ts';
+import { hasLargeFile, lacksDataMajority } from './invariants-data.ts';
 import { voters, type SimState, type SimMember } from './state.ts';
 
 /** Whether the member has restored data and has not run yet. */
@@ -29,14 +29,19 @@ export const ticketInvariants: StepInvariants = {
     losesBootCheck(c) && voters(c.before).some(({ latch }) => latch.data === 'Differs'),
 };
 
-/** A large member starts beside voters that all serve, and were compared. */
+/** A large member starts beside voters that all serve, and of which one was compared. */
 const isPlannedLargeStart = ({ before, m }: StepCase): boolean =>
-  hasLargeFile(before) && voters(before).every((each) => each === m || (each.serves !== 'no' && !each.uncompared));
+  hasLargeFile(before) &&
+  voters(before).every((each) => each === m || each.serves !== 'no') &&
+  voters(before).some((each) => each !== m && !each.uncompared);
 
 const othersRunning = ({ before, m }: StepCase) =>
   voters(before).filter((each) => each !== m && each.pod === 'running');
 
-const losesBootCheck = ({ after, m }: StepCase): boolean =>
-  !m.unchecked && after.members.some(({ name, unchecked }) => name === m.name && unchecked);
+/** Does not count a stopped member whose data must decide between the others. */
+const losesBootCheck = ({ before, after, m }: StepCase): boolean =>
+  !(m.latch.data === 'Differs' && !m.gate && lacksDataMajority(before)) &&
+  !m.unchecked &&
+  after.members.some(({ name, unchecked }) => name === m.name && unchecked);
 
 const initialMembers = (w: SimState): readonly SimMember[] => w.members.filter((m) => w.bootstrap?.includes(m.name));

@@ -57,7 +57,7 @@ export const hashDeadlineMs = (o: Observed): number => 60_000 + 2 * readAllowanc
 
 /**
  * Whether a start that the operator prepares leaves out etcd's check, because each peer would stall its clients for a
- * full hash. Only beside healthy and compared peers, so that at most one voter is without any check.
+ * full hash. Only beside healthy peers of which one is compared, so that clients keep a member.
  */
 export const sparesPeersTheCheck = (o: Observed, m: ObservedMember): boolean =>
   isHashDisruptive(o) &&
@@ -65,7 +65,8 @@ export const sparesPeersTheCheck = (o: Observed, m: ObservedMember): boolean =>
   voterCount(o) > 2 &&
   !isHashRefused(o) &&
   !voters(o).some(hasOtherData) &&
-  voters(o).every((peer) => peer.name === m.name || (isHealthy(peer) && !isStartUncompared(o, peer)));
+  voters(o).every((peer) => peer.name === m.name || isHealthy(peer)) &&
+  voters(o).some((peer) => peer.name !== m.name && !isStartUncompared(o, peer));
 
 /** The note that the current container needs no comparison, or no further one. Empty if the latch has it already. */
 export const startNoteOf = ({ pod, latch }: ObservedMember): Pick<Latch, 'checkedContainer'> =>

@@ -1,7 +1,8 @@
 // What the status says, and what waits, while starts are not compared and nothing hints at corruption. Pure.
+import { quorumSize } from '../../../etcd/quorum.ts';
 import { groupsByData } from '../assess/comparison.ts';
 import { chooseHashes } from '../assess/hash-compaction.ts';
-import { formatMemberNames, healthyVoters, leaderOf, reachableAnswerOf } from '../assess/members.ts';
+import { formatMemberNames, healthyVoters, leaderOf, reachableAnswerOf, voterCount } from '../assess/members.ts';
 import { isComparisonOverdue, isHashRefused, isWithoutAnyCheck, uncomparedVoters } from '../assess/starts.ts';
 import type { Observed } from '../observed/observed.ts';
 import { stalled, wait, type Held } from './rule.ts';
@@ -42,9 +43,10 @@ function stallOnStarts(o: Observed, names: string): Held {
 function describeObstacle(o: Observed): string {
   if (isHashRefused(o)) return 'etcd asks the operator for a user';
   const voters = healthyVoters(o);
+  if (voters.length < quorumSize(voterCount(o))) return 'the operator reaches no majority of the voters';
   if (chooseHashes(o, o.hashCompaction).read === 'full') {
     const missing = voters.filter((m) => !groupsByData(o).flat().includes(m));
-    return `there is no comparable hash from ${missing.length === 0 ? 'a majority' : formatMemberNames(missing)}`;
+    return `there is no comparable hash from ${formatMemberNames(missing)}`;
   }
   const silent = voters.filter((m) => reachableAnswerOf(m)?.compactions === undefined);
   if (silent.length > 0) return `the operator cannot read the metrics of ${formatMemberNames(silent)}`;

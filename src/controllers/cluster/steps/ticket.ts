@@ -1,6 +1,11 @@
 // Steps on tickets. A ticket is the ConfigMap that the etcd of a member needs to start.
 import { annotations } from '../../../crd/labels.ts';
-import { toEtcdVariables, withoutInitialCorruptCheck, withoutBootstrapDefrag } from '../../../etcd/arguments.ts';
+import {
+  hasInitialCorruptCheck,
+  toEtcdVariables,
+  withoutInitialCorruptCheck,
+  withoutBootstrapDefrag,
+} from '../../../etcd/arguments.ts';
 import { ticketKeys, type Ticket } from '../../../etcd/ticket.ts';
 import { skipPeerSANCheckOptions } from '../../../etcd/tls-arguments.ts';
 import { minorOf } from '../../../etcd/versions.ts';
@@ -99,6 +104,12 @@ export function acceptStart(o: Observed, m: ObservedMember, notes: Latch = {}): 
     ...(Object.keys(latch).length === 0 ? [] : latchStep(m, latch)),
   ];
 }
+
+/** The step that takes etcd's check out of the ticket, for the next restart by the kubelet. None if it is out. */
+export const disableBootCheck = (o: Observed, m: ObservedMember): TicketStep[] =>
+  m.ticket?.voided === true && hasInitialCorruptCheck(m.ticket.data)
+    ? [writeTicket(m, voidedTicketOf(o, m, withoutInitialCorruptCheck(ticketOptions(o, m))))]
+    : [];
 
 /** The step that updates the ticket to the settings of the spec, before a container starts. None if the ticket is already right. */
 export function renewTicket(o: Observed, m: ObservedMember): TicketStep[] {

@@ -139,7 +139,8 @@ test('without a user in etcd, a restarted member serves, and the status says tha
 test.each<[string, Changes, boolean]>([
   ['is left out beside large, compared peers', {}, true],
   ['stays in a small cluster', { all: [running()] }, false],
-  ['stays beside a peer that is not compared', { b: [restarted()] }, false],
+  ['is left out beside one uncompared peer, whose damage would fail it', { b: [restarted()] }, true],
+  ['stays if no peer is compared', { all: [restarted()] }, false],
   ['stays beside a peer that is down', { b: [down()] }, false],
 ])('the check of etcd in a planned start %s', (_, changes, isLeftOut) => {
   expect(sparesPeersTheCheck(cluster(changes), member('c', voter()))).toBe(isLeftOut);

@@ -7,6 +7,7 @@ import {
   integrityDoubts,
   groupsByData,
   isDataSuspect,
+  isStoppedByBootCheck,
   hasNoDataMajority,
   outvotedVoters,
   votersWithRightData,
@@ -18,7 +19,7 @@ import { act, actIfAny, stalled, wait, type Held, type Rule, type RuleVerdict } 
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { latchStep } from '../../steps/claim.ts';
-import { acceptStart } from '../../steps/ticket.ts';
+import { acceptStart, disableBootCheck } from '../../steps/ticket.ts';
 import { dueHashCompaction } from '../../assess/hash-compaction.ts';
 import { hasFailedBootCheck } from '../../assess/starts.ts';
 import { fullHashNotice, waitForStarts } from '../../gates/starts.ts';
@@ -33,6 +34,7 @@ export const integrityRule: Rule = {
     acceptMatchingMembers(o) ??
     markOutvotedMembers(o) ??
     markSuspectMembers(o) ??
+    startStoppedMembers(o) ??
     compactForHashes(o) ??
     reportDifferentData(o),
 };
@@ -74,6 +76,21 @@ function markSuspectMembers(o: Observed): RuleVerdict | undefined {
   const down = voters(o).filter((m) => isDown(o, m) && m.latch.data !== 'Differs');
   const message = `etcd has found different data, and ${formatMemberNames(down)} is down. The operator notes that this data must be compared.`;
   return actIfAny('ComparingData', message, down.flatMap(markDataDiffers));
+}
+
+/**
+ * Lets members that etcd's check has stopped start without it, while the others differ and have no majority. The check
+ * fails beside any damaged peer, so these members can have the right data. Their gates stay closed.
+ */
+function startStoppedMembers(o: Observed): RuleVerdict | undefined {
+  if (!hasNoDataMajority(o)) return undefined;
+  const stopped = voters(o).filter((m) => isStoppedByBootCheck(m) && m.pod?.inQuorum === false);
+  const message = `No majority has the same data. The operator lets ${formatMemberNames(stopped)} start without etcd's check and without clients, for another comparison.`;
+  return actIfAny(
+    'ComparingData',
+    message,
+    stopped.flatMap((m) => disableBootCheck(o, m)),
+  );
 }
 
 /** Begins the compaction whose hashes a comparison waits for. */

@@ -132,6 +132,17 @@ testRuleTable(integrityRule, {
     expected: { kind: 'wait', reason: 'ReplacingCorrupt', holds: rulesBlockedBy(['same data']) },
     names: ['shop-ccccc'],
   },
+  'if the others differ, the stopped member starts without the check, so that its data decides': {
+    given: observed(
+      members(
+        member('a', voter()),
+        started('b'),
+        member('c', voter(), down(), failed, noted, pod({ inQuorum: false })),
+      ),
+      withComparedHashes({ a: 'x', b: 'y' }, 30_000),
+    ),
+    expected: { kind: 'act', reason: 'ComparingData', steps: ['WriteTicket shop-ccccc'] },
+  },
   'a member that passes a later check is still compared': {
     given: observed(members(member('a', voter()), member('b', voter()), member('c', voter(), restarted, noted))),
     expected: { kind: 'wait', reason: 'ComparingData', holds: allThatNeedData },
