@@ -44,7 +44,7 @@ const spaceReasons = {
   ),
   Defragmenting: work(
     'A member gives unused space of its database back to the disk, and answers no client meanwhile.',
-    'Nothing: this takes up to 20 s for each GB of data.',
+    'Nothing: this takes up to 20 s for each GB of data. While the message says that the member waits, for example for a snapshot, it still serves.',
   ),
   AlmostFull: row('purpose')(
     'The data fills most of the database quota. etcd still accepts writes.',

@@ -156,7 +156,7 @@ const changeAlerts: readonly Alert[] = [
     impact:
       'The source works as before, but a Switch cannot begin. When the source compacts, the standby begins again.',
     diagnosis: `${describeCommand} shows the cause in \`status.plan\`.`,
-    mitigation: `${followPlanAdvice} The standby then catches up by itself.`,
+    mitigation: `${followPlanAdvice} The standby then catches up, or starts over if it is too far behind.`,
   },
   {
     name: 'EtcdClusterPaused',
@@ -229,7 +229,7 @@ const dataAlerts: readonly Alert[] = [
     impact: 'After a loss of all volumes, these writes are lost. When etcd compacts them, the history is interrupted.',
     diagnosis: `${describeCommand} has the cause in the condition \`BackedUp\`.`,
     mitigation:
-      'Fix the cause. The recorder then catches up by itself. See [backups](backups.md#see-what-can-be-restored).',
+      'Fix the cause. The recorder then catches up. If it is too far behind, it leaves a gap, and the operator takes a new base. See [backups](backups.md#see-what-can-be-restored).',
   },
   {
     name: 'EtcdHistoryTrialFailed',

@@ -3243,7 +3243,7 @@ spec:
                     comparedTime:
                       type: string
                       format: date-time
-                      description: When the operator last compared the data of all healthy voters.
+                      description: When the operator last compared the data of the voters. After a start, a majority of them is enough.
                     members:
                       type: array
                       maxItems: 32

@@ -118,7 +118,7 @@ const stalled = (reason: string, message: string): OperationProgress => ({ kind:
 /** Computes the progress of a CheckIntegrity operation. */
 function checkIntegrityProgress(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
   const obstacle = hasOperationBegun(o) ? undefined : whyClusterUnavailable(cluster);
-  const text = 'The operator compares the data. This takes about 3 s for each GB.';
+  const text = 'The operator compares the data. Requests to a member wait while it hashes: about 3 s for each GB.';
   return finishedComparison(o, cluster) ?? obstacle ?? inProgress('ComparingData', text);
 }
 

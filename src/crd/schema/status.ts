@@ -121,7 +121,9 @@ const memberHashSchema = object('The data of a member.', {
 const integrityStatusSchema = object(
   'What the operator knows about the data of the members. Absent before the first comparison.',
   {
-    comparedTime: Type.Optional(time('When the operator last compared the data of all healthy voters.')),
+    comparedTime: Type.Optional(
+      time('When the operator last compared the data of the voters. After a start, a majority of them is enough.'),
+    ),
     members: Type.Optional(list('What this comparison found.', memberHashSchema, 32, ['name'])),
     keptPVCs: Type.Optional(
       list(

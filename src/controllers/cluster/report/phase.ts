@@ -45,7 +45,8 @@ const phasePredicates: PhasePredicates = {
     presumedVoters(o).some((m) => !isHealthy(m) && !isDefragmenting(m) && m.name !== rolloutStatus(o)?.member),
   Updating: (o, plan) => !isIntendedWait(plan) && (isBehindSpec(o) || rolloutStatus(o)?.member !== undefined),
   Scaling: (o) => presumedVoters(o).length !== wantedSize(o) || newMembers(o).length > 0 || o.members.some(isLearner),
-  Waiting: (o, plan) => plan.kind === 'wait' && (!isIntendedWait(plan) || isBehindSpec(o)),
+  Waiting: (o, plan) =>
+    plan.reason === 'ComparingData' || (plan.kind === 'wait' && (!isIntendedWait(plan) || isBehindSpec(o))),
   Standby: isStandbyCluster,
   Healthy: () => true,
 };

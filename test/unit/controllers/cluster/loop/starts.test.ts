@@ -58,6 +58,7 @@ describe.each(['small', 'large'] as const)('a %s damaged member', (size) => {
     await deletePod();
     await until(async () => {
       expect(await served(env)).not.toContain(name);
+      if ((await reasonOf(env)) === 'ComparingData') expect((await env.cluster()).status?.phase).not.toBe('Healthy');
       return (await reasonOf(env)) === 'ReplacingCorrupt';
     });
     await expectReplaced();
