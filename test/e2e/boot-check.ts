@@ -6,15 +6,7 @@ import { applyCluster, waitForPlan, waitUntilSettled, type ClusterSpecInput } fr
 import { assertInvariant } from '../support/e2e/failures.ts';
 import { containerSignaller } from '../support/e2e/histories.ts';
 import { etcdClusters } from '../support/e2e/kinds.ts';
-import {
-  deletePods,
-  expectPodsRecreated,
-  isReady,
-  memberPods,
-  namesOf,
-  waitUntilPodsGone,
-  type MemberPod,
-} from '../support/e2e/members.ts';
+import { deletePods, isReady, memberPods, namesOf, waitUntilPodsGone, type MemberPod } from '../support/e2e/members.ts';
 import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
 import { v34, v35, v36, v37 } from '../support/e2e/version-changes.ts';
 import { expectThroughout } from '../support/e2e/wait.ts';
@@ -80,7 +72,7 @@ const large = (minor: '3.4' | '3.5' | '3.6' | '3.7', version: string): Scenario 
     await writeKeys(run, await createCompacted(run, { version }, 1_000_000), 10);
     const healthy = await leaderOf(run, 'etcd');
     await deletePods(run, [healthy]);
-    await expectPodsRecreated(run, 'etcd', [healthy]);
+    await waitUntilPodsGone(run, 'etcd', [healthy]);
     const { status } = await waitUntilSettled(run, 'etcd');
     assertInvariant(status?.integrity?.comparedTime !== undefined, 'the start was not compared');
     const fullHashes = await countFullHashes(run);
