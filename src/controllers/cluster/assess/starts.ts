@@ -75,18 +75,26 @@ export const startNoteOf = ({ pod, latch }: ObservedMember): Pick<Latch, 'checke
     : { checkedContainer: pod.containerID };
 
 /** Whether the latch does not name the current container of a member that has run. */
-export const isStartUnrecorded = (m: ObservedMember): boolean =>
+const isStartUnrecorded = (m: ObservedMember): boolean =>
   hasStarted(m) && startNoteOf(m).checkedContainer !== undefined;
 
-/**
- * Whether the container has started on old data, and was not compared since. Earlier releases wrote no note: a member
- * whose gate they have opened keeps it. The only voter has nothing to compare with.
- */
+/** Whether the container has started on old data, and was not compared since. An only voter cannot be compared. */
 export function isStartUncompared(o: Observed, m: ObservedMember): boolean {
   if (!o.cluster.spec.integrity.checkAtBoot || !isStartUnrecorded(m)) return false;
-  const isInherited = m.latch.checkedContainer === undefined && m.pod?.inQuorum === true;
-  return (voterCount(o) > 1 && !isInherited) || lacksBootCheck(o, m);
+  return (voterCount(o) > 1 && !isInherited(m) && !isFirstContainer(m)) || lacksBootCheck(o, m);
 }
+
+/** Whether an earlier release, which wrote no note, has opened the member's gate. */
+const isInherited = ({ pod, latch }: ObservedMember): boolean =>
+  latch.checkedContainer === undefined && pod?.inQuorum === true;
+
+/** The note of a first start. It names the Pod if etcd has reported the start before the kubelet has. */
+export const firstStartNoteOf = ({ pod }: ObservedMember): Pick<Latch, 'checkedContainer'> =>
+  pod === undefined ? {} : { checkedContainer: pod.containerID ?? pod.uid };
+
+/** Whether the note names this Pod, in which no container has ended yet. */
+const isFirstContainer = ({ pod, latch }: ObservedMember): boolean =>
+  latch.checkedContainer === pod?.uid && pod?.container.end === undefined;
 
 /** The healthy voters whose start is not compared yet. */
 export const uncomparedVoters = (o: Observed): readonly ObservedMember[] =>

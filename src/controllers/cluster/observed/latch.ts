@@ -26,7 +26,7 @@ export interface Latch {
   readonly clientTLS?: string;
   /** `Differs`: etcd's check at boot, or the operator, found other data than other members have. `Same`: no longer true. */
   readonly data?: string;
-  /** ID of the last container whose start the operator has compared, or that needed no comparison. */
+  /** ID of the last container that was compared, or needed no comparison. At first possibly the UID of its Pod. */
   readonly checkedContainer?: string;
   /** RFC 3339: when the operator last defragmented the database while the member ran. */
   readonly defragmented?: string;

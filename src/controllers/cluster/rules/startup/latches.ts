@@ -12,7 +12,7 @@ import { latchStep } from '../../steps/claim.ts';
 import { touchPod } from '../../steps/pod.ts';
 import type { Step } from '../../steps/step.ts';
 import { voidTicket } from '../../steps/ticket.ts';
-import { lacksBootCheck, startNoteOf } from '../../assess/starts.ts';
+import { firstStartNoteOf, lacksBootCheck } from '../../assess/starts.ts';
 
 /** The rule that records on each PVC which member runs on it, and then voids its ticket, so that it never starts on an empty disk. */
 export const latchesRule: Rule = {
@@ -77,7 +77,7 @@ function latchStarted(o: Observed, m: ObservedMember): Step[] {
   const identity = confirmedIdentityOf(o, m);
   if (identity === undefined) return [];
   // A first start has no old data to compare, except that of a restore.
-  return latchStep(m, { ...identity, started: rfc3339(o.now), ...(lacksBootCheck(o, m) ? {} : startNoteOf(m)) });
+  return latchStep(m, { ...identity, started: rfc3339(o.now), ...(lacksBootCheck(o, m) ? {} : firstStartNoteOf(m)) });
 }
 
 /** Annotates member Pods that still wait for their ticket (startup ConfigMap) although it exists, so that their kubelets read it at once. */

@@ -28,6 +28,16 @@ testRuleTable(startsRule, {
     expected: { kind: 'act', reason: 'RecordingMembers', steps: ['Latch shop-ccccc'] },
   },
   'its new Pod is left to the comparison': { given: withC(ofEarlierRelease, pod({ inQuorum: false })) },
+  'a first start that etcd has reported before the kubelet is recorded': {
+    given: withC(latched({ checkedContainer: 'pod-c' })),
+    expected: { kind: 'act', reason: 'RecordingMembers', steps: ['Latch shop-ccccc'] },
+  },
+  'a later container of that Pod is left to the comparison': {
+    given: withC(
+      latched({ checkedContainer: 'pod-c' }),
+      pod({ container: { state: 'running', message: '', end: { code: 137 } } }),
+    ),
+  },
   'the only voter is recorded after each restart': {
     given: observed(members(member('a', voter(), restarted()))),
     expected: { kind: 'act', reason: 'RecordingMembers', steps: ['Latch shop-aaaaa'] },
