@@ -227,8 +227,7 @@ Options
   --clusters N        how many clusters fleet creates (default: 300)
   --replicas N        how many replicas share them, after one has carried all (default: 3)
   --gigabytes N       the size of the database of lifecycle (default: 0.2)
-  --steps STEP        only these steps of lifecycle: migrate, restore, grow, restart, snapshot,
-                      backlog, upgrade, defragment
+  --steps STEP        of lifecycle: migrate,restore,grow,restart,snapshot,backlog,upgrade,defragment
 
 Benchmarks
   create              three members from nothing
