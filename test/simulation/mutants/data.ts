@@ -71,7 +71,7 @@ export const dataMutants: readonly Mutant[] = [
     breaks: 'the check at boot is written back',
     by: dropSteps('integrity', 'WriteTicket'),
     in: 'cold',
-    found: 'a healthy voter is kept from clients',
+    found: 'settled with a voter that was not compared',
   },
   {
     breaks: 'a member starts with the check at boot while a quorum of the others runs',
