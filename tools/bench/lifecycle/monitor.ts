@@ -6,8 +6,9 @@ import { etcdClusters, etcdOperations, etcdSnapshots, podKind } from '../../../t
 import type { MemberPod } from '../../../test/support/e2e/members.ts';
 import type { ScenarioRun } from '../../../test/support/e2e/scenario.ts';
 import { until } from '../../../test/support/e2e/wait.ts';
+import { probeDisk } from './disk-probe.ts';
 import { countOOMKills, sampleMemory } from './memory.ts';
-import type { Span } from './pauses.ts';
+import { formatLongest, type Span } from './pauses.ts';
 
 const pollIntervalMs = 1_000;
 /** How often the memory of the processes in Pods is sampled. */
@@ -48,9 +49,10 @@ export class Monitor implements AsyncDisposable {
     this.#printed = new Set(this.#current);
     this.#peakMiB.clear();
     let result = 'failed';
+    const probing = new AbortController();
     try {
-      await work();
-      result = `${this.#seconds()} s, ${await describe()}`;
+      const [syncs] = await Promise.all([probeDisk(probing.signal), work().finally(() => probing.abort())]);
+      result = `${this.#seconds()} s, ${await describe()}, longest fsync outside etcd ${formatLongest(syncs)}`;
     } finally {
       const peaks = [...this.#peakMiB].map(([name, size]) => `${name} ${size}`).join(', ');
       this.#report(`${step}: ${result}, ${countOOMKills() - oomKills} OOM kills. Peak anonymous MiB: ${peaks}`);
