@@ -180,3 +180,7 @@ export interface CrdVersion {
 }
 
 export const findPodCondition = (pod: Pod, type: string) => pod.status?.conditions?.find((c) => c.type === type);
+
+/** Whether init containers have yet to finish. Velero adds one that waits until the files are back in the volumes. */
+export const isInitializing = (pod: Pod): boolean =>
+  (pod.spec?.initContainers ?? []).length > 0 && findPodCondition(pod, 'Initialized')?.status !== 'True';

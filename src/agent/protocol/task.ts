@@ -157,6 +157,8 @@ export interface ReadLogTask {
   readonly kind: 'ReadLog';
   /** The data directory of the old member. */
   readonly from: string;
+  /** A backup tool has restored the volume. It is then `DataDamaged` also if it lacks files, or is of a learner. */
+  readonly isCopy?: true;
 }
 
 /** Any job that the operator can give an agent Pod, told apart by `kind`. */

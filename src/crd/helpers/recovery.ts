@@ -120,3 +120,7 @@ export function overlookedSurvivors(
 export const earlierClusterIDs = ({ status }: EtcdCluster): readonly string[] => [
   ...new Set((status?.recoveries ?? []).map(({ clusterID }) => clusterID)),
 ];
+
+/** Whether a cluster that has not started is to continue with PVCs from a backup tool, if it finds any. */
+export const awaitsRecoveryFromCopies = ({ spec, status }: EtcdCluster): boolean =>
+  spec.bootstrap?.retainedClaims === 'Recover' && status?.clusterID === undefined;

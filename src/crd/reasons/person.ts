@@ -57,7 +57,7 @@ export const personReasons = {
   ),
   RetainedPVCs: person(
     'PVCs of an old cluster with the same name exist.',
-    'To continue with their data, set `bootstrap.retainedClaims` to Adopt. To start empty beside them, set it to Ignore.',
+    'To continue with their data, set `bootstrap.retainedClaims` to Adopt, or to Recover if a backup tool has restored them. To start without their data, set it to Ignore.',
     'RetainedClaims',
   ),
   SeveralOldClusters: person(

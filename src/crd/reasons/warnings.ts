@@ -102,6 +102,10 @@ export const warningReasons = {
     'After a disaster, `bootstrap.fromBackup` would not restore the newest backup. Another source goes first, or a field is missing.',
     'Change the field that the message names, also in Git.',
   ),
+  LeftoverObjects: warning(
+    'A backup tool has restored PVCs, Pods or Services of old members, which this cluster does not use.',
+    'Check that the cluster has the data that you need, and then run the command in the status.',
+  ),
   BackupVolumeCanBeEmpty: warning(
     'After a disaster, the PVC with the backups can come back empty. With the policy IfPresent, the cluster would then start empty.',
     'After the first backup, set `bootstrap.fromBackup.policy` to Required.',

@@ -144,6 +144,10 @@ const specRules: readonly CELRule[] = [
     message: messages.restoreAdopt,
   },
   {
+    rule: "!has(self.bootstrap) || !has(self.bootstrap.restore) || !has(self.bootstrap.retainedClaims) || self.bootstrap.retainedClaims != 'Recover'",
+    message: messages.restoreRecover,
+  },
+  {
     rule: "!has(self.auth) || !self.auth.enabled || (has(self.tls) && self.tls.client.mode != 'Disabled')",
     message: messages.authTLS,
     fieldPath: '.auth.enabled',
@@ -214,8 +218,8 @@ const clusterSpecSchema = object(
       object('How the operator creates the cluster.', {
         retainedClaims: Type.Optional(
           choice(
-            'What to do with the PVCs of an earlier cluster with the same name. Adopt: continue with their members and data. Ignore: start a new cluster beside them. Default: the operator waits for your choice.',
-            ['Adopt', 'Ignore'],
+            'What to do with the PVCs of an earlier cluster with the same name. Adopt: continue with their members and data. Recover: the same, and if a backup tool has restored them, continue with the newest copy as after a loss of quorum. Ignore: start a new cluster beside them. Default: the operator waits for your choice.',
+            ['Adopt', 'Ignore', 'Recover'],
           ),
         ),
         restore: Type.Optional(bootstrapRestoreSchema),

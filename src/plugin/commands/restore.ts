@@ -109,7 +109,7 @@ async function restoreInPlace(
   const { clusterID = '' } = { ...cluster.status };
   if (clusterID === '' && readsStore(call)) {
     const patch = JSON.stringify([
-      { op: 'add', path: '/spec/bootstrap', value: { ...cluster.spec.bootstrap, restore } },
+      { op: 'add', path: '/spec/bootstrap', value: bootstrapWith(cluster.spec, restore) },
     ]);
     return call.kubectl.json([
       'patch',
@@ -124,6 +124,13 @@ async function restoreInPlace(
   return undefined;
 }
 
+/** `spec.bootstrap` with this restore. The user has chosen a backup, so it takes the place of `Recover`. */
+const bootstrapWith = ({ bootstrap }: EtcdCluster['spec'], restore: Restore): object => ({
+  ...bootstrap,
+  ...(bootstrap?.retainedClaims === 'Recover' && { retainedClaims: 'Ignore' }),
+  restore,
+});
+
 /** The manifest of a lost cluster under its own name, with its addresses and tenants. */
 function recreatedClusterManifest({ metadata, spec }: EtcdCluster, restore: Restore): object {
   const { namespace, name, labels } = { ...metadata };
@@ -133,7 +140,7 @@ function recreatedClusterManifest({ metadata, spec }: EtcdCluster, restore: Rest
     apiVersion,
     kind: etcdClusters.kind,
     metadata: { namespace, name, labels, annotations },
-    spec: { ...spec, standby: undefined, bootstrap: { ...spec.bootstrap, restore } },
+    spec: { ...spec, standby: undefined, bootstrap: bootstrapWith(spec, restore) },
   };
 }
 

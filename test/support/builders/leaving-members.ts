@@ -3,7 +3,7 @@ import type { Observed } from '../../../src/controllers/cluster/observed/observe
 import { leavingMembers } from '../../../src/controllers/cluster/gates/leaving.ts';
 import type { ObservedMember } from '../../../src/controllers/cluster/observed/member.ts';
 import type { NodeFacts } from '../../../src/controllers/cluster/observed/node.ts';
-import type { RetainedObject } from '../../../src/controllers/cluster/observed/claim.ts';
+import type { RetainedObject } from '../../../src/controllers/cluster/observed/retained.ts';
 import type { Timer } from '../../../src/controllers/cluster/observed/observed.ts';
 import {
   claim,

@@ -1,5 +1,5 @@
 // What an earlier cluster of the same name left, as observed.
-import type { RetainedObject } from '../../../src/controllers/cluster/observed/claim.ts';
+import type { RetainedObject } from '../../../src/controllers/cluster/observed/retained.ts';
 import type { Latch } from '../../../src/controllers/cluster/observed/latch.ts';
 import { nameOf, withSpec, type Modifier } from './observed.ts';
 

@@ -110,10 +110,10 @@ const peerHostAlias = ({ version, peerURL }: RestorePodInput): Pick<Raw<V1PodSpe
   resolvesPeerURL(version) ? { hostAliases: [{ ip: '127.0.0.1', hostnames: [new URL(peerURL).hostname] }] } : {};
 
 /** The Pod that reads the last raft log entry of a survivor. If several are left, the one with the longest log has most. The volume is only read. */
-export function desiredLogReaderPod(input: RestoreContainerInput): Pod {
+export function desiredLogReaderPod(input: RestoreContainerInput, isCopy = false): Pod {
   const specWith = (program: AgentProgram): Raw<V1PodSpec> => ({
     ...placedAsMember(input),
-    containers: [logReaderContainer({ ...input, program })],
+    containers: [logReaderContainer({ ...input, program }, isCopy)],
   });
   return buildRestorePod(input, hash(specWith(placeholderProgram)), specWith(input.program));
 }
@@ -321,8 +321,8 @@ function finishContainer(input: RestorePodInput): Raw<V1Container> {
 }
 
 /** The agent container that reads the last raft log entry from the volume of a surviving member. */
-const logReaderContainer = (input: RestoreContainerInput): Raw<V1Container> =>
-  restoreAgentContainer(input, logReaderContainerName, { kind: 'ReadLog', from: survivorDataPath }, [
+const logReaderContainer = (input: RestoreContainerInput, isCopy: boolean): Raw<V1Container> =>
+  restoreAgentContainer(input, logReaderContainerName, { kind: 'ReadLog', from: survivorDataPath, ...(isCopy && { isCopy }) }, [
     { ...survivorMount, name: dataVolumeMount.name },
   ]);
 

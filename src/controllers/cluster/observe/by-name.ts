@@ -46,6 +46,7 @@ import { scheduleFacts, versionSnapshotOf, type ScheduleFacts } from '../observe
 import { NodeCache } from './node-cache.ts';
 import { querySnapshots } from './restore/snapshot-lists.ts';
 import { withUsableLocation } from './restore/snapshot-access.ts';
+import { awaitsRecoveryFromCopies } from '../../../crd/helpers/recovery.ts';
 
 /** Kubernetes objects, such as volumes and nodes, that the cluster depends on, and that do not have its labels. */
 export interface RelatedObjects {
@@ -253,7 +254,7 @@ export async function observeRestore(
 ): Promise<RestoreSource | undefined> {
   const { status } = cluster;
   const restore = pendingRestoreOf(cluster);
-  if (restore === undefined && !isWithoutQuorum(status)) return undefined;
+  if (restore === undefined && !isWithoutQuorum(status) && !awaitsRecoveryFromCopies(cluster)) return undefined;
   const [program, source, best] = await Promise.all([
     resolveAgentProgram(kube, agents),
     restore && findSource(kube, cluster, restore, now),

@@ -17,7 +17,7 @@ import {
 } from '../desired/names.ts';
 import { notedTLS } from '../desired/tls.ts';
 import type { MemberAnswer, ListedMember, ObservedMembership } from '../observed/answer.ts';
-import { claimFacts, toRetainedObject, type RetainedObject } from '../observed/claim.ts';
+import { claimFacts } from '../observed/claim.ts';
 import { imageToStart } from '../observed/container.ts';
 import { imagePodFacts, type ImagePodFacts } from '../observed/image-pod.ts';
 import { latchOf } from '../observed/latch.ts';
@@ -25,6 +25,7 @@ import { serviceFacts, ticketFacts, type ObservedMember } from '../observed/memb
 import { hasLabels, hasNoOwner } from '../observed/metadata.ts';
 import { podFacts, type PodFacts } from '../observed/pod.ts';
 import { restorePodFacts, type RestorePodFacts } from '../observed/restore/restore.ts';
+import { retainedClaim, retainedPod, type RetainedObject } from '../observed/retained.ts';
 import type { EtcdReads } from './etcd-reads.ts';
 import type { KubeReads, LabelledObjects } from './kube.ts';
 
@@ -265,6 +266,6 @@ function describeNameConflict({ kind = 'object', metadata }: KubeObject): { obje
 
 /** PVCs and Pods of an earlier cluster with the same name. */
 export const retainedObjects = (cluster: ClusterName, reads: KubeReads): readonly RetainedObject[] => [
-  ...reads.claims.filter((c) => !hasClusterUID(cluster)(c)).map((claim) => toRetainedObject('Claim', claim)),
-  ...reads.pods.filter((p) => !hasClusterUID(cluster)(p)).map((pod) => toRetainedObject('Pod', pod)),
+  ...reads.claims.filter((c) => !hasClusterUID(cluster)(c)).map((claim) => retainedClaim(claim, restorePodOf(cluster, reads, claim.metadata?.name ?? ''))),
+  ...reads.pods.filter((p) => !hasClusterUID(cluster)(p)).map(retainedPod),
 ];

@@ -64,6 +64,7 @@ import {
 import { claimFacts } from '../observed/claim.ts';
 import { grownSizeOf } from '../observed/grown-size.ts';
 import { latchOf } from '../observed/latch.ts';
+import { retainedClaim } from '../observed/retained.ts';
 
 /** The result of observing a cluster, with the raw reads that it was made from. */
 export interface Observation {
@@ -110,10 +111,12 @@ export async function observeCluster(
 
 /** The EtcdCluster with the size that its volumes have grown to as the storage size in its spec, so that all rules see that size. */
 function withEffectiveSize({ cluster, claims }: LabelledObjects): EtcdCluster {
+  const isOwn = hasClusterUID(clusterNameOf(cluster, ''));
+  const retained = claims.filter((claim) => !isOwn(claim)).map((claim) => retainedClaim(claim));
   const members = claims
-    .filter(hasClusterUID(clusterNameOf(cluster, '')))
+    .filter(isOwn)
     .map((claim) => ({ latch: latchOf(claim), claim: claimFacts(claim, undefined) }));
-  return { ...cluster, spec: withGrownSize(cluster.spec, grownSizeOf({ cluster, members })) };
+  return { ...cluster, spec: withGrownSize(cluster.spec, grownSizeOf({ cluster, members, retained })) };
 }
 
 /**

@@ -1,11 +1,11 @@
-// The PersistentVolumeClaim (PVC) of a member, its StorageClass, and those of an earlier cluster. Pure.
-import { annotations, labels } from '../../../crd/labels.ts';
-import type { Claim, Pod, StorageClass } from '../../../kube/objects.ts';
+// The PersistentVolumeClaim (PVC) of a member, and its StorageClass. Pure.
+import { annotations } from '../../../crd/labels.ts';
+import type { Claim, StorageClass } from '../../../kube/objects.ts';
 import { wholeQuantity } from '../../../values/quantity.ts';
 import { parseTimeMs } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
-import { latchOf, type Latch } from './latch.ts';
-import { hasNoOwner, unreservedMetadata } from './metadata.ts';
+import { latchOf } from './latch.ts';
+import { unreservedMetadata } from './metadata.ts';
 
 /** What decisions need to know of a member's PVC. */
 export interface ClaimFacts {
@@ -119,44 +119,3 @@ export interface StorageClassFacts {
 export const storageClassFacts = (found: StorageClass | undefined): StorageClassFacts => ({
   expandable: found?.allowVolumeExpansion === true,
 });
-
-// A PVC or Pod that an earlier cluster with the same name left.
-
-/** A PVC or Pod that a deleted EtcdCluster with the same name has left. */
-export interface RetainedObject {
-  readonly kind: 'Claim' | 'Pod';
-  readonly name: string;
-  readonly uid: string;
-  /** UID of the earlier EtcdCluster, from a label. */
-  readonly clusterUID: string;
-  readonly deleting: boolean;
-  /** The object has no owner: the cluster was deleted with cascade=orphan. Always true for PVCs. */
-  readonly orphaned: boolean;
-  readonly latch: Latch;
-  /** Of the volume, in bytes. Absent for a Pod. */
-  readonly capacity?: number;
-  /** The PVC has the phase Lost. */
-  readonly volumeLost?: true;
-}
-
-/** The capacity of a retained PVC, in bytes. Empty for a Pod. */
-function capacityOf({ status }: Claim | Pod): Pick<RetainedObject, 'capacity'> {
-  const capacity = status !== undefined && 'capacity' in status ? storageBytes(status.capacity) : undefined;
-  return capacity === undefined ? {} : { capacity };
-}
-
-/** Describes a PVC or Pod that a deleted EtcdCluster with the same name has left. */
-export function toRetainedObject(kind: RetainedObject['kind'], object: Claim | Pod): RetainedObject {
-  const { name = '', uid = '', labels: own, deletionTimestamp } = object.metadata ?? {};
-  return {
-    kind,
-    name,
-    uid,
-    clusterUID: own?.[labels.clusterUID] ?? '',
-    deleting: deletionTimestamp !== undefined,
-    orphaned: hasNoOwner(object),
-    latch: latchOf(object),
-    ...capacityOf(object),
-    ...(object.status?.phase === 'Lost' && { volumeLost: true }),
-  };
-}

@@ -2,18 +2,22 @@
 import type { EtcdCluster } from '../../../crd/schema/etcdcluster.ts';
 import { formatExactBytes, wholeQuantity } from '../../../values/quantity.ts';
 import type { ObservedMember } from './member.ts';
+import type { RetainedObject } from './retained.ts';
+import { awaitsRecoveryFromCopies } from '../../../crd/helpers/recovery.ts';
 
 /** What decides the size that a cluster's volumes have automatically grown to: the EtcdCluster, and the members' PVCs and latches. */
 interface GrowthInputs {
   readonly cluster: EtcdCluster;
   readonly members: readonly Pick<ObservedMember, 'latch' | 'claim'>[];
+  readonly retained?: readonly RetainedObject[];
 }
 
 /**
  * The size that the members' volumes have automatically grown to.
  * Undefined if nothing has grown. A lower `maxSize` takes back only the growth that no volume has got. Without a bound PVC, the status remembers.
  */
-export function grownSizeOf({ cluster: { spec, status }, members }: GrowthInputs): string | undefined {
+export function grownSizeOf(inputs: GrowthInputs): string | undefined {
+  const { cluster: { spec, status }, members } = inputs;
   const limit = bytesOf(spec.storage.maxSize);
   const { grownSize, clusterID, recoveries = [] } = { ...status };
   const sizes = members
@@ -22,9 +26,15 @@ export function grownSizeOf({ cluster: { spec, status }, members }: GrowthInputs
   const hasVolume = members.some(({ claim }) => claim?.capacity !== undefined);
   const hasRun = clusterID !== undefined || recoveries.length > 0;
   const remembered = hasVolume ? 0 : Math.min(bytesOf(grownSize), hasRun ? Infinity : limit);
-  const bytes = Math.max(remembered, ...sizes);
+  const bytes = Math.max(remembered, ...sizes, ...sizesOfCopies(inputs));
   return bytes > 0 ? formatExactBytes(bytes) : undefined;
 }
+
+/** The grown sizes of the PVCs that a new cluster recovers from. Their data needs the same quota again. */
+const sizesOfCopies = ({ cluster, retained = [] }: GrowthInputs): readonly number[] =>
+  awaitsRecoveryFromCopies(cluster)
+    ? retained.map(({ latch, capacity = 0 }) => Math.min(bytesOf(latch.grownSize), capacity))
+    : [];
 
 /** Parses a Kubernetes quantity to bytes. Zero if it is absent or invalid. */
 export const bytesOf = (quantity = ''): number => wholeQuantity(quantity) ?? 0;

@@ -12,7 +12,7 @@ import type {
 } from './answer.ts';
 import type { AuthFacts, RefusedPassword, StoredAuthNotes } from './auth/auth.ts';
 import type { Certificates } from './certificates.ts';
-import type { StorageClassFacts, RetainedObject } from './claim.ts';
+import type { StorageClassFacts } from './claim.ts';
 import type { ObservedFence } from './standby/fence.ts';
 import type { OperatorSecretFacts } from './auth/login.ts';
 import type { GrantFacts, RefusedStep } from './auth/grants.ts';
@@ -24,6 +24,7 @@ import type { RestartRequest, OpenOperationTask } from './operation.ts';
 import type { RestoreProgress, RestoreRequest, RestoreSource } from './restore/restore.ts';
 import type { ScheduleFacts, SnapshotAgent, VersionSnapshot } from './snapshots.ts';
 import type { StandbyFacts } from './standby/standby.ts';
+import type { RetainedObject } from './retained.ts';
 
 /** One observation of a cluster: the only input of every decision. */
 export interface Observed {

@@ -1,7 +1,12 @@
 // Warnings about a cluster that has started empty beside backups, or that can do so after a disaster. Pure.
 import { earlierBackupsWarning, fromBackupPolicy, hasRestoredData } from '../../../crd/helpers/from-backup.ts';
 import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
+import { labels } from '../../../crd/labels.ts';
+import { formatShortList } from '../../../values/sentence.ts';
 import { clusterName } from '../assess/identity.ts';
+import { isCopy } from '../assess/retained.ts';
+import { kubectl } from '../gates/commands.ts';
+import { hasNoOwner } from '../observed/metadata.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { Warning } from './warning.ts';
 
@@ -18,6 +23,23 @@ export function startedEmptyWarning(o: Observed): Warning | undefined {
   return clusterID === undefined
     ? undefined
     : { reason: 'EarlierBackups', ...earlierBackupsWarning(clusterName(o), clusterID) };
+}
+
+/** Names the restored objects of old members. Only beside a working cluster: otherwise they can be the last copy. */
+export function leftoverWarning(o: Observed): Warning | undefined {
+  const copies = o.retained.filter((r) => isCopy(o, r) && !r.deleting).map(({ name }) => name);
+  const services = o.services.filter(hasNoOwner).flatMap(({ metadata }) => metadata?.labels?.[labels.member] ?? []);
+  const originals = [...o.members, ...o.retained.filter((r) => !isCopy(o, r))].map(({ name }) => name);
+  const names = [...new Set([...copies, ...services])].filter((name) => !originals.includes(name));
+  if (names.length === 0 || !o.membership.known) return undefined;
+  const { survivor = '' } = { ...o.cluster.status?.recoveries?.at(-1) };
+  const loss = copies.includes(survivor) ? ' The data is from one of these copies, and lacks later writes.' : '';
+  const selector = `${labels.member} in (${names.join()})`;
+  return {
+    reason: 'LeftoverObjects',
+    message: `Restored objects of old members are left: ${formatShortList(names)}.${loss}`,
+    action: `If the cluster has the data that you need, run ${kubectl(o, `delete pods,services,configmaps,pvc -l '${selector}'`)}.`,
+  };
 }
 
 /** Warns that the cluster can start empty after a disaster: its backups are on a PVC, and the `fromBackup` policy IfPresent accepts an empty one. */

@@ -10,7 +10,7 @@ import { parseTimeMs, rfc3339 } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { formatAlarms } from '../assess/alarms.ts';
 import { awaitsAuth, isAuthOn } from '../assess/auth/auth.ts';
-import { clusterName, latchedClusterID, latchedVersion } from '../assess/identity.ts';
+import { areFirstMembersFinal, clusterName, latchedClusterID, latchedVersion } from '../assess/identity.ts';
 import { reachableAnswerOf, healthyVoters, leaderOf, presumedVoters, voterCount } from '../assess/members.ts';
 import { neededSpace, throttledSize } from '../assess/space.ts';
 import { tenantsStatus } from '../assess/auth/tenants.ts';
@@ -95,10 +95,13 @@ function identityStatusOf(o: Observed, plan: Plan): IdentityStatus {
   const { bootstrap, restore, recoveries } = o.cluster.status ?? {};
   const before = { clusterID: latchedClusterID(o), bootstrap, restore, recoveries: recoveriesOf(o) };
   const first = firstStep(plan);
-  if (first?.kind === 'RecordRestore') return { ...before, restore: first.restore };
-  if (first?.kind === 'ReplaceData') return identityAfterDataReplacement(first, recoveries);
-  if (first?.kind === 'AbandonRecovery') return identityBeforeLastRecovery(recoveries);
-  return first?.kind === 'RecordBootstrap' ? { ...before, ...identityAfterNewBootstrap(o, first.bootstrap) } : before;
+  if (first === undefined) return before;
+  if (first.kind === 'RecordRestore') return { ...before, restore: first.restore };
+  if (first.kind === 'ReplaceData') return identityAfterDataReplacement(first, recoveries);
+  if (first.kind === 'AbandonRecovery') return identityBeforeLastRecovery(recoveries);
+  // Adopted members take the place of first members that never started.
+  if (plan.reason === 'Adopting' && !areFirstMembersFinal(o)) return { ...before, bootstrap: undefined };
+  return first.kind === 'RecordBootstrap' ? { ...before, ...identityAfterNewBootstrap(o, first.bootstrap) } : before;
 }
 
 /**

@@ -9,10 +9,11 @@ import { reachableAnswerOf, formatMemberNames, presumedVoters } from '../../asse
 import { dataLeft } from '../../assess/survivor.ts';
 import { targetTLS } from '../../assess/tls.ts';
 import { quotaOf } from '../../desired/arguments.ts';
-import type { RetainedObject } from '../../observed/claim.ts';
+import type { RetainedObject } from '../../observed/retained.ts';
 import { hasSuspectData } from '../../observed/latch.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
+import type { Bootstrap } from '../../steps/cluster.ts';
 import { unusedMemberNames } from '../../steps/member.ts';
 import { bootstrapSettingsOf } from '../new-members.ts';
 import type { RecoveryDecision } from './quorum-loss.ts';
@@ -56,18 +57,10 @@ export function recoverFromSurvivors(
   if (waiting !== undefined) return waiting;
   const time = rfc3339(o.now);
   const survivors = recoverySourcesOf(o, decision);
-  const { storage, ...chosen } = bootstrapSettingsOf(o, restore);
   const bootstrap = {
-    token: o.freshToken,
-    ...chosen,
-    version: versionToRecover(o, versionOfData(survivors) ?? chosen.version),
-    size: 1,
-    storage: { ...storage, size: recoveryVolumeSize(o, survivors) },
-    members: [...unusedMemberNames(o, 1)],
-    survivors: survivors.map(({ name }) => name),
+    ...recoveryBootstrap(o, survivors, restore),
     // Half of the voters share a member with each quorum.
     ...(restore && { minSurvivors: Math.ceil(presumedVoters(o).length / 2) }),
-    startTime: time,
   };
   const { operation, operationUID, givenUp } = decision;
   const recovery = withoutUndefined({ clusterID, operation, operationUID, time, givenUp: givenUp && [...givenUp] });
@@ -75,6 +68,21 @@ export function recoverFromSurvivors(
   return act('RecoveringQuorum', `${why} The cluster continues with the data of ${formatMemberNames(survivors)}.`, [
     { kind: 'ReplaceData', bootstrap, recovery },
   ]);
+}
+
+/** The bootstrap record of a new etcd cluster that gets the data of the best of these sources. */
+export function recoveryBootstrap(o: Observed, survivors: readonly RecoverySource[], restore?: Restore): Bootstrap {
+  const { storage, ...chosen } = bootstrapSettingsOf(o, restore);
+  return {
+    token: o.freshToken,
+    ...chosen,
+    version: versionToRecover(o, versionOfData(survivors) ?? chosen.version),
+    size: 1,
+    storage: { ...storage, size: recoveryVolumeSize(o, survivors) },
+    members: [...unusedMemberNames(o, 1)],
+    survivors: survivors.map(({ name }) => name),
+    startTime: rfc3339(o.now),
+  };
 }
 
 /** The size of the new volume, never smaller than an old one. It holds the copy of the database, a snapshot of the copy, and the new database at once. */

@@ -7,16 +7,14 @@ import type { Reason } from '../../../../crd/reasons.ts';
 import type { Restore } from '../../../../crd/schema/restore.ts';
 import { needsAuthInData } from '../../../../crd/helpers/tenants.ts';
 import { compareVersionStrings } from '../../../../etcd/upgrade-path.ts';
-import type { Pod } from '../../../../kube/objects.ts';
 import { deepEqual } from '../../../../values/same.ts';
 import { rfc3339 } from '../../../../values/time.ts';
-import { dataLossReason, diskLossReason } from '../../assess/data.ts';
+import { dataLossReason } from '../../assess/data.ts';
 import { clusterName, isFormerMember, isRecovering, wasKnown } from '../../assess/identity.ts';
 import { formatMemberNames, presumedVoters } from '../../assess/members.ts';
 import { noLogEntry, possiblyRuns } from '../../assess/survivor.ts';
 import { isHibernated, specProblems } from '../../assess/wanted.ts';
 import { memberLabels } from '../../desired/names.ts';
-import { desiredLogReaderPod } from '../../desired/restore-pod.ts';
 import { notedTLS } from '../../desired/tls.ts';
 import { kubectl, operationResourceRef } from '../../gates/commands.ts';
 import { recoverFromSurvivors } from '../../gates/restore/continue-with-data.ts';
@@ -24,8 +22,8 @@ import { bootstrapSettingsOf, type BootstrapSettings } from '../../gates/new-mem
 import { handleLostVolumes } from '../../gates/restore/lost-volumes.ts';
 import { isRestoreToOwnNewest, lastWritesStoredAt, possiblyAcceptsWrites } from '../../gates/restore/newest.ts';
 import { isSnapshotRecoveryDue, lastResortSnapshot } from '../../gates/restore/quorum-loss.ts';
+import { readRaftLogs } from '../../gates/restore/raft-logs.ts';
 import {
-  runRestorePodJob,
   isOfDeletedSnapshot,
   restoreData,
   snapshotRecreatedMessage,
@@ -326,43 +324,6 @@ const releaseMemberSteps = ({ name, claim, pod }: ObservedMember): Step[] => [
 function readSurvivorLogs(o: Observed, record: Bootstrap, old: readonly ObservedMember[]): RuleVerdict | undefined {
   const { survivors = [] } = record;
   if (survivors.length < 2) return undefined;
-  const verdicts = old.filter(({ name }) => survivors.includes(name)).map((m) => readLastLogEntry(o, record, m));
-  return verdicts.find((verdict) => verdict?.kind === 'act') ?? verdicts.find((verdict) => verdict !== undefined);
+  return readRaftLogs(o, record, old.filter(({ name }) => survivors.includes(name)));
 }
 
-/** Runs a Pod that reads the member's last log entry, and records that on the PVC. */
-function readLastLogEntry(o: Observed, record: Bootstrap, m: ObservedMember): RuleVerdict | undefined {
-  const { name, latch, restorePod } = m;
-  const doing = `The operator reads how much data ${name} has.`;
-  const isUnreadable = restorePod?.reason === 'DataDamaged' || diskLossReason(m) !== undefined;
-  if (latch.lastEntry === undefined && isUnreadable)
-    return actIfAny(
-      'RecoveringQuorum',
-      `The data of ${name} is damaged or lost.`,
-      latchStep(m, { lastEntry: noLogEntry }),
-    );
-  return runRestorePodJob(o, logReadingContext(record), m, {
-    doing,
-    done: `The operator notes how much data ${name} has.`,
-    isDone: ({ latch }) => latch.lastEntry !== undefined,
-    podFor: () => logReadingPod(o, record, m),
-    notes: ({ lastEntry = noLogEntry }) => ({ lastEntry }),
-  });
-}
-
-/** The bootstrap record and status texts for the Pods that read the last raft log entry of each survivor. */
-const logReadingContext = (record: Bootstrap): RestoreContext => ({
-  record,
-  impact: 'The cluster does not continue yet',
-  next: 'The cluster then continues with the data of the member that has most.',
-  correct: '',
-  lacks: 'everything',
-});
-
-/** The Pod that reads the last log entry on a member's volume. Undefined while the operator does not know its own image. */
-export function logReadingPod(o: Observed, { token, version }: Bootstrap, m: ObservedMember): Pod | undefined {
-  const program = o.restore?.program;
-  const { cluster, settings } = o;
-  const input = { cluster: clusterName(o), spec: cluster.spec, settings, member: m.name, version, token };
-  return program && desiredLogReaderPod({ ...input, program });
-}

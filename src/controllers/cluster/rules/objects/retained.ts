@@ -1,35 +1,50 @@
-// What an old cluster with the same name left: PVCs, and Pods that still run. The operator adopts the members, ignores the PVCs, or asks
-// the user. It never mixes old members with new members.
-import { bootstrapRestoreOf } from '../../../../crd/helpers/from-backup.ts';
-import { annotations, labels } from '../../../../crd/labels.ts';
+// What an old cluster with the same name left, or a backup tool has restored: PVCs and Pods. The operator adopts
+// originals, recovers from copies, ignores both, or asks the user. It never mixes old members with new members.
 import { formatShortList } from '../../../../values/sentence.ts';
-import { clusterName, latchedClusterID } from '../../assess/identity.ts';
+import { areFirstMembersFinal, clusterName, latchedClusterID } from '../../assess/identity.ts';
 import { formatMemberNames } from '../../assess/members.ts';
+import { adoptableClaims, isCopy, latchedClusterIDs, mayStartAnew, orphanedPods, recoverableClaims } from '../../assess/retained.ts';
 import { memberLabels } from '../../desired/names.ts';
 import { ownerReferences } from '../../desired/user-fields.ts';
 import { kubectl, clusterResourceRef } from '../../gates/commands.ts';
-import { actIfAny, stalled, type Rule, type RuleVerdict } from '../../gates/rule.ts';
+import { deleteCopiedPods, deleteLogReaders, recoverFromCopies, supersedeCopies } from '../../gates/restore/copies.ts';
+import { editsBeforeRecovery, formatNotAdopted, retainedResourceRef, stallForChoice, stallOnSeveralOldClusters, stallOnUnusable } from '../../gates/retained.ts';
+import { actIfAny, stalled, wait, type Rule, type RuleVerdict } from '../../gates/rule.ts';
 import { waitForOldCluster } from '../../gates/terminating.ts';
-import type { RetainedObject } from '../../observed/claim.ts';
 import type { Observed } from '../../observed/observed.ts';
+import type { RetainedObject } from '../../observed/retained.ts';
+import { deleteMemberSteps } from '../../steps/member.ts';
 import { stepTargetOf, type Step } from '../../steps/step.ts';
 
-/** The rule for PVCs and Pods that a deleted cluster with the same name has left: adopt them, ignore them, or ask the user. */
+/** The rule for PVCs and Pods that a deleted cluster with the same name has left. */
 export const retainedRule: Rule = {
   name: 'retained',
-  does: 'Takes over PVCs and Pods of an old cluster with the same name, or asks what to do with them.',
+  does: 'Takes over PVCs and Pods of an old cluster with the same name, recovers from copies of them, or asks what to do with them.',
   avoids: 'A new cluster starts beside, or over, the data of an old one.',
   decide(o) {
     // The notes on the PVCs say which cluster this is, also without the status. Objects with the same cluster ID belong to it: an earlier
     // adoption was interrupted, so it is finished whatever the spec says now.
     const clusterID = latchedClusterID(o);
-    if (clusterID !== undefined) return adoptMembers(o, clusterID) ?? restorePodOwners(o);
-    if (o.cluster.status?.bootstrap !== undefined) return undefined;
-    return (
-      stallOnLostStatus(o) ?? (o.retained.length === 0 ? undefined : (deleteUnusedClaims(o) ?? decideOnOldCluster(o)))
-    );
+    if (clusterID !== undefined) return adoptMembers(o, clusterID) ?? restorePodOwners(o) ?? supersedeCopies(o);
+    if (o.cluster.status?.bootstrap === undefined) return stallOnLostStatus(o) ?? decideBeforeStart(o);
+    // PVCs can also arrive after the EtcdCluster. A standby never starts empty.
+    return areFirstMembersFinal(o) || o.cluster.spec.standby !== undefined ? undefined : decideBeforeStart(o);
   },
 };
+
+/** Until a member can have started: holds back all other rules, unless the cluster may start anew. */
+function decideBeforeStart(o: Observed): RuleVerdict | undefined {
+  const cleanup = deleteUnusedClaims(o) ?? deleteCopiedPods(o) ?? deleteLogReaders(o);
+  if (mayStartAnew(o)) return cleanup;
+  return { ...(cleanup ?? deleteUnstartedMembers(o) ?? decideOnOldCluster(o)), lacks: 'everything' };
+}
+
+/** Deletes the first members that were prepared before the old objects appeared, or before the choice was corrected. */
+function deleteUnstartedMembers({ members }: Observed): RuleVerdict | undefined {
+  if (members.length === 0) return undefined;
+  const message = `The operator has found an old cluster, and deletes members that never started: ${formatMemberNames(members)}.`;
+  return actIfAny('RemovingSpareMembers', message, members.flatMap(deleteMemberSteps)) ?? wait('RemovingSpareMembers', message);
+}
 
 /** Stalls if members exist without a bootstrap record. Some have possibly started: a second start with new names would create a second cluster. */
 function stallOnLostStatus(o: Observed): RuleVerdict | undefined {
@@ -72,59 +87,45 @@ const isUnusedClaim = ({ kind, deleting, latch }: RetainedObject): boolean =>
   [latch.claimUID, latch.clusterID, latch.memberID, latch.started, latch.removed].every((note) => note === undefined);
 
 /** Adopts Pods that still run. Otherwise follows `spec.bootstrap.retainedClaims`, or asks the user to set it. */
-function decideOnOldCluster(o: Observed): RuleVerdict | undefined {
-  const running = o.retained.filter(isOrphanedPod);
+function decideOnOldCluster(o: Observed): RuleVerdict {
+  const running = orphanedPods(o);
   // Deleted with cascade=orphan and created again: the members never stopped, so the user need not ask for them.
   if (running.length > 0) return adoptIfUnambiguous(o, clusterIDsOfPods(o, running));
-  const choice = o.cluster.spec.bootstrap?.retainedClaims;
-  if (choice === 'Ignore') return undefined;
-  const deleted = o.retained.filter((r) => r.deleting || r.kind === 'Pod');
+  const deleted = o.retained.filter((r) => r.deleting || (r.kind === 'Pod' && !r.orphaned));
   if (deleted.length > 0) return waitForOldCluster(o, deleted.map(retainedResourceRef), 'everything');
-  return choice === 'Adopt'
-    ? adoptIfUnambiguous(o, latchedClusterIDs(o.retained.filter((r) => isClaimOfMember(o, r))))
-    : stallForRetainedClaimsChoice(o);
+  const choice = o.cluster.spec.bootstrap?.retainedClaims;
+  if (choice === 'Recover') return adoptOrRecover(o);
+  const ids = latchedClusterIDs(adoptableClaims(o));
+  return choice === 'Adopt' && ids.length > 0 ? adoptIfUnambiguous(o, ids) : stallForChoice(o);
 }
 
-/** Whether this is a Pod of an old cluster that has lost its owner, and is not terminating. */
-const isOrphanedPod = (r: RetainedObject): boolean => r.kind === 'Pod' && r.orphaned && !r.deleting;
-
-/** Whether this is the PVC of a member that etcd knew and that was not removed. While the Pod of a member still runs, its removal was only planned. */
-const isClaimOfMember = (o: Observed, r: RetainedObject): boolean =>
-  r.kind === 'Claim' &&
-  r.latch.clusterID !== undefined &&
-  !hasLatchOfOtherClaim(r) &&
-  (r.latch.removed === undefined || o.retained.some((pod) => isOrphanedPod(pod) && pod.name === r.name));
-
-/**
- * Whether a retained PVC's annotations name the UID of another PVC, as on a clone or after a restore from a backup. No member starts there, so
- * it would be a voter that stays down.
- */
-const hasLatchOfOtherClaim = ({ uid, latch }: RetainedObject): boolean =>
-  latch.claimUID !== undefined && latch.claimUID !== uid;
-
-/** The distinct etcd cluster IDs in the annotations of these PVCs and Pods, which a deleted cluster has left. */
-const latchedClusterIDs = (all: readonly RetainedObject[]): readonly string[] => [
-  ...new Set(all.flatMap((r) => r.latch.clusterID ?? [])),
-];
+/** Follows `Recover`. Originals go before copies of the same etcd cluster, because they have the later writes. */
+function adoptOrRecover(o: Observed): RuleVerdict {
+  const originals = adoptableClaims(o);
+  const ids = latchedClusterIDs([...originals, ...recoverableClaims(o)]);
+  const [id] = ids;
+  if (id === undefined || ids.length > 1 || originals.length > 0) return adoptIfUnambiguous(o, ids);
+  return editsBeforeRecovery(o).length > 0 ? stallForChoice(o) : recoverFromCopies(o, id);
+}
 
 /** The etcd cluster IDs of these Pods. The ID is noted on the PVC with the name of the Pod, or with storage in memory on the Pod. */
 const clusterIDsOfPods = (o: Observed, pods: readonly RetainedObject[]): readonly string[] =>
   latchedClusterIDs(o.retained.filter((r) => pods.some(({ name }) => name === r.name)));
 
 /** Adopts the old cluster if there is exactly one cluster ID, and stalls otherwise. */
-function adoptIfUnambiguous(o: Observed, ids: readonly string[]): RuleVerdict | undefined {
+function adoptIfUnambiguous(o: Observed, ids: readonly string[]): RuleVerdict {
   const [id, ...others] = ids;
-  if (id === undefined) return stallOnNothingToAdopt(o);
-  return others.length === 0 ? adoptMembers(o, id) : stallOnSeveralOldClusters(o, ids);
+  if (id === undefined) return stallOnUnusable(o);
+  return others.length === 0 ? (adoptMembers(o, id) ?? stallOnUnusable(o)) : stallOnSeveralOldClusters(o, ids);
 }
 
 /** Adopts the PVCs and Pods of this etcd cluster. Changes labels and owner only, so no member restarts. PVCs come first: they say which member a Pod is. */
 function adoptMembers(o: Observed, id: string): RuleVerdict | undefined {
-  const claims = o.retained.filter(
-    (r) => r.latch.clusterID === id && isClaimOfMember(o, r) && !isUnprotectedDeletedClaim(o, r),
+  const claims = adoptableClaims(o).filter(
+    (r) => r.latch.clusterID === id && !isUnprotectedDeletedClaim(o, r),
   );
   const names = new Set([...claims, ...o.members].map(({ name }) => name));
-  const pods = o.retained.filter((r) => r.kind === 'Pod' && (r.latch.clusterID === id || names.has(r.name)));
+  const pods = o.retained.filter((r) => r.kind === 'Pod' && !isCopy(o, r) && (r.latch.clusterID === id || names.has(r.name)));
   const cluster = clusterName(o);
   const steps = [...claims, ...pods].map(({ kind, name, uid }): Step => {
     const metadata = { labels: memberLabels(cluster, name) };
@@ -134,7 +135,7 @@ function adoptMembers(o: Observed, id: string): RuleVerdict | undefined {
   });
   const left = o.retained.filter((r) => !claims.includes(r) && !pods.includes(r));
   const adopted = formatShortList([...new Set(steps.map(stepTargetOf))]);
-  const rest = left.length === 0 ? '' : ` Not taken over: ${formatNotAdopted(left)}.`;
+  const rest = left.length === 0 ? '' : ` Not taken over: ${formatNotAdopted(o, left)}.`;
   return actIfAny('Adopting', `The operator takes over members of the old cluster: ${adopted}.${rest}`, steps);
 }
 
@@ -158,69 +159,3 @@ const isUnprotectedDeletedClaim = (o: Observed, r: RetainedObject): boolean =>
 const hasPod = (other: RetainedObject | Observed['members'][number]): boolean =>
   'kind' in other ? other.kind === 'Pod' : other.pod !== undefined;
 
-/** Lists objects that are not adopted, with their reasons. Two at most, because a message is short. */
-const formatNotAdopted = (left: readonly RetainedObject[]): string =>
-  formatShortList(
-    left.map((r) => `${retainedResourceRef(r)} (${notAdoptedCause(r)})`),
-    1,
-  );
-
-/** Why the operator does not adopt this PVC or Pod of an old cluster, for messages. */
-function notAdoptedCause(r: RetainedObject): string {
-  if (r.deleting) return 'being deleted';
-  if (r.kind === 'Claim' && hasLatchOfOtherClaim(r)) return 'a copy of another PVC';
-  if (r.latch.removed === 'Superseded') return 'other data has replaced its data';
-  if (r.latch.removed !== undefined) return 'its member was removed';
-  return r.latch.clusterID === undefined ? 'never started' : 'of another cluster';
-}
-
-/** Stalls if the PVCs belong to several etcd clusters: they do not say which was the last. */
-function stallOnSeveralOldClusters(o: Observed, ids: readonly string[]): RuleVerdict {
-  const groups = ids.map((id) =>
-    formatShortList(
-      o.retained.filter((r) => r.latch.clusterID === id).map(({ name }) => name),
-      2,
-    ),
-  );
-  return stalled(
-    'SeveralOldClusters',
-    `The new cluster does not start. The PVCs belong to ${String(ids.length)} old clusters, and the operator can take over only one: ${groups.join('; or ')}.`,
-    {
-      action: `Keep the PVCs of one cluster, and delete the others. To keep their data, remove the label instead: ${kubectl(o, `label pvc NAME ${labels.cluster}-`)}.`,
-      lacks: 'everything',
-    },
-  );
-}
-
-/** Stalls a new cluster that is to adopt what an old one has left, if none of that belongs to a usable member. */
-function stallOnNothingToAdopt(o: Observed): RuleVerdict {
-  const pods = o.retained.filter(({ kind }) => kind === 'Pod').map(retainedResourceRef);
-  const first = pods.length === 0 ? '' : `run ${kubectl(o, `delete ${pods.join(' ')}`)}, and `;
-  const old = o.retained.filter((r) => r.latch.removed === 'Superseded' && !r.deleting && !hasLatchOfOtherClaim(r));
-  const takeOver = kubectl(o, `annotate pvc ${old.map(({ name }) => name).join(' ')} ${annotations.removed}-`);
-  return stalled(
-    'RetainedPVCs',
-    `The new cluster does not start: the operator cannot take over what the old cluster left: ${formatNotAdopted(o.retained)}.`,
-    {
-      action: `${old.length === 0 ? '' : `To continue with the old data, run ${takeOver}. `}To start with an empty cluster, ${first}set spec.bootstrap.retainedClaims to Ignore.`,
-      lacks: 'everything',
-    },
-  );
-}
-
-/** Stalls until the user sets `spec.bootstrap.retainedClaims`. */
-const stallForRetainedClaimsChoice = (o: Observed): RuleVerdict =>
-  stalled(
-    'RetainedPVCs',
-    `The new cluster does not start: an old cluster with the same name left PVCs, possibly with data: ${formatMemberNames(o.retained)}.`,
-    {
-      action:
-        bootstrapRestoreOf(o.cluster) === undefined
-          ? 'To continue with the old data, set spec.bootstrap.retainedClaims to Adopt. To start with an empty cluster beside the PVCs, set it to Ignore.'
-          : 'To start with the backup beside the PVCs, set spec.bootstrap.retainedClaims to Ignore. To continue with the old data, set it to Adopt and remove any spec.bootstrap.restore.',
-      lacks: 'everything',
-    },
-  );
-
-/** The PVC or Pod as a kubectl argument. */
-const retainedResourceRef = ({ kind, name }: RetainedObject): string => `${kind === 'Claim' ? 'pvc' : 'pod'}/${name}`;

@@ -1,0 +1,73 @@
+// The PVCs and Pods that an earlier cluster with the same name has left, or that a backup tool has restored. Pure.
+import { inQuorumGate, labels } from '../../../crd/labels.ts';
+import { findPodCondition, isInitializing, type Claim, type Pod } from '../../../kube/objects.ts';
+import { parseTimeMs } from '../../../values/time.ts';
+import { withoutUndefined } from '../../../values/without-undefined.ts';
+import { claimFacts } from './claim.ts';
+import { latchOf, type Latch } from './latch.ts';
+import { hasNoOwner } from './metadata.ts';
+import type { RestorePodFacts } from './restore/restore.ts';
+
+/** A PVC or Pod that a deleted EtcdCluster with the same name has left. */
+export interface RetainedObject {
+  readonly kind: 'Claim' | 'Pod';
+  readonly name: string;
+  readonly uid: string;
+  /** UID of the earlier EtcdCluster, from a label. */
+  readonly clusterUID: string;
+  readonly deleting: boolean;
+  /** The object has no owner: the cluster was deleted with cascade=orphan. Always true for PVCs. */
+  readonly orphaned: boolean;
+  readonly latch: Latch;
+  /** Of the volume, in bytes. Absent for a Pod. */
+  readonly capacity?: number;
+  /** The PVC has the phase Lost. */
+  readonly volumeLost?: true;
+  /** A backup tool possibly still fills the volume: the PVC is not bound, or the Pod's init containers are not done. */
+  readonly pending?: true;
+  /** A copy of a Pod that had its data in memory. The copy has none. */
+  readonly emptyCopy?: true;
+  /** The Pod that reads the raft log on this PVC. */
+  readonly restorePod?: RestorePodFacts;
+}
+
+/** Describes a PVC that is not of this EtcdCluster. */
+export function retainedClaim(claim: Claim, restorePod?: RestorePodFacts): RetainedObject {
+  const { phase, capacity } = claimFacts(claim, undefined);
+  return withoutUndefined<RetainedObject>({
+    ...commonFacts('Claim', claim),
+    capacity,
+    volumeLost: phase === 'Lost' || undefined,
+    pending: phase === 'Pending' || undefined,
+    restorePod,
+  });
+}
+
+/** Describes a Pod that is not of this EtcdCluster. */
+export const retainedPod = (pod: Pod): RetainedObject => ({
+  ...commonFacts('Pod', pod),
+  ...(isInitializing(pod) && { pending: true }),
+  ...(isEmptyCopy(pod) && { emptyCopy: true }),
+});
+
+/** What PVCs and Pods have in common. */
+function commonFacts(kind: RetainedObject['kind'], object: Claim | Pod): RetainedObject {
+  const { name = '', uid = '', labels: own, deletionTimestamp } = object.metadata ?? {};
+  return {
+    kind,
+    name,
+    uid,
+    clusterUID: own?.[labels.clusterUID] ?? '',
+    deleting: deletionTimestamp !== undefined,
+    orphaned: hasNoOwner(object),
+    latch: latchOf(object),
+  };
+}
+
+/**
+ * Whether the Pod is younger than the start that it notes. A skewed clock has the same effect, so it must also lack
+ * the readiness gate's condition, which a backup drops with the status.
+ */
+const isEmptyCopy = (pod: Pod): boolean =>
+  parseTimeMs(pod.metadata?.creationTimestamp ?? '') > parseTimeMs(latchOf(pod).started ?? '') &&
+  findPodCondition(pod, inQuorumGate) === undefined;
