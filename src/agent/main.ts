@@ -31,6 +31,7 @@ import { removeSnapshot } from './snapshot/remove-snapshot.ts';
 import { replayHistory } from './replay/replay.ts';
 import { feederFolders } from './protocol/feed-task.ts';
 import type { InventoryLine } from './protocol/inventory-task.ts';
+import { isCopiedPod } from './protocol/pod-origin.ts';
 import { fetchBaseFromFeeder } from './standby/fetch-base.ts';
 import type { TimingsLine } from './standby/phase-timer.ts';
 import { runFeeder, type FeederStateLine } from './standby/serve.ts';
@@ -158,6 +159,7 @@ for (const signal of ['SIGTERM', 'SIGINT']) {
 }
 
 try {
+  if (isCopiedPod(process.env)) throw new Error('this Pod is a copy from a backup, so it does nothing. Delete it');
   const task: AgentTask = JSON.parse(process.env[taskVariable] ?? '');
   exitWithAnswer(await runTask(task, shutdown.signal), task);
 } catch (error) {

@@ -1,6 +1,7 @@
 // Gives each Pod beside the members its settings. The caller says what the work needs: containers, volumes, and the place of a member if the
 // Pod must have that. docs/snapshots.md has the table of what comes from where. Pure.
 import type { V1Container, V1PodSpec, V1Toleration } from '@kubernetes/client-node';
+import { originVariables } from '../../agent/protocol/pod-origin.ts';
 import { agentContainer, taskVariable } from '../../agent/protocol/task.ts';
 import type { EtcdClusterSpec } from '../../crd/schema/etcdcluster.ts';
 import { annotations, labels } from '../../crd/labels.ts';
@@ -36,10 +37,11 @@ export type AgentPlacement = 'Apart' | 'LikeMember' | 'ForMember';
 /** Builds the manifest of a Pod that runs the operator's agent for a cluster: the given containers, with the common security and scheduling settings. */
 export function buildAgentPod(input: AgentPodInput): Pod {
   const { spec, work, stands } = input;
+  const metadata = metadataOf(input);
   return {
     apiVersion: 'v1',
     kind: 'Pod',
-    metadata: metadataOf(input),
+    metadata,
     spec: withoutUndefined<Raw<V1PodSpec>>({
       restartPolicy: 'Never',
       automountServiceAccountToken: false,
@@ -48,11 +50,17 @@ export function buildAgentPod(input: AgentPodInput): Pod {
       ...(stands === 'ForMember' ? {} : schedulingSettings(spec, inheritedPodSettings(spec, stands))),
       ...work,
       imagePullSecrets: pullSecretsOf(input),
-      initContainers: work.initContainers?.map(withGoMemoryLimit),
-      containers: work.containers.map((container) => ({ ...neverRunProbes, ...container })),
+      initContainers: work.initContainers?.map((container) => withOrigin(withGoMemoryLimit(container), metadata)),
+      containers: work.containers.map((container) => ({ ...neverRunProbes, ...withOrigin(container, metadata) })),
     }),
   };
 }
+
+/** Lets an agent's container know where its Pod was created. Other containers stay as they are. */
+const withOrigin = (container: Raw<V1Container>, metadata: ObjectMeta): Raw<V1Container> =>
+  container.env?.some(({ name }) => name === taskVariable) === true
+    ? { ...container, env: [...container.env, ...originVariables(metadata)] }
+    : container;
 
 /** Alternatives of one agent Pod, tried in order until Kubernetes accepts one. */
 export interface PodVariants {

@@ -20,6 +20,7 @@ import type { AgentSpec } from '../../agent-pod/spec.ts';
 import { addedVolumes } from './additions.ts';
 import { desiredContainer, imagesAnnotation, secretVolumes, dataVolumeName, type ContainerInput } from './container.ts';
 import { memberLabels, peersServiceName, type ClusterName, type Role } from './names.ts';
+import { withNamespaceGuard } from './namespace-guard.ts';
 import { memberSelector } from './services.ts';
 import { tlsAnnotations, withTrialSecret, type Authorities, type PodTLS } from './tls.ts';
 import { ownedObjectMetadata, userFields, withInherited, type UserFields } from './user-fields.ts';
@@ -38,7 +39,7 @@ export function desiredPod(input: PodInput): Pod {
   const hashes = podHashesOf(spec, settings, version, tls);
   const own = { ...memberLabels(cluster, member), [labels.role]: role };
   const metadata = ownedObjectMetadata(cluster, member, own, userFieldsOfPod(cluster, spec));
-  const made = memberPodSpec(input);
+  const made = withNamespaceGuard(memberPodSpec(input), cluster.namespace);
   return {
     apiVersion: 'v1',
     kind: 'Pod',
