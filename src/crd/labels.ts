@@ -82,6 +82,8 @@ export const annotations = {
   formerUntil: `${group}/former-until`,
   /** On a PVC: the hash of the size and the class that the spec asked for. */
   storageHash: `${group}/storage-hash`,
+  /** On a PVC: the UID of the first EtcdCluster that had this data, if another one has adopted it. */
+  originalUID: `${group}/original-uid`,
   /** On a PVC: the size that automatic growth has chosen. */
   grownSize: `${group}/grown-size`,
   /** On a PVC: the newer minor version of etcd from which its member was rolled back without quorum. */

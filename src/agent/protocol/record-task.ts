@@ -23,7 +23,7 @@ export interface RecordTask {
   /** Public keys of age. Empty: no encryption. */
   readonly recipients: readonly string[];
   /**
-   * A long random text that is never in the store: the UID of the EtcdCluster. Without it, the digest in the name of a segment confirms no guess of a value.
+   * A long random text that is never in the store: the UID of the first EtcdCluster with this data. Without it, the digest in the name of a segment confirms no guess of a value.
    * With another one, a new timeline begins.
    */
   readonly salt: string;

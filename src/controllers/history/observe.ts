@@ -12,7 +12,7 @@ import { KubeError } from '../../errors.ts';
 import { orAbsent, orAbsentOrForbidden } from '../../kube/absent.ts';
 import type { Cache } from '../../kube/cache-budget.ts';
 import type { Kube, Name } from '../../kube/kube.ts';
-import { claimKind, configMapKind, podKind, type KubeObject, type Pod } from '../../kube/objects.ts';
+import { claimKind, configMapKind, podKind, type ConfigMap, type KubeObject, type Pod } from '../../kube/objects.ts';
 import { joinKey } from '../../values/object-key.ts';
 import { isRecord, deepEqual } from '../../values/same.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
@@ -144,14 +144,23 @@ async function readObjects(
     now: now(),
     cluster,
     recorders: recorders.items,
-    // A ConfigMap of somebody else can have this name.
-    published: published?.metadata?.labels?.[labels.records] === name ? published : undefined,
+    published: published && asNoteOf(cluster, published),
     program,
     volume,
     bases: bases?.items ?? [],
     others: [],
     ...ofTrials,
   });
+}
+
+/**
+ * The ConfigMap as the note of this cluster. Undefined if somebody else's has this name. That of an earlier cluster
+ * is overwritten unread: its recovery window can be of another folder.
+ */
+function asNoteOf({ metadata }: EtcdCluster, found: ConfigMap): ConfigMap | undefined {
+  const { labels: its = {} } = { ...found.metadata };
+  if (its[labels.records] !== metadata?.name) return undefined;
+  return its[labels.clusterUID] === metadata?.uid ? found : { ...found, data: {} };
 }
 
 /** Reads a cluster's restore test Pods, and the schedules that ask for restore tests. */

@@ -42,6 +42,7 @@ export function recordTask(cluster: EtcdCluster): RecordTask | undefined {
   const { history, destination, encryption } = spec.backup ?? {};
   if (isStandbyBeforeTakeover(cluster)) return undefined;
   if (history === undefined || destination === undefined || status?.clusterID === undefined) return undefined;
+  const { originalUID = uid } = status;
   const replacedBy = annotatedSuccessorOf(cluster);
   return {
     kind: 'Record',
@@ -50,7 +51,7 @@ export function recordTask(cluster: EtcdCluster): RecordTask | undefined {
     endpoints: [clientServiceUrlOf(cluster)],
     destination,
     recipients: encryption?.recipients ?? [],
-    salt: uid,
+    salt: originalUID,
     intervalMs: durationMs(history.interval),
     keepMs: durationMs(history.keep),
     divergent: divergentOf(cluster),
@@ -93,11 +94,15 @@ export function recorderPods(input: RecorderInput): PodVariants {
   return podVariantsOf(spec, podThat);
 }
 
-/** Whether the live Pod of a recorder (continuous backup agent) has other settings or another task than the wanted one. */
+/** Whether the live Pod of a recorder (continuous backup agent) has another owner, task or settings than the wanted one. */
 export const isRecorderOutdated = (live: Pod, wanted: Pod): boolean =>
+  ownerUIDOf(live) !== ownerUIDOf(wanted) ||
   [annotations.podHash, annotations.settingsHash].some(
     (name) => live.metadata?.annotations?.[name] !== wanted.metadata?.annotations?.[name],
   );
+
+const ownerUIDOf = ({ metadata }: Pod): string | undefined =>
+  metadata?.ownerReferences?.find(({ kind }) => kind === etcdClusters.kind)?.uid;
 
 /**
  * The name, labels and owner of a Kubernetes object that belongs to a cluster's continuous backup.

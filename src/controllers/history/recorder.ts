@@ -4,7 +4,7 @@ import type { HistoryState } from '../../agent/protocol/record-task.ts';
 import { agentContainer } from '../../agent/protocol/task.ts';
 import { parseHistoryNote } from '../../crd/helpers/history-note.ts';
 import { annotations, labels } from '../../crd/labels.ts';
-import { findPodCondition, type Pod, type Raw } from '../../kube/objects.ts';
+import { findPodCondition, isInitializing, type Pod, type Raw } from '../../kube/objects.ts';
 import { parseTimeMs, rfc3339 } from '../../values/time.ts';
 import { outOfMemoryBackOffMs, outOfMemoryOf } from '../agent-pod/memory.ts';
 import type { PodVariants } from '../agent-pod/pod.ts';
@@ -23,8 +23,13 @@ export type RecorderStep =
 /** Plans the steps that keep one up-to-date recorder Pod, and that free the store's volume from the node of a stuck Pod. */
 export function recorderSteps(o: ObservedHistory): readonly RecorderStep[] {
   const released = (o.volume?.sharers ?? []).filter((pod) => isStuckTerminating(o, pod));
-  return [...released.map((pod) => ({ kind: 'ReleaseNode', pod }) as const), ...recorderPodSteps(o)];
+  return [...released.map((pod) => ({ kind: 'ReleaseNode', pod }) as const), ...(isStoreBeingRestored(o) ? [] : recorderPodSteps(o))];
 }
+
+/** Whether a backup tool still fills the store's PVC through its copy of the recorder's Pod, which must stay for that. */
+const isStoreBeingRestored = ({ volume, recorders }: ObservedHistory): boolean =>
+  volume !== undefined &&
+  recorders.some((pod) => pod.metadata?.ownerReferences === undefined && isInitializing(pod) && !isTerminating(pod));
 
 /** Plans to create a missing recorder Pod, or to delete those that are unwanted, outdated, evicted or surplus. */
 function recorderPodSteps(o: ObservedHistory): readonly RecorderStep[] {

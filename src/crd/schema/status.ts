@@ -287,6 +287,7 @@ export const clusterStatusSchema = object(
     ),
     highestRaftIndex: highestRaftIndexSchema,
     highestRevision: highestRevisionSchema,
+    originalUID: Type.Optional(text('After an adoption of PVCs: the UID of the first EtcdCluster that had this data.')),
     revisionFromClock: Type.Optional(
       flag(
         'Restored data continues at a revision that follows the clock. True once the spec has had bootstrap.fromBackup.',

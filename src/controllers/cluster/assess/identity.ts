@@ -12,6 +12,10 @@ export const latchedClusterID = (o: Pick<Observed, 'cluster' | 'members'>): stri
   o.cluster.status?.clusterID ??
   o.members.find(({ latch }) => latch.clusterID !== undefined && !isOfReplacedCluster(o, latch))?.latch.clusterID;
 
+/** The UID of the first EtcdCluster that had this data. Undefined unless this one has adopted it. */
+export const originalUIDOf = ({ cluster, members }: Observed): string | undefined =>
+  cluster.status?.originalUID ?? members.map(({ latch }) => latch.originalUID).find((uid) => uid !== undefined);
+
 /** Whether no member has started yet: of a new cluster, or of one whose data is being replaced. */
 export const isBeforeBootstrap = (o: Observed): boolean => latchedClusterID(o) === undefined && !o.membership.known;
 

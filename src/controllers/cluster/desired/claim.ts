@@ -21,10 +21,12 @@ export interface ClaimInput {
   readonly tls?: MemberTLS | undefined;
   /** Noted, so that the size outlasts the other PVCs. */
   readonly grownSize?: string | undefined;
+  /** Noted for the next adoption. */
+  readonly originalUID?: string | undefined;
 }
 
 /** Builds the PVC of a member. It has no owner, so garbage collection never deletes data. */
-export function desiredClaim({ cluster, spec, member, version, tls = noTLS, grownSize }: ClaimInput): Claim {
+export function desiredClaim({ cluster, spec, member, version, tls = noTLS, grownSize, originalUID }: ClaimInput): Claim {
   const { size, storageClassName } = spec.storage;
   const given = userFieldsOfClaim(spec);
   return {
@@ -41,6 +43,7 @@ export function desiredClaim({ cluster, spec, member, version, tls = noTLS, grow
         ...(tls.peer === 'Off' ? {} : { [annotations.peerTLS]: tls.peer }),
         ...(tls.client === 'Off' ? {} : { [annotations.clientTLS]: tls.client }),
         ...(grownSize === undefined ? {} : { [annotations.grownSize]: grownSize }),
+        ...(originalUID === undefined ? {} : { [annotations.originalUID]: originalUID }),
         [annotations.storageHash]: storageHash(spec),
       },
     },

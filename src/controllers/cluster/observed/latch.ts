@@ -30,6 +30,8 @@ export interface Latch {
   readonly checkedContainer?: string;
   /** RFC 3339: when the operator last defragmented the database while the member ran. */
   readonly defragmented?: string;
+  /** After an adoption: the UID of the first EtcdCluster with this data. Its continuous backup goes on under that. */
+  readonly originalUID?: string;
   /** The size that `storage.maxSize` has let the volumes of the cluster grow to. */
   readonly grownSize?: string;
   /** `No`: the volume gets the data of a snapshot, and no member starts there before that. Afterwards: the manifest of the snapshot. */
@@ -90,6 +92,7 @@ const latchKeys = [
   'data',
   'checkedContainer',
   'defragmented',
+  'originalUID',
   'grownSize',
   'restored',
   'reached',

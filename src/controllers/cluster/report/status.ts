@@ -10,7 +10,7 @@ import { parseTimeMs, rfc3339 } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { formatAlarms } from '../assess/alarms.ts';
 import { awaitsAuth, isAuthOn } from '../assess/auth/auth.ts';
-import { areFirstMembersFinal, clusterName, latchedClusterID, latchedVersion } from '../assess/identity.ts';
+import { areFirstMembersFinal, clusterName, latchedClusterID, latchedVersion, originalUIDOf } from '../assess/identity.ts';
 import { reachableAnswerOf, healthyVoters, leaderOf, presumedVoters, voterCount } from '../assess/members.ts';
 import { neededSpace, throttledSize } from '../assess/space.ts';
 import { tenantsStatus } from '../assess/auth/tenants.ts';
@@ -65,6 +65,7 @@ export function clusterStatusOf(o: Observed, plan: Plan, failure?: ReportedFailu
     history: planHistory(o, plan),
     step: plannedStepStatus(o, plan),
     ...identityStatusOf(o, plan),
+    originalUID: originalUIDOf(o),
     highestRaftIndex: highestSeen(o, 'raftIndex', o.cluster.status?.highestRaftIndex),
     highestRevision: highestSeen(o, 'headerRevision', o.cluster.status?.highestRevision),
     revisionFromClock: takesRevisionFromClock(o.cluster),

@@ -3,7 +3,7 @@ import { annotations as notes, labels } from '../../../crd/labels.ts';
 import type { MemberTLS } from '../../../etcd/tls-arguments.ts';
 import type { Claim, Pod } from '../../../kube/objects.ts';
 import { deepEqual } from '../../../values/same.ts';
-import { clusterName } from '../assess/identity.ts';
+import { clusterName, originalUIDOf } from '../assess/identity.ts';
 import { wantsPasswordAuth } from '../assess/auth/login.ts';
 import { mediumOfNewMembers } from '../assess/medium.ts';
 import { needsNewPod } from '../assess/outdated.ts';
@@ -112,6 +112,7 @@ export function createMemberSteps(o: Observed, pod: NewMemberPod): Step[] {
     version,
     tls: tlsOfNewMember(o),
     grownSize: grownSizeOf(o),
+    originalUID: originalUIDOf(o),
   });
   return [{ kind: 'CreateClaim', member, claim }, ...rest];
 }
@@ -151,6 +152,7 @@ function claimToRestore(o: Observed, { member, version, size, notes: more }: New
     version,
     tls: targetTLS(o),
     grownSize: grownSizeOf(o),
+    originalUID: originalUIDOf(o),
   });
   const annotations = { ...claim.metadata?.annotations, ...latchAnnotations({ ...more, restored: 'No' }) };
   const { storage = '' } = claim.spec?.resources?.requests ?? {};

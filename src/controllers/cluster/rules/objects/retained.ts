@@ -11,6 +11,7 @@ import { deleteCopiedPods, deleteLogReaders, recoverFromCopies, supersedeCopies 
 import { editsBeforeRecovery, formatNotAdopted, retainedResourceRef, stallForChoice, stallOnSeveralOldClusters, stallOnUnusable } from '../../gates/retained.ts';
 import { actIfAny, stalled, wait, type Rule, type RuleVerdict } from '../../gates/rule.ts';
 import { waitForOldCluster } from '../../gates/terminating.ts';
+import { latchAnnotations } from '../../observed/latch.ts';
 import type { Observed } from '../../observed/observed.ts';
 import type { RetainedObject } from '../../observed/retained.ts';
 import { deleteMemberSteps } from '../../steps/member.ts';
@@ -127,10 +128,11 @@ function adoptMembers(o: Observed, id: string): RuleVerdict | undefined {
   const names = new Set([...claims, ...o.members].map(({ name }) => name));
   const pods = o.retained.filter((r) => r.kind === 'Pod' && !isCopy(o, r) && (r.latch.clusterID === id || names.has(r.name)));
   const cluster = clusterName(o);
-  const steps = [...claims, ...pods].map(({ kind, name, uid }): Step => {
+  const steps = [...claims, ...pods].map(({ kind, name, uid, latch, clusterUID }): Step => {
+    const { originalUID = clusterUID || cluster.uid } = latch;
     const metadata = { labels: memberLabels(cluster, name) };
     return kind === 'Claim'
-      ? { kind: 'AdoptClaim', member: name, uid, metadata }
+      ? { kind: 'AdoptClaim', member: name, uid, metadata: { ...metadata, annotations: latchAnnotations({ originalUID }) } }
       : { kind: 'AdoptPod', member: name, uid, metadata: { ...metadata, ownerReferences: ownerReferences(cluster) } };
   });
   const left = o.retained.filter((r) => !claims.includes(r) && !pods.includes(r));
