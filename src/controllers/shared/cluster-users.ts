@@ -1,7 +1,7 @@
 // Lists the EtcdUsers that name one cluster, without the namespaces that are too large to read.
 // Danger avoided: Kubernetes 1.30 cannot select EtcdUsers by their cluster, so a cluster lists those of all namespaces. One namespace could
 // make that list slow for every cluster, and delay its repairs.
-import { clusterOfUser } from '../../crd/helpers/access.ts';
+import { claimedUIDOf, clusterOfUser } from '../../crd/helpers/access.ts';
 import { maxUserBytes } from '../../crd/helpers/accounts.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdUser } from '../../crd/schema/etcduser.ts';
@@ -32,7 +32,7 @@ export function userListOptions(
 ): { readonly lists: readonly ListOptions<EtcdUser>[]; readonly skipped: readonly string[] } {
   const home = cluster.metadata?.namespace;
   const skipped = sizes?.namespacesAbove(etcdUsers, maxUserBytes).filter((namespace) => namespace !== home) ?? [];
-  const where = (user: EtcdUser): boolean => namesCluster(user, cluster) || otherUIDs.has(user.metadata?.uid);
+  const where = (user: EtcdUser): boolean => namesCluster(user, cluster) || otherUIDs.has(claimedUIDOf(user));
   if (namespaces.length === 0) return { lists: [{ where, exceptNamespaces: skipped }], skipped };
   const read = namespaces.filter((namespace) => !skipped.includes(namespace));
   return { lists: read.map((namespace) => ({ where, namespace })), skipped };

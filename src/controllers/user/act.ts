@@ -11,6 +11,7 @@ import { certificateFacts } from '../../pki/certificate.ts';
 import { issueLeaf } from '../../pki/issue.ts';
 import { encodeSecretData } from '../../pki/secret-data.ts';
 import type { GuardedWriter } from '../runtime/status.ts';
+import type { ObservedUserSecret } from './observed.ts';
 import { readTrustedIssuer, deriveUserPassword, type UserSources } from './offer.ts';
 import type { UserPlan, WriteSecretStep } from './plan.ts';
 import { userSecretLabels, userSecretNameOf, userSecretType } from './secret.ts';
@@ -26,10 +27,19 @@ export async function actOnUser(
   const { namespace = '' } = user.metadata ?? {};
   mayWrite(namespace);
   if (step.kind === 'Delete') return kube.delete(secretKind, { namespace, name: step.name }, step.uid);
+  if (step.kind === 'Adopt') return adoptSecret(kube, user, step.found);
   const login = { ...(await passwordFor(sources, user, step)), ...(await keyPairFor(sources, user, step)) };
   await writeSecret(kube, user, step, encodeSecretData({ ...step.values, ...login })).catch(
     rethrowWebhookFailureAsInvalid,
   );
+}
+
+/** Makes the EtcdUser the owner of this Secret, and leaves its values. */
+async function adoptSecret(kube: Kube, user: EtcdUser, found: ObservedUserSecret): Promise<void> {
+  const { uid, resourceVersion, replacements } = found;
+  const at = { namespace: user.metadata?.namespace ?? '', name: userSecretNameOf(user) };
+  const metadata = { ...secretMetadata(user, { replacements }), uid, resourceVersion };
+  await kube.patch(secretKind, at, { metadata }).catch(rethrowWebhookFailureAsInvalid);
 }
 
 /** Rethrows a failed webhook call as Invalid. It looks like an outage of Kubernetes, but only a person ends it. */
@@ -63,7 +73,7 @@ function writeSecret(
 }
 
 /** The Secret's labels, annotation and owners. No `blockOwnerDeletion`: some clusters allow that only to those who can change the owner's finalizers. */
-function secretMetadata(user: EtcdUser, { found, replacements }: WriteSecretStep): ObjectMeta {
+function secretMetadata(user: EtcdUser, { found, replacements }: Pick<WriteSecretStep, 'found' | 'replacements'>): ObjectMeta {
   const { name = '', uid = '' } = user.metadata ?? {};
   const others = (found?.owners ?? []).filter((owner) => owner.uid !== uid);
   const controller = !others.some((owner) => owner.controller === true);

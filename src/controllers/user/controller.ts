@@ -50,8 +50,8 @@ const fastPollMs = 4_000;
 const unwatchedReasons = ['SecretTaken', 'SecretRefused', waitingForKeysState.reason];
 
 /** The time until an EtcdUser's next reconcile. None after a write. */
-function nextReconcileMs({ now, user }: ObservedUser, { step, replaces, reason }: UserPlan): number {
-  if (step !== undefined || replaces === true) return 0;
+function nextReconcileMs({ now, user }: ObservedUser, { step, replaces, resumes, reason }: UserPlan): number {
+  if ((step ?? replaces ?? resumes) !== undefined) return 0;
   const ready = user.status?.conditions?.find(({ type }) => type === 'Ready');
   const isOld = ready?.reason === reason && now - parseTimeMs(ready.lastTransitionTime) >= creationGraceMs;
   // The users of a cluster are reconciled at the same time, so that they share its reads. Each cluster has its own offset.

@@ -101,9 +101,20 @@ function secretOwnership(user: EtcdUser, secret: Secret): ObservedUserSecret['be
   const { name } = { ...user.metadata };
   if (secret.type !== userSecretType) return 'Others';
   if (isOwner(user, secret) || uid === user.status?.secret?.uid) return 'ThisUser';
+  if (isOrphanOf(user, secret)) return 'Nobody';
   const isOfName = ownerReferences.every((owner) => owner.name === name);
   return isOfName && its[labels.user] === name ? 'EarlierUser' : 'Others';
 }
+
+/** Whether the Secret has no owner, and the operator has written it for an EtcdUser with this name and cluster. */
+const isOrphanOf = (user: EtcdUser, secret: Secret): boolean =>
+  (secret.metadata?.ownerReferences ?? []).length === 0 &&
+  isLabelledFor(user, secret) &&
+  secretFieldText(secret.data, 'host').startsWith(`${user.spec.cluster.name}-client.`);
+
+/** Whether the Secret has the labels that the operator sets for this EtcdUser. */
+const isLabelledFor = (user: EtcdUser, { metadata }: Secret): boolean =>
+  Object.entries(userSecretLabels(user)).every(([name, value]) => metadata?.labels?.[name] === value);
 
 /** Parses an EtcdUser's Secret and checks its password and certificate, leaving out the confidential values. */
 async function observeSecret(sources: UserSources, o: ObservedUser, secret: Secret): Promise<ObservedUserSecret> {
@@ -128,9 +139,8 @@ async function observeSecret(sources: UserSources, o: ObservedUser, secret: Secr
 
 /** Whether an EtcdUser's Secret has the operator's labels and owner, and its count of credential replacements. */
 function marksOf(user: EtcdUser, secret: Secret): Pick<ObservedUserSecret, 'isMarked' | 'replacements'> {
-  const { labels: its = {}, annotations: notes = {} } = secret.metadata ?? {};
-  const isLabelled = Object.entries(userSecretLabels(user)).every(([name, value]) => its[name] === value);
-  return { isMarked: isLabelled && isOwner(user, secret), replacements: Number(notes[annotations.replacements]) };
+  const { annotations: notes = {} } = secret.metadata ?? {};
+  return { isMarked: isLabelledFor(user, secret) && isOwner(user, secret), replacements: Number(notes[annotations.replacements]) };
 }
 
 /** The certificate in an EtcdUser's Secret, if it has the right common name and a CA of the cluster has signed it. */

@@ -34,6 +34,8 @@ export interface ClusterOffer {
   readonly cluster: EtcdCluster;
   /** Only if it is about the etcd cluster that runs now, and about the name and login that the user has now. */
   readonly grant?: Grant;
+  /** The grants for EtcdUsers with this name, while the notes are as a backup tool has restored them. */
+  readonly restored?: readonly Grant[];
   /** The notes have no room for this EtcdUser. */
   readonly limit?: keyof typeof maxAccounts;
   /** The CAs with which clients check the members, as PEM. Empty until the cluster has certificates. */
@@ -48,7 +50,8 @@ export interface ClusterOffer {
 export interface ObservedUserSecret {
   readonly uid: string;
   readonly resourceVersion: string;
-  readonly belongsTo: 'ThisUser' | 'EarlierUser' | 'Others';
+  /** `Nobody`: the operator has written it for an EtcdUser with this name and cluster, and it has no owner. */
+  readonly belongsTo: 'ThisUser' | 'Nobody' | 'EarlierUser' | 'Others';
   /** The labels and the owner are as the operator wrote them. */
   readonly isMarked: boolean;
   readonly owners: NonNullable<ObjectMeta['ownerReferences']>;

@@ -1,5 +1,5 @@
 // Reads what a cluster has for an EtcdUser: its notes, its CAs and its seed. All of it is in the namespace of the cluster, out of a tenant's reach.
-import { clusterOfUser, type UserAccess } from '../../crd/helpers/access.ts';
+import { accountUIDOf, clusterOfUser, type UserAccess } from '../../crd/helpers/access.ts';
 import { accountLimitReached } from '../../crd/helpers/accounts.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdUser } from '../../crd/schema/etcduser.ts';
@@ -76,6 +76,7 @@ export async function readClusterOffer(
       cluster,
       grant,
       limit: reachedLimitFor(notes, user),
+      restored: notes && restoredGrantsFor(notes, user),
       authorities: '',
     });
   const [client, issuer, seed] = await Promise.all([
@@ -92,24 +93,33 @@ export async function readClusterOffer(
   });
 }
 
+/** The grants with this EtcdUser's name, if a backup tool has restored the notes: only then do they lack an owner. */
+const restoredGrantsFor = (notes: ConfigMap, { metadata }: EtcdUser): readonly Grant[] | undefined =>
+  (notes.metadata?.ownerReferences ?? []).length === 0
+    ? parseGrantsCached(notes).grants.filter(({ name, taken }) => name === metadata?.name && taken === undefined)
+    : undefined;
+
 /** Which limit on the number of EtcdUsers keeps this one from getting an account, if any. */
-function reachedLimitFor(notes: ConfigMap | undefined, { metadata }: EtcdUser): ClusterOffer['limit'] {
+function reachedLimitFor(notes: ConfigMap | undefined, user: EtcdUser): ClusterOffer['limit'] {
   const grants = notes === undefined ? [] : parseGrantsCached(notes).grants;
-  return grants.some(({ uid }) => uid === metadata?.uid)
+  const own = accountUIDOf(user, grants);
+  return grants.some(({ uid }) => uid === own)
     ? undefined
-    : accountLimitReached(grants, metadata?.namespace ?? '');
+    : accountLimitReached(grants, user.metadata?.namespace ?? '');
 }
 
 /** The cluster's record of this EtcdUser's account, if it matches the current cluster ID, user name and login method. */
 function grantOf(
   notes: ConfigMap | undefined,
   { status }: EtcdCluster,
-  { metadata }: EtcdUser,
+  etcdUser: EtcdUser,
   { user, login }: UserAccess,
 ): Grant | undefined {
   if (notes === undefined || parseGrantsCached(notes).clusterID !== status?.clusterID) return undefined;
-  return parseGrantsCached(notes).grants.find(
-    (grant) => grant.uid === metadata?.uid && grant.user === user && grant.login === login,
+  const { grants } = parseGrantsCached(notes);
+  const uid = accountUIDOf(etcdUser, grants);
+  return grants.find(
+    (grant) => grant.uid === uid && grant.user === user && grant.login === login,
   );
 }
 
@@ -149,5 +159,7 @@ export async function deriveUserPassword(
   const at = clusterOfUser(user);
   const found = await sources.secrets.get({ ...at, name: passwordSeedSecretName(at.name) });
   const seed = found?.metadata?.uid === uid ? found.data?.[passwordSeedKey] : undefined;
-  return seed === undefined ? undefined : derivePassword(seed, user.metadata?.uid ?? '', turn);
+  if (seed === undefined) return undefined;
+  const notes = await sources.notes.get({ ...at, name: grantsConfigMapName(at.name) });
+  return derivePassword(seed, accountUIDOf(user, notes && parseGrantsCached(notes).grants), turn);
 }

@@ -12,6 +12,7 @@ import { withoutUndefined } from '../../values/without-undefined.ts';
 import type { ObservedUser, ClusterOffer, ObservedUserSecret } from './observed.ts';
 import { loginWorksState } from './ready.ts';
 import { clusterBlockerOf, userBlockerOf, clusterOutageOf, waitingState, type UserCondition } from './refusals.ts';
+import { restoredLoginOf, type RestoredLogin } from './restored.ts';
 import { userCommonNameOf, publicSecretValues, userSecretNameOf } from './secret.ts';
 
 /** The planned write of an EtcdUser's Secret: its public entries, and which password and certificate it gets. */
@@ -36,8 +37,8 @@ export interface CertificateIssuance {
   readonly endsAt: number;
 }
 
-/** The next write for an EtcdUser: writes its Secret, or deletes the one under an earlier name. */
-export type UserStep = WriteSecretStep | { readonly kind: 'Delete'; readonly name: string; readonly uid: string };
+/** The next write for an EtcdUser: writes or adopts its Secret, or deletes the one under an earlier name. */
+export type UserStep = WriteSecretStep | { readonly kind: 'Adopt'; readonly found: ObservedUserSecret } | { readonly kind: 'Delete'; readonly name: string; readonly uid: string };
 
 /** What a reconcile decides for an EtcdUser: its state, and at most one write. */
 export interface UserPlan extends UserCondition {
@@ -45,6 +46,8 @@ export interface UserPlan extends UserCondition {
   readonly step?: UserStep;
   /** The status counts one more replacement. */
   readonly replaces?: true;
+  /** The status takes over this login. */
+  readonly resumes?: RestoredLogin;
   /** The Secret is as it should be, so the status can tell what is in it. */
   readonly isWritten?: true;
 }
@@ -54,6 +57,17 @@ export function planUser(o: ObservedUser): UserPlan {
   const { offer } = o;
   const obstacle = userBlockerOf(o);
   if (obstacle !== undefined || offer === undefined) return obstacle ?? preparingState;
+  return o.secret?.belongsTo === 'Nobody' ? planAdoption(o, o.secret) : planLogin(o, offer);
+}
+
+/** Notes a restored login, and then adopts the Secret, so that a deletion of this EtcdUser deletes it too. */
+function planAdoption(o: ObservedUser, found: ObservedUserSecret): UserPlan {
+  const resumes = restoredLoginOf(o, found);
+  return resumes === undefined ? { ...writingState, step: { kind: 'Adopt', found } } : { ...writingState, resumes };
+}
+
+/** Waits until etcd has the user, and then plans its Secret. */
+function planLogin(o: ObservedUser, offer: ClusterOffer): UserPlan {
   const { given } = { ...offer.grant };
   if (given === undefined || offer.cluster.status?.auth?.enabled !== true)
     return clusterBlockerOf(offer.cluster) ?? preparingState;

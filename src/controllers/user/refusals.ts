@@ -105,7 +105,7 @@ function secretTakenState({ user, secret }: ObservedUser): UserCondition | undef
   if (secret?.belongsTo === 'EarlierUser')
     return stalledState(
       'SecretTaken',
-      `Secret ${name} is from an earlier EtcdUser, for example from a backup. Delete the Secret, or set spec.secretName to another name.`,
+      `Secret ${name} is from an earlier EtcdUser. Delete the Secret, or set spec.secretName to another name.`,
     );
   if (secret?.belongsTo !== 'Others') return undefined;
   const other = secret.owners.find(({ kind }) => kind === etcdUsers.kind);

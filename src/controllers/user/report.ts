@@ -23,6 +23,7 @@ export function reportUser(o: ObservedUser, plan: UserPlan): EtcdUserStatus | un
     ...user.status,
     ...replacementFields(o, plan),
     login: loginOf(o),
+    ...plan.resumes,
     ...(plan.isWritten === true && secret !== undefined ? writtenSecretFields(o, secret) : {}),
     observedGeneration: user.metadata?.generation ?? 0,
     conditions: Object.entries(conditionsOf(plan)).map(([type, verdict]) => buildCondition(user, now, type, verdict)),

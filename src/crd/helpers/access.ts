@@ -3,6 +3,7 @@
 import { rangeOfKey, rangeOfPrefix, type AuthKeyRange } from '../../etcd/auth.ts';
 import { isRangeCovered } from '../../etcd/ranges.ts';
 import { reservedUserNames } from './accounts.ts';
+import type { Grant } from './grants.ts';
 import type { EtcdCluster } from '../schema/etcdcluster.ts';
 import type { EtcdUser, EtcdUserSpec, LoginMethod } from '../schema/etcduser.ts';
 
@@ -52,10 +53,24 @@ export function resolveUserAccess(user: EtcdUser, cluster: EtcdCluster | undefin
 /** An EtcdUser's login method, certificate or password: that of its status, or else of its spec. */
 const chosenLogin = ({ spec, status }: EtcdUser): LoginMethod | undefined => status?.login ?? spec.login;
 
+/** The UID of the account that the EtcdUser has according to its status. */
+export const claimedUIDOf = ({ metadata, status }: EtcdUser): string => status?.originalUID ?? metadata?.uid ?? '';
+
+/**
+ * The UID from which the role and the passwords of an EtcdUser follow. A tenant can possibly write its status, and
+ * would get the password of any other user. So its `originalUID` counts only if the cluster's notes confirm it.
+ */
+export function accountUIDOf(user: EtcdUser, grants: readonly Grant[] = []): string {
+  const { namespace, name, uid = '' } = { ...user.metadata };
+  const claimed = claimedUIDOf(user);
+  if (claimed === uid || isInClusterNamespace(user)) return claimed;
+  return grants.some((each) => each.uid === claimed && each.namespace === namespace && each.name === name) ? claimed : uid;
+}
+
 /** The user's name in etcd. Neither a namespace nor an object has `_` in its name, so no two EtcdUsers of other namespaces share one. */
 function nameInEtcd(user: EtcdUser): string {
-  const { namespace = '', name = '', uid = '' } = user.metadata ?? {};
-  return isInClusterNamespace(user) ? (user.spec.name ?? name) : `${namespace}_${name}_${uid.slice(0, 5)}`;
+  const { namespace = '', name = '' } = user.metadata ?? {};
+  return isInClusterNamespace(user) ? (user.spec.name ?? name) : `${namespace}_${name}_${claimedUIDOf(user).slice(0, 5)}`;
 }
 
 /** The etcd permissions that a cluster allows an EtcdUser, or why it refuses them. */

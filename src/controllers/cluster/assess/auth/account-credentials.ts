@@ -94,15 +94,18 @@ function planPasswordUsers(account: KnownAccount, context: CredentialContext): C
 /** The current and former password that an account should have now, after an ended overlap or a requested rotation. */
 function wantedRotationState(
   account: KnownAccount,
-  { now, isOpen, seed, last }: CredentialContext,
+  { now, isOpen, seed, given, last }: CredentialContext,
 ): RotationState | undefined {
   const etcdUser = etcdUserOf(account);
   const running = last && applyOverlap(last, etcdUser, now);
   const canTurn = isOpen && conflictingUsersOf(account).length === 0;
-  return canTurn && etcdUser !== undefined && seed !== undefined
-    ? rotateIfRequested(account, etcdUser, seed, running)
-    : running;
+  if (!canTurn || etcdUser === undefined || seed === undefined) return running;
+  // A restored seed has another UID and the same content. Without a rotation, the password in the Secret works again.
+  return rotateIfRequested(account, etcdUser, seed, isOfEarlierSeed(last, seed) && given === undefined ? undefined : running);
 }
+
+/** Whether the noted password follows from another Secret than this seed. */
+const isOfEarlierSeed = (noted: GrantedState | undefined, seed: string): boolean => noted?.password?.seed !== seed;
 
 /** Whether an EtcdUser's Secret already has the current password, judged by its user name, which alternates with each rotation. */
 const isPasswordInSecret = ({ password }: RotationState, etcdUser: EtcdUserFacts | undefined): boolean =>

@@ -10,6 +10,7 @@ import {
 import type { Grant } from '../../../../crd/helpers/grants.ts';
 import type { AuthEntry } from '../../../../etcd/auth.ts';
 import { memoizeByObject } from '../../../../values/memo.ts';
+import { joinKey } from '../../../../values/object-key.ts';
 import type { EtcdUserFacts } from '../../observed/auth/grants.ts';
 import type { Observed } from '../../observed/observed.ts';
 
@@ -50,7 +51,7 @@ export const accountsOf: (o: AccountInputs) => readonly KnownAccount[] = memoize
   const { users, listed, skipped = [], notes, found } = o.grants;
   const isListed = (namespace: string) =>
     (listed === 'all' || listed.includes(namespace)) && !skipped.includes(namespace);
-  const migrated = new Map(o.grants.migrated?.map(({ uid }) => [uid, 'migrated'] as const));
+  const migrated = new Map(o.grants.migrated?.map(({ namespace, uid }) => [joinKey(namespace, uid), 'migrated'] as const));
   const byRole = <T extends UserAccount>(all: readonly T[]) =>
     new Map(all.map((each) => [accountRoleName(each), each]));
   const inEtcd = byRole(accountsInEtcd(o));
@@ -67,7 +68,7 @@ export const accountsOf: (o: AccountInputs) => readonly KnownAccount[] = memoize
       role,
       isInEtcd: inEtcd.has(role),
       note: noted.get(role),
-      etcdUser: askers.get(role) ?? migrated.get(uid) ?? (isListed(namespace) ? 'gone' : 'unknown'),
+      etcdUser: askers.get(role) ?? migrated.get(joinKey(namespace, uid)) ?? (isListed(namespace) ? 'gone' : 'unknown'),
       found: found[role]?.entries,
     }),
   );

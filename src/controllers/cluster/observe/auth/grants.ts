@@ -1,6 +1,6 @@
 // Reads the EtcdUsers of a cluster, and what etcd has of them. A read that fails is no error: a repair must not depend on it.
 import { usernamesOf } from '../../../../crd/helpers/accounts.ts';
-import type { EtcdCluster } from '../../../../crd/schema/etcdcluster.ts';
+import { claimedUIDOf } from '../../../../crd/helpers/access.ts';
 import type { EtcdUser } from '../../../../crd/schema/etcduser.ts';
 import { passwordSeedSecretName } from '../../../../crd/helpers/grants.ts';
 import { etcdUsers } from '../../../../crd/kinds.ts';
@@ -51,7 +51,7 @@ export async function observeGrants(
   if (!involvesEtcdUsers(o, notes, remembered)) return undefined;
   const listed =
     cachedUserList(sources, remembered) ??
-    (await listUsers(sources, o.cluster, migratedUIDs(o, notes), remembered.consistent !== true));
+    (await listUsers(sources, o, notes, remembered.consistent !== true));
   const ending = knownTerminatingUsers(listed, last);
   const facts = withoutUndefined<GrantFacts>({ ...listed, notes, found: {}, ending });
   return withAccounts(sources, asked, { ...o, grants: facts }, last);
@@ -120,21 +120,22 @@ function migratedUIDs(o: AccountInputs, notes: GrantFacts['notes']): ReadonlySet
 /** Lists the EtcdUsers of a cluster, the oldest first, and says for which namespaces the list has succeeded. */
 async function listUsers(
   sources: Sources,
-  cluster: EtcdCluster,
-  otherUIDs: ReadonlySet<string>,
+  o: AccountInputs,
+  notes: GrantFacts['notes'],
   cached: boolean,
 ): Promise<ListedUsers> {
-  const { lists, skipped } = userListOptions(sources, cluster, otherUIDs);
+  const { cluster } = o;
+  const { lists, skipped } = userListOptions(sources, cluster, migratedUIDs(o, notes));
   const answers = await Promise.all(
     lists.map((list) => sources.kube.list(etcdUsers, { ...list, cached }).catch(undefinedOnApiError)),
   );
   const ageOf = ({ metadata }: EtcdUser) =>
     [metadata?.creationTimestamp, metadata?.namespace, metadata?.name].join(' ');
   const found = answers.flatMap((answer) => answer?.items ?? []).sort((a, b) => (ageOf(a) < ageOf(b) ? -1 : 1));
-  const users = found.filter((user) => namesCluster(user, cluster)).map((user) => etcdUserFacts(user, cluster));
+  const users = found.filter((user) => namesCluster(user, cluster)).map((user) => etcdUserFacts(user, cluster, notes));
   const migrated = found
     .filter((user) => !namesCluster(user, cluster))
-    .map(({ metadata: { uid = '', namespace = '', name = '' } = {} }) => ({ uid, namespace, name }));
+    .map((user) => ({ uid: claimedUIDOf(user), namespace: user.metadata?.namespace ?? '', name: user.metadata?.name ?? '' }));
   const answered = lists.filter((_, index) => answers[index] !== undefined);
   const isAll = answered.some(({ namespace }) => namespace === undefined);
   const listed = isAll ? 'all' : answered.flatMap(({ namespace }) => namespace ?? []);

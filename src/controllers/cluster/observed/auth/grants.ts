@@ -1,5 +1,5 @@
 // The EtcdUsers of a cluster, what etcd has of them, and the notes about them. The seed of their passwords never gets in here. Pure.
-import { resolveUserAccess, type UserAccess } from '../../../../crd/helpers/access.ts';
+import { accountUIDOf, resolveUserAccess, type UserAccess } from '../../../../crd/helpers/access.ts';
 import type { EtcdCluster } from '../../../../crd/schema/etcdcluster.ts';
 import type { EtcdUser } from '../../../../crd/schema/etcduser.ts';
 import { grantsConfigMapName, readGrants, passwordSeedKey, type Grants } from '../../../../crd/helpers/grants.ts';
@@ -74,13 +74,13 @@ export interface RefusedStep {
 }
 
 /** Extracts what decisions need to know of an EtcdUser, with the access that it requests from this cluster. */
-export function etcdUserFacts(user: EtcdUser, cluster: EtcdCluster): EtcdUserFacts {
-  const { uid = '', namespace = '', name = '', generation = 0, deletionTimestamp } = user.metadata ?? {};
+export function etcdUserFacts(user: EtcdUser, cluster: EtcdCluster, notes?: Grants): EtcdUserFacts {
+  const { namespace = '', name = '', generation = 0, deletionTimestamp } = user.metadata ?? {};
   const { replacements = 0, username } = user.status ?? {};
   const isDeleting = deletionTimestamp === undefined ? undefined : true;
   const access = resolveUserAccess(user, cluster);
   return withoutUndefined<EtcdUserFacts>({
-    uid,
+    uid: accountUIDOf(user, notes?.grants),
     namespace,
     name,
     generation,
