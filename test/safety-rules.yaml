@@ -469,6 +469,22 @@ test/unit/controllers/cluster/rules/retained.test.ts:
   - a copy of a PVC is not taken over
   - no cluster is created beside the data of an old cluster
   - no cluster is created over its own data when its status is lost
+test/simulation/earlier-cluster.test.ts:
+  - no cluster starts empty beside PVCs or Pods of an earlier one, unless the spec says Ignore
+  - copies are never adopted, and a recovery takes only usable copies of one cluster
+  - a Pod through which a backup tool restores a volume is not deleted
+test/unit/controllers/cluster/loop/namespace-restore.test.ts:
+  - of several copies, the one with the longest log decides
+  - copies from before a recovery are never used again
+test/contract/etcd/copied-volume.test.ts:
+  - the copy of a learner, and an incomplete copy, are no source of a recovery
+test/e2e/namespace-restore.ts:
+  - a member's Pod starts no etcd in another namespace
+test/unit/controllers/history/created-again.test.ts:
+  - a copied agent does nothing
+test/unit/controllers/user/restored.test.ts:
+  - an EtcdUser that is created again does not get a revoked password back
+  - no tenant gets the password of another through its status
 test/unit/controllers/cluster/rules/roles.test.ts:
   - clients are let in once the voters are connected with each other
   - clients are let in once the ticket is voided

@@ -117,6 +117,8 @@ spec:
                   message: bootstrap.restore needs storage.medium Disk. Set the medium to Disk, or remove bootstrap.restore from a cluster that runs
                 - rule: "!has(self.bootstrap) || !has(self.bootstrap.restore) || !has(self.bootstrap.retainedClaims) || self.bootstrap.retainedClaims != 'Adopt'"
                   message: bootstrap.restore starts a new cluster, and bootstrap.retainedClaims Adopt continues an old one. Remove one of them
+                - rule: "!has(self.bootstrap) || !has(self.bootstrap.restore) || !has(self.bootstrap.retainedClaims) || self.bootstrap.retainedClaims != 'Recover'"
+                  message: bootstrap.restore starts with a snapshot, and bootstrap.retainedClaims Recover with old PVCs. Remove bootstrap.restore, or set retainedClaims to Ignore
                 - rule: "!has(self.auth) || !self.auth.enabled || (has(self.tls) && self.tls.client.mode != 'Disabled')"
                   message: "Authentication needs client TLS: set spec.tls.client.mode to Allow or Require"
                   fieldPath: .auth.enabled
@@ -1530,7 +1532,8 @@ spec:
                       enum:
                         - Adopt
                         - Ignore
-                      description: "What to do with the PVCs of an earlier cluster with the same name. Adopt: continue with their members and data. Ignore: start a new cluster beside them. Default: the operator waits for your choice."
+                        - Recover
+                      description: "What to do with the PVCs of an earlier cluster with the same name. Adopt: continue with their members and data. Recover: the same, and if a backup tool has restored them, continue with the newest copy as after a loss of quorum. Ignore: start a new cluster beside them. Default: the operator waits for your choice."
                     restore:
                       description: Start with the data of a snapshot. You can change this until the first member starts.
                       x-kubernetes-validations:
@@ -3231,6 +3234,10 @@ spec:
                   type: integer
                   format: int64
                   description: The highest revision that the operator has seen, rounded down to millions. Restored data starts above it, unless the restore sets revisionJump.
+                originalUID:
+                  type: string
+                  maxLength: 253
+                  description: "After an adoption of PVCs: the UID of the first EtcdCluster that had this data."
                 revisionFromClock:
                   type: boolean
                   description: Restored data continues at a revision that follows the clock. True once the spec has had bootstrap.fromBackup.

@@ -188,6 +188,10 @@ spec:
                   type: string
                   maxLength: 256
                   description: Name of the user in etcd, as the Secret has it.
+                originalUID:
+                  type: string
+                  maxLength: 36
+                  description: "After a restore by a backup tool: the UID of the earlier EtcdUser whose login this one continues."
                 replacements:
                   type: integer
                   format: int32

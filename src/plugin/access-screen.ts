@@ -1,5 +1,5 @@
 // Who can do what in a cluster, as a table. By the spec, the EtcdUsers and the notes of the cluster: the plugin does not ask etcd. Pure.
-import { resolveUserAccess, clusterOfUser } from '../crd/helpers/access.ts';
+import { resolveUserAccess, clusterOfUser, accountUIDOf } from '../crd/helpers/access.ts';
 import type { EtcdCluster } from '../crd/schema/etcdcluster.ts';
 import type { EtcdUser } from '../crd/schema/etcduser.ts';
 import { grantsConfigMapName, type Grant } from '../crd/helpers/grants.ts';
@@ -154,7 +154,7 @@ const requestedKeys = ({ spec }: EtcdUser): readonly string[] =>
 
 /** The users table's row for an EtcdUser that the cluster's grants ConfigMap records, but that is deleted or hidden from the reader. Otherwise no row. */
 function grantOnlyRows(grant: Grant, cluster: EtcdCluster, { users, scope }: VisibleUsers): readonly AccessRow[] {
-  if (grant.taken !== undefined || users.some(({ metadata }) => metadata?.uid === grant.uid)) return [];
+  if (grant.taken !== undefined || users.some((user) => accountUIDOf(user, [grant]) === grant.uid)) return [];
   const isGone = scope === 'everywhere' || (scope === 'here' && grant.namespace === cluster.metadata?.namespace);
   const row = {
     user: grant.given?.password?.username ?? grant.user,

@@ -7,6 +7,7 @@ import { byHand } from './by-hand.ts';
 import { changeOfFive, changeOfOne, changeOfThree, changeThatFails } from './change.ts';
 import { claimDeleted } from './claim-deleted.ts';
 import { coldStart } from './cold-start.ts';
+import { namespaceRestore } from './namespace-restore.ts';
 import { snapshotsComeBack } from './come-back.ts';
 import { connect } from './connect.ts';
 import { bootCheck } from './boot-check.ts';
@@ -176,6 +177,7 @@ export const scenarios: readonly Scenario[] = [
   snapshotInS3,
   snapshotsAfterRotation,
   snapshotsComeBack,
+  namespaceRestore,
   changeOfOne,
   restartOfOne,
   sideBySide,

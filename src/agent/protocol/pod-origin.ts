@@ -20,4 +20,5 @@ export const originVariables = ({ namespace = '', labels }: ObjectMeta): V1EnvVa
 
 /** Whether these variables are those of a copied Pod. */
 export const isCopiedPod = (env: Readonly<Record<string, string | undefined>>): boolean =>
-  env[namespaceVariable] !== undefined && env[originVariable] !== `${env[namespaceVariable]}/${env[restoreVariable] ?? ''}`;
+  env[namespaceVariable] !== undefined &&
+  env[originVariable] !== `${env[namespaceVariable]}/${env[restoreVariable] ?? ''}`;

@@ -47,7 +47,8 @@ async function readCopyOfVoter(from: string): ReturnType<typeof readWal> {
   if (bucket === undefined || (await file.stat()).size < meta.pages * meta.pageSize)
     throw new Error('its database is incomplete');
   const { root, entries } = readBucket(bucket);
-  const members = root === 0 ? entries : (await readLeafPages(file, meta, root)).flatMap(({ bytes }) => leafEntries(bytes));
+  const members =
+    root === 0 ? entries : (await readLeafPages(file, meta, root)).flatMap(({ bytes }) => leafEntries(bytes));
   const [, own = '{}'] = members.find(([id]) => String(id) === wal.member.toString(16)) ?? [];
   if (JSON.parse(String(own)).isLearner === true) throw new Error('its member was a learner');
   return wal;

@@ -38,11 +38,10 @@ export const objectIdentityOf = ({ metadata: { namespace = '', name = '', uid = 
  */
 export function recordTask(cluster: EtcdCluster): RecordTask | undefined {
   const { spec, status } = cluster;
-  const { namespace, name, uid } = objectIdentityOf(cluster);
+  const { namespace, name } = objectIdentityOf(cluster);
   const { history, destination, encryption } = spec.backup ?? {};
   if (isStandbyBeforeTakeover(cluster)) return undefined;
   if (history === undefined || destination === undefined || status?.clusterID === undefined) return undefined;
-  const { originalUID = uid } = status;
   const replacedBy = annotatedSuccessorOf(cluster);
   return {
     kind: 'Record',
@@ -51,13 +50,16 @@ export function recordTask(cluster: EtcdCluster): RecordTask | undefined {
     endpoints: [clientServiceUrlOf(cluster)],
     destination,
     recipients: encryption?.recipients ?? [],
-    salt: originalUID,
+    salt: saltOf(cluster),
     intervalMs: durationMs(history.interval),
     keepMs: durationMs(history.keep),
     divergent: divergentOf(cluster),
     ...(replacedBy && { replacedBy }),
   };
 }
+
+/** The salt of the recorder's digests. It stays with adopted data, whose history would otherwise seem to diverge. */
+const saltOf = (cluster: EtcdCluster): string => cluster.status?.originalUID ?? objectIdentityOf(cluster).uid;
 
 /** The members whose data an integrity check has found to differ, for the recorder's task. */
 const divergentOf = ({ status }: EtcdCluster): RecordTask['divergent'] =>

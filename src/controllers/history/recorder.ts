@@ -23,7 +23,10 @@ export type RecorderStep =
 /** Plans the steps that keep one up-to-date recorder Pod, and that free the store's volume from the node of a stuck Pod. */
 export function recorderSteps(o: ObservedHistory): readonly RecorderStep[] {
   const released = (o.volume?.sharers ?? []).filter((pod) => isStuckTerminating(o, pod));
-  return [...released.map((pod) => ({ kind: 'ReleaseNode', pod }) as const), ...(isStoreBeingRestored(o) ? [] : recorderPodSteps(o))];
+  return [
+    ...released.map((pod) => ({ kind: 'ReleaseNode', pod }) as const),
+    ...(isStoreBeingRestored(o) ? [] : recorderPodSteps(o)),
+  ];
 }
 
 /** Whether a backup tool still fills the store's PVC through its copy of the recorder's Pod, which must stay for that. */

@@ -73,7 +73,10 @@ function writeSecret(
 }
 
 /** The Secret's labels, annotation and owners. No `blockOwnerDeletion`: some clusters allow that only to those who can change the owner's finalizers. */
-function secretMetadata(user: EtcdUser, { found, replacements }: Pick<WriteSecretStep, 'found' | 'replacements'>): ObjectMeta {
+function secretMetadata(
+  user: EtcdUser,
+  { found, replacements }: Pick<WriteSecretStep, 'found' | 'replacements'>,
+): ObjectMeta {
   const { name = '', uid = '' } = user.metadata ?? {};
   const others = (found?.owners ?? []).filter((owner) => owner.uid !== uid);
   const controller = !others.some((owner) => owner.controller === true);

@@ -97,13 +97,13 @@ const isOwner = (user: EtcdUser, { metadata }: Secret): boolean =>
 
 /** Whose Secret this is: this user's, an earlier one's of the same name, or others'. The status remembers a Secret whose owner somebody has removed. */
 function secretOwnership(user: EtcdUser, secret: Secret): ObservedUserSecret['belongsTo'] {
-  const { uid, labels: its = {}, ownerReferences = [] } = { ...secret.metadata };
+  const { uid, labels: its, ownerReferences = [] } = { ...secret.metadata };
   const { name } = { ...user.metadata };
   if (secret.type !== userSecretType) return 'Others';
   if (isOwner(user, secret) || uid === user.status?.secret?.uid) return 'ThisUser';
   if (isOrphanOf(user, secret)) return 'Nobody';
   const isOfName = ownerReferences.every((owner) => owner.name === name);
-  return isOfName && its[labels.user] === name ? 'EarlierUser' : 'Others';
+  return isOfName && { ...its }[labels.user] === name ? 'EarlierUser' : 'Others';
 }
 
 /** Whether the Secret has no owner, and the operator has written it for an EtcdUser with this name and cluster. */
@@ -140,7 +140,10 @@ async function observeSecret(sources: UserSources, o: ObservedUser, secret: Secr
 /** Whether an EtcdUser's Secret has the operator's labels and owner, and its count of credential replacements. */
 function marksOf(user: EtcdUser, secret: Secret): Pick<ObservedUserSecret, 'isMarked' | 'replacements'> {
   const { annotations: notes = {} } = secret.metadata ?? {};
-  return { isMarked: isLabelledFor(user, secret) && isOwner(user, secret), replacements: Number(notes[annotations.replacements]) };
+  return {
+    isMarked: isLabelledFor(user, secret) && isOwner(user, secret),
+    replacements: Number(notes[annotations.replacements]),
+  };
 }
 
 /** The certificate in an EtcdUser's Secret, if it has the right common name and a CA of the cluster has signed it. */

@@ -118,9 +118,7 @@ function grantOf(
   if (notes === undefined || parseGrantsCached(notes).clusterID !== status?.clusterID) return undefined;
   const { grants } = parseGrantsCached(notes);
   const uid = accountUIDOf(etcdUser, grants);
-  return grants.find(
-    (grant) => grant.uid === uid && grant.user === user && grant.login === login,
-  );
+  return grants.find((grant) => grant.uid === uid && grant.user === user && grant.login === login);
 }
 
 /** The CAs that applications trust, as PEM. The certificates controller decides that, and writes them into the cluster's client Secret. */

@@ -38,7 +38,10 @@ export interface CertificateIssuance {
 }
 
 /** The next write for an EtcdUser: writes or adopts its Secret, or deletes the one under an earlier name. */
-export type UserStep = WriteSecretStep | { readonly kind: 'Adopt'; readonly found: ObservedUserSecret } | { readonly kind: 'Delete'; readonly name: string; readonly uid: string };
+export type UserStep =
+  | WriteSecretStep
+  | { readonly kind: 'Adopt'; readonly found: ObservedUserSecret }
+  | { readonly kind: 'Delete'; readonly name: string; readonly uid: string };
 
 /** What a reconcile decides for an EtcdUser: its state, and at most one write. */
 export interface UserPlan extends UserCondition {

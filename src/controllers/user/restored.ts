@@ -17,7 +17,9 @@ export function restoredLoginOf({ user, offer }: ObservedUser, secret: ObservedU
     resolveUserAccess({ ...user, status: { observedGeneration: 0, originalUID } }, undefined).user;
   const grant = offer?.restored?.find(
     (each) =>
-      each.user === nameWith(each.uid) && usernamesOf(each).includes(username) && (user.spec.login ?? each.login) === each.login,
+      each.user === nameWith(each.uid) &&
+      usernamesOf(each).includes(username) &&
+      (user.spec.login ?? each.login) === each.login,
   );
   return grant && { originalUID: grant.uid, login: grant.login, username, replacements: secret.replacements };
 }

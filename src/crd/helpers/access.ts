@@ -64,13 +64,17 @@ export function accountUIDOf(user: EtcdUser, grants: readonly Grant[] = []): str
   const { namespace, name, uid = '' } = { ...user.metadata };
   const claimed = claimedUIDOf(user);
   if (claimed === uid || isInClusterNamespace(user)) return claimed;
-  return grants.some((each) => each.uid === claimed && each.namespace === namespace && each.name === name) ? claimed : uid;
+  return grants.some((each) => each.uid === claimed && each.namespace === namespace && each.name === name)
+    ? claimed
+    : uid;
 }
 
 /** The user's name in etcd. Neither a namespace nor an object has `_` in its name, so no two EtcdUsers of other namespaces share one. */
 function nameInEtcd(user: EtcdUser): string {
   const { namespace = '', name = '' } = user.metadata ?? {};
-  return isInClusterNamespace(user) ? (user.spec.name ?? name) : `${namespace}_${name}_${claimedUIDOf(user).slice(0, 5)}`;
+  return isInClusterNamespace(user)
+    ? (user.spec.name ?? name)
+    : `${namespace}_${name}_${claimedUIDOf(user).slice(0, 5)}`;
 }
 
 /** The etcd permissions that a cluster allows an EtcdUser, or why it refuses them. */

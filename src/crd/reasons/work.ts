@@ -100,7 +100,9 @@ export const workReasons = {
     'To keep the PVCs that are left, set `storage.retention.whenDeleted` to Retain now.',
     'DeletingClaims',
   ),
-  DeletingCopiedPods: work('The operator deletes Pods of old members that a backup tool has restored. Their PVCs stay.'),
+  DeletingCopiedPods: work(
+    'The operator deletes Pods of old members that a backup tool has restored. Their PVCs stay.',
+  ),
   DeletingUnusedPVCs: work('The operator deletes PVCs of an old cluster, because no member ever used them.'),
   FinishingDeletion: work(
     'The operator has finished its part of the deletion. Kubernetes deletes the rest.',

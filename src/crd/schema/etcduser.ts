@@ -72,7 +72,11 @@ const userStatusSchema = object(
     ),
     login: Type.Optional(openEnum<LoginMethod>('Certificate or Password.')),
     username: Type.Optional(text('Name of the user in etcd, as the Secret has it.', { maxLength: 256 })),
-    originalUID: Type.Optional(text('After a restore by a backup tool: the UID of the earlier EtcdUser whose login this one continues.', { maxLength: 36, pattern: '^[0-9a-z-]+$' })),
+    originalUID: Type.Optional(
+      text('After a restore by a backup tool: the UID of the earlier EtcdUser whose login this one continues.', {
+        maxLength: 36,
+      }),
+    ),
     replacements: Type.Optional(integer('How often a new login was asked for.')),
     replacementRequest: Type.Optional(
       text('A hash of the annotation etcdoperator.dev/replace-login, as the operator last saw it.', { maxLength: 32 }),

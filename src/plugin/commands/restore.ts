@@ -108,9 +108,7 @@ async function restoreInPlace(
 ): Promise<EtcdCluster | undefined> {
   const { clusterID = '' } = { ...cluster.status };
   if (clusterID === '' && readsStore(call)) {
-    const patch = JSON.stringify([
-      { op: 'add', path: '/spec/bootstrap', value: bootstrapWith(cluster.spec, restore) },
-    ]);
+    const patch = JSON.stringify([{ op: 'add', path: '/spec/bootstrap', value: bootstrapWith(cluster.spec, restore) }]);
     return call.kubectl.json([
       'patch',
       namespaceFlagOf(cluster),

@@ -1,6 +1,17 @@
 // What backup tools make of an object when they bring it back: another UID, and no status.
 import { annotations } from '../../../src/crd/labels.ts';
-import type { KubeObject, ObjectMeta } from '../../../src/kube/objects.ts';
+import { etcdClusters, etcdSnapshots, etcdUsers } from '../../../src/crd/kinds.ts';
+import {
+  claimKind,
+  configMapKind,
+  disruptionBudgetKind,
+  podKind,
+  secretKind,
+  serviceKind,
+  type Kind,
+  type KubeObject,
+  type ObjectMeta,
+} from '../../../src/kube/objects.ts';
 
 /** A Kubernetes object with a spec, as a backup tool such as Velero saves it. */
 type BackedUpObject = KubeObject & { readonly spec: object };
@@ -36,4 +47,35 @@ export const kubectlApply: BackupTool = (saved, changes) => {
 export function withoutOriginAnnotation<T extends KubeObject>(object: T): T {
   const { [annotations.origin]: _, ...others } = object.metadata?.annotations ?? {};
   return { ...object, metadata: { ...object.metadata, annotations: others } };
+}
+
+/**
+ * The kinds of a namespace in the order in which Velero restores them: its priorities, then the rest alphabetically.
+ * Source: "Restore order" in Velero's restore reference.
+ */
+export const veleroOrder: readonly Kind<KubeObject>[] = [
+  claimKind,
+  secretKind,
+  configMapKind,
+  podKind,
+  etcdClusters,
+  etcdSnapshots,
+  etcdUsers,
+  disruptionBudgetKind,
+  serviceKind,
+];
+
+/** Any object as Velero creates it again: without UID, owners and status, and without its node, address or volume. */
+export function restoredByVelero(saved: KubeObject, namespace: string): KubeObject {
+  const { status: _, spec, ...rest } = JSON.parse(JSON.stringify(saved));
+  const { metadata } = velero({ ...saved, spec }, { namespace, finalizers: rest.metadata.finalizers });
+  const notes = Object.entries({ ...metadata.annotations }).filter(([key]) => !/^(pv|volume)\./.test(key));
+  const bound = [
+    'nodeName',
+    'priority',
+    'volumeName',
+    ...(spec?.clusterIP === 'None' ? [] : ['clusterIP', 'clusterIPs']),
+  ];
+  for (const field of bound) Reflect.deleteProperty(spec ?? {}, field);
+  return { ...rest, metadata: { ...metadata, annotations: Object.fromEntries(notes) }, ...(spec && { spec }) };
 }

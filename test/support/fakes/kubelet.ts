@@ -151,9 +151,8 @@ export class FakeKubelet {
 
   async diskOf(member: string): Promise<FakeDisk> {
     const claim = (await this.#kube.list(claimKind, {})).items.find((each) => each.metadata?.name === member);
-    const disk = this.#disks.get(claim?.spec?.volumeName ?? '');
-    if (disk === undefined) throw new Error(`${member} has no disk`);
-    return disk;
+    if (claim?.spec?.volumeName === undefined) throw new Error(`${member} has no disk`);
+    return this.#disk(claim.spec.volumeName);
   }
 
   async #syncPod(pod: Pod): Promise<void> {

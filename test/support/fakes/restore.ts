@@ -20,13 +20,18 @@ export function restoreTo(
   survivor: FakeDisk | undefined,
   reached: RestoredPoint,
 ): Pod['status'] {
-  if (pod.spec?.containers.some(({ name }) => name === 'read') === true)
-    return agentExitStatus('read', { ok: true, lastEntry: endOf(disk) }, 'Succeeded');
+  if (pod.spec?.containers.some(({ name }) => name === 'read') === true) return readLog(disk);
   if (disk.identity === undefined) writeRestoredDisk(disk, pod, survivor?.log.filter(isData) ?? snapshotEntries);
   const source = survivor === undefined ? { manifestName: 'prod/old/nightly.json' } : { lastEntry: endOf(survivor) };
   const replayed = pod.spec?.initContainers?.some(({ name }) => name === 'replay') === true ? { reached } : {};
   return agentExitStatus('finish', { ok: true, isRestored: true, ...source, ...replayed }, 'Succeeded');
 }
+
+/** The final status of a Pod that reads the end of a raft log. */
+const readLog = (disk: FakeDisk): Pod['status'] =>
+  disk.identity === undefined
+    ? agentExitStatus('read', { ok: false, reason: 'DataDamaged', message: 'No log.' }, 'Failed')
+    : agentExitStatus('read', { ok: true, lastEntry: endOf(disk) }, 'Succeeded');
 
 /** Gives a fake disk these writes, and the identity and member list from the flags of the Pod's `restore` container. */
 function writeRestoredDisk(disk: FakeDisk, pod: Pod, writes: readonly LogEntry[]): void {

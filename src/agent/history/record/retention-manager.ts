@@ -138,7 +138,8 @@ export class RetentionManager {
     this.#updateExpired();
     const [due] = [...this.#expired].find(([, since]) => this.#now() - since >= deletionGraceMs) ?? [];
     const hour = this.#hours.find((each) => hourFolder(each) === due);
-    if (hour === undefined) return;
+    // A recorder that has never reached its cluster can be a copy in another Kubernetes cluster.
+    if (hour === undefined || this.etcdVersion === undefined) return;
     const { store, folder } = this.#catalog;
     const prefix = `${folder}${hourFolder(hour)}`;
     const names = (await this.#catalog.listSegments(hour)).map((segment) => `${prefix}${segmentName(segment)}`);

@@ -49,7 +49,7 @@ export function whyNoMember({ deleting, latch }: RetainedObject): string | undef
 export function whyUnusableCopy({ latch, volumeLost, emptyCopy }: RetainedObject): string | undefined {
   if (emptyCopy === true) return 'its data was in memory';
   if (volumeLost === true) return 'it has no volume';
-  if (hasSuspectData(latch)) return 'its data differed from that of other members';
+  if (hasSuspectData(latch)) return 'possibly corrupt';
   if (latch.standby === 'Follows') return 'of a standby';
   return latch.lastEntry === noLogEntry ? 'empty, damaged, or of a learner' : undefined;
 }

@@ -26,7 +26,15 @@ export interface ClaimInput {
 }
 
 /** Builds the PVC of a member. It has no owner, so garbage collection never deletes data. */
-export function desiredClaim({ cluster, spec, member, version, tls = noTLS, grownSize, originalUID }: ClaimInput): Claim {
+export function desiredClaim({
+  cluster,
+  spec,
+  member,
+  version,
+  tls = noTLS,
+  grownSize,
+  originalUID,
+}: ClaimInput): Claim {
   const { size, storageClassName } = spec.storage;
   const given = userFieldsOfClaim(spec);
   return {

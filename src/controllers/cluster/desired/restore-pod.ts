@@ -322,9 +322,12 @@ function finishContainer(input: RestorePodInput): Raw<V1Container> {
 
 /** The agent container that reads the last raft log entry from the volume of a surviving member. */
 const logReaderContainer = (input: RestoreContainerInput, isCopy: boolean): Raw<V1Container> =>
-  restoreAgentContainer(input, logReaderContainerName, { kind: 'ReadLog', from: survivorDataPath, ...(isCopy && { isCopy }) }, [
-    { ...survivorMount, name: dataVolumeMount.name },
-  ]);
+  restoreAgentContainer(
+    input,
+    logReaderContainerName,
+    { kind: 'ReadLog', from: survivorDataPath, ...(isCopy && { isCopy }) },
+    [{ ...survivorMount, name: dataVolumeMount.name }],
+  );
 
 // The containers that every restore needs, wherever the data comes from.
 

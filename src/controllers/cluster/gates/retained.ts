@@ -3,7 +3,14 @@ import { bootstrapRestoreOf } from '../../../crd/helpers/from-backup.ts';
 import { annotations, labels } from '../../../crd/labels.ts';
 import { formatShortList } from '../../../values/sentence.ts';
 import { formatMemberNames } from '../assess/members.ts';
-import { adoptableClaims, isCopy, orphanedPods, recoverableClaims, whyNoMember, whyUnusableCopy } from '../assess/retained.ts';
+import {
+  adoptableClaims,
+  isCopy,
+  orphanedPods,
+  recoverableClaims,
+  whyNoMember,
+  whyUnusableCopy,
+} from '../assess/retained.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { RetainedObject } from '../observed/retained.ts';
 import { kubectl } from './commands.ts';
@@ -101,4 +108,5 @@ function notAdoptedCause(o: Observed, r: RetainedObject): string {
 }
 
 /** The PVC or Pod as a kubectl argument. */
-export const retainedResourceRef = ({ kind, name }: RetainedObject): string => `${kind === 'Claim' ? 'pvc' : 'pod'}/${name}`;
+export const retainedResourceRef = ({ kind, name }: RetainedObject): string =>
+  `${kind === 'Claim' ? 'pvc' : 'pod'}/${name}`;

@@ -266,6 +266,8 @@ function describeNameConflict({ kind = 'object', metadata }: KubeObject): { obje
 
 /** PVCs and Pods of an earlier cluster with the same name. */
 export const retainedObjects = (cluster: ClusterName, reads: KubeReads): readonly RetainedObject[] => [
-  ...reads.claims.filter((c) => !hasClusterUID(cluster)(c)).map((claim) => retainedClaim(claim, restorePodOf(cluster, reads, claim.metadata?.name ?? ''))),
+  ...reads.claims
+    .filter((c) => !hasClusterUID(cluster)(c))
+    .map((claim) => retainedClaim(claim, restorePodOf(cluster, reads, claim.metadata?.name ?? ''))),
   ...reads.pods.filter((p) => !hasClusterUID(cluster)(p)).map(retainedPod),
 ];

@@ -113,9 +113,7 @@ export async function observeCluster(
 function withEffectiveSize({ cluster, claims }: LabelledObjects): EtcdCluster {
   const isOwn = hasClusterUID(clusterNameOf(cluster, ''));
   const retained = claims.filter((claim) => !isOwn(claim)).map((claim) => retainedClaim(claim));
-  const members = claims
-    .filter(isOwn)
-    .map((claim) => ({ latch: latchOf(claim), claim: claimFacts(claim, undefined) }));
+  const members = claims.filter(isOwn).map((claim) => ({ latch: latchOf(claim), claim: claimFacts(claim, undefined) }));
   return { ...cluster, spec: withGrownSize(cluster.spec, grownSizeOf({ cluster, members, retained })) };
 }
 

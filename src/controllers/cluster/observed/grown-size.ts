@@ -17,7 +17,10 @@ interface GrowthInputs {
  * Undefined if nothing has grown. A lower `maxSize` takes back only the growth that no volume has got. Without a bound PVC, the status remembers.
  */
 export function grownSizeOf(inputs: GrowthInputs): string | undefined {
-  const { cluster: { spec, status }, members } = inputs;
+  const {
+    cluster: { spec, status },
+    members,
+  } = inputs;
   const limit = bytesOf(spec.storage.maxSize);
   const { grownSize, clusterID, recoveries = [] } = { ...status };
   const sizes = members

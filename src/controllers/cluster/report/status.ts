@@ -10,7 +10,13 @@ import { parseTimeMs, rfc3339 } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { formatAlarms } from '../assess/alarms.ts';
 import { awaitsAuth, isAuthOn } from '../assess/auth/auth.ts';
-import { areFirstMembersFinal, clusterName, latchedClusterID, latchedVersion, originalUIDOf } from '../assess/identity.ts';
+import {
+  areFirstMembersFinal,
+  clusterName,
+  latchedClusterID,
+  latchedVersion,
+  originalUIDOf,
+} from '../assess/identity.ts';
 import { reachableAnswerOf, healthyVoters, leaderOf, presumedVoters, voterCount } from '../assess/members.ts';
 import { neededSpace, throttledSize } from '../assess/space.ts';
 import { tenantsStatus } from '../assess/auth/tenants.ts';

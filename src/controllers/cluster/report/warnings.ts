@@ -21,7 +21,12 @@ import { unmovedServiceWarnings, lateSourceWritesWarning } from './standby/switc
 import type { Warning } from './warning.ts';
 import { largestDatabaseBytes } from '../assess/space.ts';
 import { wholeQuantity } from '../../../values/quantity.ts';
-import { backupVolumeWarning, startedEmptyWarning, fromBackupBlockedWarning, leftoverWarning } from './disaster-recovery.ts';
+import {
+  backupVolumeWarning,
+  startedEmptyWarning,
+  fromBackupBlockedWarning,
+  leftoverWarning,
+} from './disaster-recovery.ts';
 import { growthWarning } from './growth.ts';
 import { isStartAwaited, uncomparedVoters } from '../assess/starts.ts';
 

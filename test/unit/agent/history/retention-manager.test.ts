@@ -34,6 +34,7 @@ let now = 0;
 
 async function started(history: HistoryBuilder, more: Partial<RecordTask> = {}): Promise<RetentionManager> {
   const keeper = new RetentionManager(history.catalog, { ...task, ...more }, () => now);
+  keeper.etcdVersion = '3.6.16';
   await keeper.start();
   await keeper.listAll();
   return keeper;
@@ -64,6 +65,18 @@ test('the hours before the base of the oldest moment go, whatever the clock says
     from: formatTimeWithMs(atSecond(4 * hour + 1901)),
   });
   expect(await history.restoredRevisions({ target: 'Time', time: atSecond(6 * hour) })).toEqual([109, 110, 111, 112]);
+});
+
+test('a recorder that has never reached its cluster deletes nothing', async () => {
+  const history = new HistoryBuilder();
+  await hours(history, 0, 9);
+  history.snapshot(4 * hour + 1900, 109);
+  const before = history.segments();
+  const keeper = await started(history);
+  keeper.etcdVersion = undefined;
+  now += deletionGraceMs;
+  await keeper.deleteExpired();
+  expect(history.segments()).toEqual(before);
 });
 
 test('a restore that has begun in the range keeps its base and its segments for an hour', async () => {

@@ -101,7 +101,12 @@ function wantedRotationState(
   const canTurn = isOpen && conflictingUsersOf(account).length === 0;
   if (!canTurn || etcdUser === undefined || seed === undefined) return running;
   // A restored seed has another UID and the same content. Without a rotation, the password in the Secret works again.
-  return rotateIfRequested(account, etcdUser, seed, isOfEarlierSeed(last, seed) && given === undefined ? undefined : running);
+  return rotateIfRequested(
+    account,
+    etcdUser,
+    seed,
+    isOfEarlierSeed(last, seed) && given === undefined ? undefined : running,
+  );
 }
 
 /** Whether the noted password follows from another Secret than this seed. */

@@ -51,7 +51,9 @@ export const accountsOf: (o: AccountInputs) => readonly KnownAccount[] = memoize
   const { users, listed, skipped = [], notes, found } = o.grants;
   const isListed = (namespace: string) =>
     (listed === 'all' || listed.includes(namespace)) && !skipped.includes(namespace);
-  const migrated = new Map(o.grants.migrated?.map(({ namespace, uid }) => [joinKey(namespace, uid), 'migrated'] as const));
+  const migrated = new Map(
+    o.grants.migrated?.map(({ namespace, uid }) => [joinKey(namespace, uid), 'migrated'] as const),
+  );
   const byRole = <T extends UserAccount>(all: readonly T[]) =>
     new Map(all.map((each) => [accountRoleName(each), each]));
   const inEtcd = byRole(accountsInEtcd(o));

@@ -60,13 +60,18 @@ export function deleteCopiedPods(o: Observed): RuleVerdict | undefined {
 /** Deletes the log readers that `recoverFromCopies` no longer looks after: of unusable copies, or after an edit. */
 export function deleteLogReaders(o: Observed): RuleVerdict | undefined {
   const needed = awaitsRecoveryFromCopies(o.cluster) ? recoverableClaims(o) : [];
-  const steps = o.retained.filter((r) => !needed.includes(r)).map(asStoppedMember).flatMap(deleteRestorePod);
+  const steps = o.retained
+    .filter((r) => !needed.includes(r))
+    .map(asStoppedMember)
+    .flatMap(deleteRestorePod);
   return actIfAny('RecoveringQuorum', 'The operator deletes the Pods that have read copied PVCs.', steps);
 }
 
 /** Once the new cluster runs, notes that on the copies. The next backup has them too, and must not recover from them. */
 export function supersedeCopies(o: Observed): RuleVerdict | undefined {
-  const copies = recoverableClaims(o).filter(({ latch }) => earlierClusterIDs(o.cluster).includes(latch.clusterID ?? ''));
+  const copies = recoverableClaims(o).filter(({ latch }) =>
+    earlierClusterIDs(o.cluster).includes(latch.clusterID ?? ''),
+  );
   return withLowPriority(
     actIfAny(
       'RecordingMembers',

@@ -14,7 +14,11 @@ import { actIfAny, type RuleVerdict } from '../rule.ts';
 import { runRestorePodJob, type RestoreContext } from './restore.ts';
 
 /** Reads the logs of these members side by side. Undefined when all are noted, and their Pods are gone. */
-export function readRaftLogs(o: Observed, record: Bootstrap, members: readonly ObservedMember[]): RuleVerdict | undefined {
+export function readRaftLogs(
+  o: Observed,
+  record: Bootstrap,
+  members: readonly ObservedMember[],
+): RuleVerdict | undefined {
   const verdicts = members.flatMap((m) => readLastLogEntry(o, record, m) ?? []);
   return verdicts.find(({ kind }) => kind === 'act') ?? verdicts[0];
 }

@@ -50,8 +50,7 @@ export async function observeGrants(
   const notes = findStoredGrants(o.cluster.metadata?.name ?? '', configMaps);
   if (!involvesEtcdUsers(o, notes, remembered)) return undefined;
   const listed =
-    cachedUserList(sources, remembered) ??
-    (await listUsers(sources, o, notes, remembered.consistent !== true));
+    cachedUserList(sources, remembered) ?? (await listUsers(sources, o, notes, remembered.consistent !== true));
   const ending = knownTerminatingUsers(listed, last);
   const facts = withoutUndefined<GrantFacts>({ ...listed, notes, found: {}, ending });
   return withAccounts(sources, asked, { ...o, grants: facts }, last);
@@ -135,7 +134,11 @@ async function listUsers(
   const users = found.filter((user) => namesCluster(user, cluster)).map((user) => etcdUserFacts(user, cluster, notes));
   const migrated = found
     .filter((user) => !namesCluster(user, cluster))
-    .map((user) => ({ uid: claimedUIDOf(user), namespace: user.metadata?.namespace ?? '', name: user.metadata?.name ?? '' }));
+    .map((user) => ({
+      uid: claimedUIDOf(user),
+      namespace: user.metadata?.namespace ?? '',
+      name: user.metadata?.name ?? '',
+    }));
   const answered = lists.filter((_, index) => answers[index] !== undefined);
   const isAll = answered.some(({ namespace }) => namespace === undefined);
   const listed = isAll ? 'all' : answered.flatMap(({ namespace }) => namespace ?? []);

@@ -324,6 +324,9 @@ const releaseMemberSteps = ({ name, claim, pod }: ObservedMember): Step[] => [
 function readSurvivorLogs(o: Observed, record: Bootstrap, old: readonly ObservedMember[]): RuleVerdict | undefined {
   const { survivors = [] } = record;
   if (survivors.length < 2) return undefined;
-  return readRaftLogs(o, record, old.filter(({ name }) => survivors.includes(name)));
+  return readRaftLogs(
+    o,
+    record,
+    old.filter(({ name }) => survivors.includes(name)),
+  );
 }
-

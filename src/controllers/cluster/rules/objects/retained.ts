@@ -3,12 +3,26 @@
 import { formatShortList } from '../../../../values/sentence.ts';
 import { areFirstMembersFinal, clusterName, latchedClusterID } from '../../assess/identity.ts';
 import { formatMemberNames } from '../../assess/members.ts';
-import { adoptableClaims, isCopy, latchedClusterIDs, mayStartAnew, orphanedPods, recoverableClaims } from '../../assess/retained.ts';
+import {
+  adoptableClaims,
+  isCopy,
+  latchedClusterIDs,
+  mayStartAnew,
+  orphanedPods,
+  recoverableClaims,
+} from '../../assess/retained.ts';
 import { memberLabels } from '../../desired/names.ts';
 import { ownerReferences } from '../../desired/user-fields.ts';
 import { kubectl, clusterResourceRef } from '../../gates/commands.ts';
 import { deleteCopiedPods, deleteLogReaders, recoverFromCopies, supersedeCopies } from '../../gates/restore/copies.ts';
-import { editsBeforeRecovery, formatNotAdopted, retainedResourceRef, stallForChoice, stallOnSeveralOldClusters, stallOnUnusable } from '../../gates/retained.ts';
+import {
+  editsBeforeRecovery,
+  formatNotAdopted,
+  retainedResourceRef,
+  stallForChoice,
+  stallOnSeveralOldClusters,
+  stallOnUnusable,
+} from '../../gates/retained.ts';
 import { actIfAny, stalled, wait, type Rule, type RuleVerdict } from '../../gates/rule.ts';
 import { waitForOldCluster } from '../../gates/terminating.ts';
 import { latchAnnotations } from '../../observed/latch.ts';
@@ -44,7 +58,10 @@ function decideBeforeStart(o: Observed): RuleVerdict | undefined {
 function deleteUnstartedMembers({ members }: Observed): RuleVerdict | undefined {
   if (members.length === 0) return undefined;
   const message = `The operator has found an old cluster, and deletes members that never started: ${formatMemberNames(members)}.`;
-  return actIfAny('RemovingSpareMembers', message, members.flatMap(deleteMemberSteps)) ?? wait('RemovingSpareMembers', message);
+  return (
+    actIfAny('RemovingSpareMembers', message, members.flatMap(deleteMemberSteps)) ??
+    wait('RemovingSpareMembers', message)
+  );
 }
 
 /** Stalls if members exist without a bootstrap record. Some have possibly started: a second start with new names would create a second cluster. */
@@ -122,17 +139,22 @@ function adoptIfUnambiguous(o: Observed, ids: readonly string[]): RuleVerdict {
 
 /** Adopts the PVCs and Pods of this etcd cluster. Changes labels and owner only, so no member restarts. PVCs come first: they say which member a Pod is. */
 function adoptMembers(o: Observed, id: string): RuleVerdict | undefined {
-  const claims = adoptableClaims(o).filter(
-    (r) => r.latch.clusterID === id && !isUnprotectedDeletedClaim(o, r),
-  );
+  const claims = adoptableClaims(o).filter((r) => r.latch.clusterID === id && !isUnprotectedDeletedClaim(o, r));
   const names = new Set([...claims, ...o.members].map(({ name }) => name));
-  const pods = o.retained.filter((r) => r.kind === 'Pod' && !isCopy(o, r) && (r.latch.clusterID === id || names.has(r.name)));
+  const pods = o.retained.filter(
+    (r) => r.kind === 'Pod' && !isCopy(o, r) && (r.latch.clusterID === id || names.has(r.name)),
+  );
   const cluster = clusterName(o);
   const steps = [...claims, ...pods].map(({ kind, name, uid, latch, clusterUID }): Step => {
     const { originalUID = clusterUID || cluster.uid } = latch;
     const metadata = { labels: memberLabels(cluster, name) };
     return kind === 'Claim'
-      ? { kind: 'AdoptClaim', member: name, uid, metadata: { ...metadata, annotations: latchAnnotations({ originalUID }) } }
+      ? {
+          kind: 'AdoptClaim',
+          member: name,
+          uid,
+          metadata: { ...metadata, annotations: latchAnnotations({ originalUID }) },
+        }
       : { kind: 'AdoptPod', member: name, uid, metadata: { ...metadata, ownerReferences: ownerReferences(cluster) } };
   });
   const left = o.retained.filter((r) => !claims.includes(r) && !pods.includes(r));
@@ -160,4 +182,3 @@ const isUnprotectedDeletedClaim = (o: Observed, r: RetainedObject): boolean =>
 /** Whether this retained object is a Pod, or this member has one. */
 const hasPod = (other: RetainedObject | Observed['members'][number]): boolean =>
   'kind' in other ? other.kind === 'Pod' : other.pod !== undefined;
-

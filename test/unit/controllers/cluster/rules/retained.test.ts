@@ -52,11 +52,13 @@ describe('without bootstrap.retainedClaims', () => {
       names: ['shop-qqqqq'],
       commands: [],
     },
-    'a creation that has begun continues': {
+    'a creation whose members can have started continues': {
       given: observed(
         beforeBootstrap,
         withRetained(...retainedClaimsOf('q')),
-        withStatus({ bootstrap: { ...bootstrapStatus, size: 1, members: [nameOf('a')] } }),
+        withStatus({
+          bootstrap: { ...bootstrapStatus, size: 1, members: [nameOf('a')], startTime: '2026-01-01T00:00:00Z' },
+        }),
       ),
     },
     'after the creation, PVCs of another etcd cluster are ignored': {
