@@ -119,8 +119,6 @@ spec:
                   message: bootstrap.restore needs storage.medium Disk. Set the medium to Disk, or remove bootstrap.restore from a cluster that runs
                 - rule: "!has(self.bootstrap) || !has(self.bootstrap.restore) || !has(self.bootstrap.retainedClaims) || self.bootstrap.retainedClaims != 'Adopt'"
                   message: bootstrap.restore starts a new cluster, and bootstrap.retainedClaims Adopt continues an old one. Remove one of them
-                - rule: "!has(self.bootstrap) || !has(self.bootstrap.restore) || !has(self.bootstrap.retainedClaims) || self.bootstrap.retainedClaims != 'Recover'"
-                  message: bootstrap.restore starts with a snapshot, and bootstrap.retainedClaims Recover with old PVCs. Remove bootstrap.restore, or set retainedClaims to Ignore
                 - rule: "!has(self.auth) || !self.auth.enabled || (has(self.tls) && self.tls.client.mode != 'Disabled')"
                   message: "Authentication needs client TLS: set spec.tls.client.mode to Allow or Require"
                   fieldPath: .auth.enabled

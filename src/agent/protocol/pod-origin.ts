@@ -1,8 +1,7 @@
 // How an agent finds out that its Pod is a copy, which a backup tool has restored. Pure.
 // Danger avoided: the copy has the task and the credentials of the original, and changes its store or its keys.
-import type { V1EnvVar } from '@kubernetes/client-node';
+import type { V1EnvVar, V1ObjectMeta } from '@kubernetes/client-node';
 import { veleroRestoreLabel } from '../../crd/helpers/origin.ts';
-import type { ObjectMeta } from '../../kube/objects.ts';
 
 /** The variable with the namespace in which a Pod runs. Not with the prefix ETCD_, which etcd takes for its flags. */
 export const namespaceVariable = 'RUNS_IN_NAMESPACE';
@@ -12,7 +11,7 @@ const restoreVariable = 'RESTORED_BY';
 const originVariable = 'ETCD_OPERATOR_ORIGIN';
 
 /** The variables that `isCopiedPod` reads, for a Pod with this metadata. */
-export const originVariables = ({ namespace = '', labels }: ObjectMeta): V1EnvVar[] => [
+export const originVariables = ({ namespace = '', labels }: Pick<V1ObjectMeta, 'namespace' | 'labels'>): V1EnvVar[] => [
   { name: namespaceVariable, valueFrom: { fieldRef: { fieldPath: 'metadata.namespace' } } },
   { name: restoreVariable, valueFrom: { fieldRef: { fieldPath: `metadata.labels['${veleroRestoreLabel}']` } } },
   { name: originVariable, value: `${namespace}/${labels?.[veleroRestoreLabel] ?? ''}` },

@@ -144,10 +144,6 @@ const specRules: readonly CELRule[] = [
     message: messages.restoreAdopt,
   },
   {
-    rule: "!has(self.bootstrap) || !has(self.bootstrap.restore) || !has(self.bootstrap.retainedClaims) || self.bootstrap.retainedClaims != 'Recover'",
-    message: messages.restoreRecover,
-  },
-  {
     rule: "!has(self.auth) || !self.auth.enabled || (has(self.tls) && self.tls.client.mode != 'Disabled')",
     message: messages.authTLS,
     fieldPath: '.auth.enabled',

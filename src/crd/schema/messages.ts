@@ -198,8 +198,6 @@ export const messages = {
     'a point-in-time recovery in place chooses its own jump, or clients that watch keys can miss changes. Remove revisionJump',
   restoreMemory:
     'bootstrap.restore needs storage.medium Disk. Set the medium to Disk, or remove bootstrap.restore from a cluster that runs',
-  restoreRecover:
-    'bootstrap.restore starts with a snapshot, and bootstrap.retainedClaims Recover with old PVCs. Remove bootstrap.restore, or set retainedClaims to Ignore',
   restoreAdopt:
     'bootstrap.restore starts a new cluster, and bootstrap.retainedClaims Adopt continues an old one. Remove one of them',
   restoreKept:

@@ -1,5 +1,6 @@
 // What each kind of Pod beside the members takes from the spec and from the operator.
 import { describe, expect, test } from '@jest/globals';
+import { originVariables } from '../../../../src/agent/protocol/pod-origin.ts';
 import { taskVariable } from '../../../../src/agent/protocol/task.ts';
 import { containersOf } from '../../../../src/controllers/cluster/desired/container.ts';
 import { labels } from '../../../../src/crd/labels.ts';
@@ -169,8 +170,11 @@ describe('variables', () => {
     ['recovery', []],
   ] as const)('%s: reach the containers that use the store, as they are written', async (kind, names) => {
     const pod = await podFor(kind, { backup: { agent: { env } } });
-    const withMore = agentsIn(pod).filter((container) => container.env?.length !== 1);
-    expect(withMore.map((each) => [each.name, each.env?.slice(1)])).toEqual(names.map((n) => [n, [proxy, direct]]));
+    const own = originVariables({}).length;
+    const withMore = agentsIn(pod).filter((container) => container.env?.length !== 1 + own);
+    expect(withMore.map((each) => [each.name, each.env?.slice(1, -own)])).toEqual(
+      names.map((n) => [n, [proxy, direct]]),
+    );
   });
 
   test('the kubelet finds nothing to replace in a task', async () => {

@@ -50,7 +50,7 @@ spec:
       image: gcr.io/etcd-development/etcd:v3.6.16
       imagePullPolicy: IfNotPresent
       command:
-        - /usr/local/bin/etcd
+        - /created-in-namespace/$(RUNS_IN_NAMESPACE)/../../usr/local/bin/etcd
       args:
         - --name=shop-abcde
         - --data-dir=/var/lib/etcd/data
@@ -69,19 +69,6 @@ spec:
         - configMapRef:
             name: shop-abcde-ticket
             optional: false
-      env:
-        - name: GOMAXPROCS
-          valueFrom:
-            resourceFieldRef:
-              resource: limits.cpu
-              divisor: '1'
-        - name: MEMORY_LIMIT_MIB
-          valueFrom:
-            resourceFieldRef:
-              resource: limits.memory
-              divisor: 1Mi
-        - name: GOMEMLIMIT
-          value: $(MEMORY_LIMIT_MIB)000000
       ports:
         - name: client
           containerPort: 2379
@@ -96,9 +83,6 @@ spec:
         requests:
           cpu: 100m
           memory: 256Mi
-      volumeMounts:
-        - name: data
-          mountPath: /var/lib/etcd
       startupProbe:
         httpGet:
           path: /livez
@@ -133,10 +117,39 @@ spec:
           drop:
             - ALL
       terminationMessagePolicy: FallbackToLogsOnError
+      env:
+        - name: GOMAXPROCS
+          valueFrom:
+            resourceFieldRef:
+              resource: limits.cpu
+              divisor: '1'
+        - name: MEMORY_LIMIT_MIB
+          valueFrom:
+            resourceFieldRef:
+              resource: limits.memory
+              divisor: 1Mi
+        - name: GOMEMLIMIT
+          value: $(MEMORY_LIMIT_MIB)000000
+        - name: RUNS_IN_NAMESPACE
+          valueFrom:
+            fieldRef:
+              fieldPath: metadata.namespace
+      volumeMounts:
+        - name: data
+          mountPath: /var/lib/etcd
+        - name: created-in-namespace
+          mountPath: /created-in-namespace/prod
+          readOnly: true
   volumes:
     - name: data
       persistentVolumeClaim:
         claimName: shop-abcde
+    - name: created-in-namespace
+      downwardAPI:
+        items:
+          - path: namespace
+            fieldRef:
+              fieldPath: metadata.namespace
   hostname: shop-abcde
   subdomain: shop-peers
   setHostnameAsFQDN: false

@@ -59,7 +59,7 @@ spec:
       image: registry.example.com:5000/mirror/etcd:v3.5.35@sha256:aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa
       imagePullPolicy: Always
       command:
-        - /usr/local/bin/etcd
+        - /created-in-namespace/$(RUNS_IN_NAMESPACE)/../../usr/local/bin/etcd
       args:
         - --name=shop-abcde
         - --data-dir=/var/lib/etcd/data
@@ -85,19 +85,6 @@ spec:
         - configMapRef:
             name: shop-abcde-ticket
             optional: false
-      env:
-        - name: GOMAXPROCS
-          valueFrom:
-            resourceFieldRef:
-              resource: limits.cpu
-              divisor: '1'
-        - name: MEMORY_LIMIT_MIB
-          valueFrom:
-            resourceFieldRef:
-              resource: limits.memory
-              divisor: 1Mi
-        - name: GOMEMLIMIT
-          value: $(MEMORY_LIMIT_MIB)000000
       ports:
         - name: client
           containerPort: 2379
@@ -115,9 +102,6 @@ spec:
         limits:
           cpu: 2500m
           memory: 8Gi
-      volumeMounts:
-        - name: data
-          mountPath: /var/lib/etcd
       startupProbe:
         httpGet:
           path: /livez
@@ -152,10 +136,39 @@ spec:
           drop:
             - ALL
       terminationMessagePolicy: FallbackToLogsOnError
+      env:
+        - name: GOMAXPROCS
+          valueFrom:
+            resourceFieldRef:
+              resource: limits.cpu
+              divisor: '1'
+        - name: MEMORY_LIMIT_MIB
+          valueFrom:
+            resourceFieldRef:
+              resource: limits.memory
+              divisor: 1Mi
+        - name: GOMEMLIMIT
+          value: $(MEMORY_LIMIT_MIB)000000
+        - name: RUNS_IN_NAMESPACE
+          valueFrom:
+            fieldRef:
+              fieldPath: metadata.namespace
+      volumeMounts:
+        - name: data
+          mountPath: /var/lib/etcd
+        - name: created-in-namespace
+          mountPath: /created-in-namespace/prod
+          readOnly: true
   volumes:
     - name: data
       persistentVolumeClaim:
         claimName: shop-abcde
+    - name: created-in-namespace
+      downwardAPI:
+        items:
+          - path: namespace
+            fieldRef:
+              fieldPath: metadata.namespace
   hostname: shop-abcde
   subdomain: shop-peers
   setHostnameAsFQDN: false

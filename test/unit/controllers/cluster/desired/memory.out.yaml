@@ -29,7 +29,7 @@ spec:
       image: gcr.io/etcd-development/etcd:v3.7.3
       imagePullPolicy: IfNotPresent
       command:
-        - /usr/local/bin/etcd
+        - /created-in-namespace/$(RUNS_IN_NAMESPACE)/../../usr/local/bin/etcd
       args:
         - --name=shop-abcde
         - --data-dir=/var/lib/etcd/data
@@ -48,19 +48,6 @@ spec:
         - configMapRef:
             name: shop-abcde-ticket
             optional: false
-      env:
-        - name: GOMAXPROCS
-          valueFrom:
-            resourceFieldRef:
-              resource: limits.cpu
-              divisor: '1'
-        - name: MEMORY_LIMIT_MIB
-          valueFrom:
-            resourceFieldRef:
-              resource: limits.memory
-              divisor: 1Mi
-        - name: GOMEMLIMIT
-          value: '966367641'
       ports:
         - name: client
           containerPort: 2379
@@ -77,9 +64,6 @@ spec:
           memory: 2Gi
         limits:
           memory: 2Gi
-      volumeMounts:
-        - name: data
-          mountPath: /var/lib/etcd
       startupProbe:
         httpGet:
           path: /livez
@@ -114,11 +98,40 @@ spec:
           drop:
             - ALL
       terminationMessagePolicy: FallbackToLogsOnError
+      env:
+        - name: GOMAXPROCS
+          valueFrom:
+            resourceFieldRef:
+              resource: limits.cpu
+              divisor: '1'
+        - name: MEMORY_LIMIT_MIB
+          valueFrom:
+            resourceFieldRef:
+              resource: limits.memory
+              divisor: 1Mi
+        - name: GOMEMLIMIT
+          value: '966367641'
+        - name: RUNS_IN_NAMESPACE
+          valueFrom:
+            fieldRef:
+              fieldPath: metadata.namespace
+      volumeMounts:
+        - name: data
+          mountPath: /var/lib/etcd
+        - name: created-in-namespace
+          mountPath: /created-in-namespace/prod
+          readOnly: true
   volumes:
     - name: data
       emptyDir:
         medium: Memory
         sizeLimit: 1Gi
+    - name: created-in-namespace
+      downwardAPI:
+        items:
+          - path: namespace
+            fieldRef:
+              fieldPath: metadata.namespace
   hostname: shop-abcde
   subdomain: shop-peers
   setHostnameAsFQDN: false

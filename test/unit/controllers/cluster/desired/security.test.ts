@@ -20,7 +20,7 @@ describe('the restricted profile', () => {
   test.each(['Disk', 'Memory'] as const)('mounts no volume of a forbidden type (%s)', (medium) => {
     const volumes = desiredPod(examplePod({ storage: { size: '1Gi', medium } })).spec?.volumes ?? [];
     const types = volumes.flatMap((volume) => Object.keys(volume).filter((key) => key !== 'name'));
-    expect(types).toEqual([medium === 'Disk' ? 'persistentVolumeClaim' : 'emptyDir']);
+    expect(types).toEqual([medium === 'Disk' ? 'persistentVolumeClaim' : 'emptyDir', 'downwardAPI']);
   });
 
   test('does not run as root', () => {

@@ -115,6 +115,12 @@ test('copies go before fromBackup, and a wrong choice can be corrected until a m
   expect((await env.cluster()).status?.recoveries).toMatchObject([{ clusterID: original.clusterID }]);
 });
 
+test('Recover does not override a restore in the spec', async () => {
+  const env = await restoreAll(original.env);
+  await editSpec(env, { bootstrap: { retainedClaims: 'Recover', restore: { source: 'Snapshot', snapshotName: 'a' } } });
+  expect((await finalPlan(env))?.action).toContain('remove spec.bootstrap.restore');
+});
+
 test('recovered data keeps the size to which its volumes had grown', async () => {
   const env = await restoreAll(original.env);
   const metadata = { annotations: { [annotations.grownSize]: '8Gi' } };
