@@ -766,6 +766,8 @@ test/contract/history/history-size.test.ts:
   - a slow member is not asked for its backlog again
 test/contract/history/history-retries.test.ts:
   - a failed lookup of a lease never stops a change stream for good
+test/contract/history/history-proxies.test.ts:
+  - a silent watch never stops a change stream for good
 test/unit/agent/history/watch-decoder.test.ts:
   - no part of a revision is stored without the rest
   - the name of a segment confirms no guess of a value

@@ -40,3 +40,7 @@ export const failLeaseLookups: Interceptor = (stream, headers) => {
     stream.respond({ 'grpc-status': '14', 'grpc-message': 'etcdserver: request timed out' }, { endStream: true });
   return stream.headersSent;
 };
+
+/** Whether a gRPC call is a watch, and not the idle stream beside it. */
+export const isWatch = (headers: IncomingHttpHeaders) =>
+  headers[':path']?.endsWith('/Watch') === true && !('x-request-id' in headers);

@@ -48,8 +48,8 @@ export interface ChangeStreamOptions {
 const reconnectBackOff = { firstMs: 250, maxMs: 60_000 };
 /** How long calls to the watched member can fail before a change stream tries another. Doubles with each watch that ends before it catches up. */
 const failoverBackOff = { firstMs: 2_500, maxMs: 600_000 };
-/** How long a change stream waits for the first event of a new watch. Doubles with each watch that ends before it catches up. */
-const firstEventBackOff = { firstMs: 30_000, maxMs: 600_000 };
+/** How long a watch that owes a revision can be silent. Doubles with each watch that ends before it catches up. */
+const silenceBackOff = { firstMs: 30_000, maxMs: 600_000 };
 
 /** How many poll intervals a watch can lag before its backlog is checked. */
 const pollsPerBacklogCheck = 5;
@@ -138,7 +138,7 @@ export class ChangeStream {
     });
     const tail = new WatchTail({ connection, listener, salt, leases: this.#leases, retrier, backlog, ended }, position);
     try {
-      const watching = tail.watch(exponentialDelayMs(firstEventBackOff, doublings));
+      const watching = tail.watch(exponentialDelayMs(silenceBackOff, doublings));
       return await Promise.race([watching, retrier.replacement, this.#runPolls(tail, retrier, ended)]);
     } finally {
       ending.abort();

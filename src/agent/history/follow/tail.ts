@@ -22,6 +22,9 @@ import {
 /** The most memory for transactions that a watch has read ahead of its listener. Etcd cancels a watch that is behind at a compaction. */
 const maxQueuedBytes = 4 * 2 ** 20;
 
+/** Silence is counted in checks, not in time: a process that was frozen has not read its socket yet. */
+const maxSilentChecks = 10;
+
 /** The estimated bytes of memory that a watched etcd transaction takes, with its objects. */
 const memoryBytesOf = ({ request, puts }: Transaction): number => 300 + 100 * puts.length + request.length;
 
@@ -46,7 +49,11 @@ export class WatchTail {
   /** Received, and not yet delivered. */
   readonly #queue: Transaction[] = [];
   #queuedBytes = 0;
-  #receivedAt = performance.now();
+  /** The highest revision that the member is known to have. */
+  #dueRevision = 0n;
+  /** How many checks in a row have found the watch silent, though a revision is due. */
+  #silentChecks = 0;
+  #isCheckingBacklog = false;
   /** The source has the same last transaction. Before that, the listener gets nothing. */
   #isContinuityVerified = false;
 
@@ -56,7 +63,7 @@ export class WatchTail {
     this.#options = options;
   }
 
-  /** Runs the watch, right after a linearizable read. `silenceMs`: how long it can send no byte before its first transaction. */
+  /** Runs the watch, right after a linearizable read. `silenceMs`: how long it can withhold a due revision. */
   async watch(silenceMs: number): Promise<never> {
     const start = this.position.revision;
     // The first revision has no transaction, and a compaction can drop all events of its own revision.
@@ -66,13 +73,14 @@ export class WatchTail {
     const [never] = await Promise.all([
       this.#deliverQueue(start),
       this.#fillQueue(start),
-      this.#expectFirstEvent(silenceMs),
+      this.#failOnSilence(silenceMs),
     ]);
     return never;
   }
 
   /** Resolves when the listener has received this revision. */
   waitForRevision(revision: bigint): Promise<void> {
+    if (revision > this.#dueRevision) this.#dueRevision = revision;
     return this.#waitUntil(() => this.#isContinuityVerified && this.position.revision >= revision);
   }
 
@@ -106,7 +114,9 @@ export class WatchTail {
         this.#enqueue(batch);
         await this.#waitUntil(() => this.#queuedBytes < maxQueuedBytes);
         // Etcd loads the backlog of a stalled watch only when that reads on.
-        if (backlog.beginRead()) await retrier.retry(checkBacklog);
+        this.#isCheckingBacklog = backlog.beginRead();
+        if (this.#isCheckingBacklog) await retrier.retry(checkBacklog);
+        this.#isCheckingBacklog = false;
       }
     } catch (error) {
       // No later watch gets these transactions again.
@@ -117,7 +127,7 @@ export class WatchTail {
 
   /** Moves the transactions into the queue. The watch keeps `batch` until its next read, which would keep a large one in memory. */
   #enqueue(batch: Transaction[]): void {
-    this.#receivedAt = performance.now();
+    this.#silentChecks = 0;
     for (const transaction of batch.splice(0)) {
       this.#queue.push(transaction);
       this.#queuedBytes += memoryBytesOf(transaction);
@@ -165,13 +175,17 @@ export class WatchTail {
     this.#deliver([], { revision, digest: () => (digest === noDigest ? found : digest), time: this.#nextTime() });
   }
 
-  async #expectFirstEvent(silenceMs: number): Promise<void> {
-    do {
-      await delay(silenceMs / 10, undefined, { signal: this.#options.ended });
-      if (this.#isContinuityVerified || this.#queuedBytes > 0) return;
-    } while (performance.now() - this.#receivedAt < silenceMs);
+  /** Throws when the watch owes a revision and sends no byte. A proxy can lose one stream, and answer all calls. */
+  async #failOnSilence(silenceMs: number): Promise<never> {
+    while (this.#silentChecks < maxSilentChecks) {
+      await delay(silenceMs / maxSilentChecks, undefined, { signal: this.#options.ended });
+      const isDue = !this.#isContinuityVerified || this.position.revision < this.#dueRevision;
+      const isReading = this.#queuedBytes === 0 && !this.#isCheckingBacklog;
+      this.#silentChecks = isDue && isReading ? this.#silentChecks + 1 : 0;
+    }
+    const lacksKnownWrite = !this.#isContinuityVerified && hasFinalValues(this.position.digest());
     // No retry: a member that does not answer is still reading its backlog, and its silence proves nothing.
-    if (hasFinalValues(this.position.digest()) && (await this.connection.isCompacted(this.position.revision - 1n)))
+    if (lacksKnownWrite && (await this.connection.isCompacted(this.position.revision - 1n)))
       throw new DiscontinuityError('Diverged');
     throw new EtcdError('DeadlineExceeded', `the watch was silent for ${silenceMs / 1000} s`);
   }
