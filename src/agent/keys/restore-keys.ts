@@ -79,11 +79,14 @@ async function restoreWithRetries(
   context: Omit<KeyRestoreContext, 'connection'>,
 ): Promise<KeyRestoreOutcome> {
   for (let retries = 0; ; retries += 1) {
+    let retriedCodes = transientCodes;
     try {
       using connection = await source.connect();
+      // A Service or a proxy can lead a later call to another member. The next connection is a direct one.
+      retriedCodes = [...transientCodes, 'WrongMember'];
       return await new KeyRestorer({ ...context, connection }).run();
     } catch (error) {
-      const isTransient = isCallError(error) && transientCodes.includes(toEtcdError('restore', error).code);
+      const isTransient = isCallError(error) && retriedCodes.includes(toEtcdError('restore', error).code);
       if (!isTransient || retries === maxRetries) throw error;
     }
     await delay(exponentialDelayMs(retryBackOff, retries), undefined, { signal: context.tools.stopping });

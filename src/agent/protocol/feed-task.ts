@@ -266,6 +266,7 @@ export type FeederErrorCause =
   | 'SourceUnreachable' // nothing listens, or nothing answers
   | 'SourceBusy' // it accepts connections, and answers too late
   | 'SourceHasNoLeader'
+  | 'SourceBehindProxy' // it balances single calls or hides the cluster ID, and no member answers directly
   | 'NotEtcd' // another program answers, or the peer port
   | 'NeedsHTTPS' // the URL has http, and the port speaks TLS
   | 'NeedsHTTP'

@@ -32,6 +32,15 @@ export class LeaderUnreachableError extends RetryableError {
   }
 }
 
+/** An address leads to a gRPC proxy that the feeder cannot use. `behind`: what it has told about the source. */
+export class SourceProxyError extends RetryableError {
+  readonly behind: { readonly clusterID: bigint; readonly urls: readonly string[] } | undefined;
+  constructor(cause: string, behind?: SourceProxyError['behind']) {
+    super('SourceBehindProxy', `The feeder needs a connection to one member, but ${cause}.`);
+    this.behind = behind;
+  }
+}
+
 /** An error of the replication agent: one that it retries, or one that halts replication. */
 export type FeederError = RetryableError | HaltError;
 
@@ -110,3 +119,18 @@ export const incomparableHistoryError = (): HaltError =>
     'OtherHistory',
     'The source has gone back in time, and has compacted the revisions that the standby has, or is far beyond them.',
   );
+
+/** The causes of a failed connection to the source that explain least, the least specific last: a member that is down. */
+const leastSpecificCauses: readonly FeederError['why'][] = [
+  'SourceHasNoLeader',
+  'OtherCluster',
+  'SourceBusy',
+  'SourceBehindProxy',
+  'NameUnknown',
+  'SourceUnreachable',
+];
+
+/** Of the errors of several connection attempts, the one that explains most. */
+export const mostSpecificError = (problems: readonly FeederError[]): FeederError =>
+  problems.toSorted((a, b) => leastSpecificCauses.indexOf(a.why) - leastSpecificCauses.indexOf(b.why))[0] ??
+  new RetryableError('SourceUnreachable', `${endpointsField('urls')} has no URL.`);

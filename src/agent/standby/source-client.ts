@@ -14,9 +14,11 @@ import {
   endpointsField,
   HaltError,
   LeaderUnreachableError,
+  mostSpecificError,
   throwAsSourceError,
   toSourceError,
   RetryableError,
+  SourceProxyError,
   type FeederError,
 } from './errors.ts';
 
@@ -112,6 +114,18 @@ export class SourceClient {
 
   /** Opens a new connection, which the caller owns. Throws a `FeederError`. */
   async connect(options: SourceConnectOptions = {}): Promise<SourceConnection> {
+    try {
+      return await this.#connectToFirst(options);
+    } catch (error) {
+      const behind = error instanceof SourceProxyError ? error.behind : undefined;
+      if (behind === undefined) throw error;
+      const { connections } = await this.#probeAll(behind.urls);
+      this.#noteAnswering(connections.filter(({ clusterID }) => clusterID === behind.clusterID));
+      return this.#connectToFirst(options);
+    }
+  }
+
+  async #connectToFirst(options: SourceConnectOptions): Promise<SourceConnection> {
     const { addresses: usable, problems } = await this.#usableAddresses();
     const { promise: found, resolve } = Promise.withResolvers<SourceConnection | undefined>();
     let first: SourceConnection | undefined;
@@ -184,23 +198,14 @@ export class SourceClient {
    */
   async survey(ofMembers: readonly string[]): Promise<EndpointSurvey> {
     const meant = this.#origin?.clusterID;
-    const [given, listed] = await Promise.all([this.#resolve(this.#settings.urls), this.#resolve(ofMembers)]);
-    // Their certificates can have only the name of the Service.
-    const serverName = given.addresses.find(({ isSecure }) => isSecure)?.serverName;
-    const others = [...listed.addresses, ...this.#remembered()].map((each) => ({ ...each, otherName: serverName }));
-    const all = new Map([...others, ...given.addresses].map((each) => [addressKey(each), each]));
-    const [held, ...glanced] = await Promise.all([
-      this.#heldIfAnswering(),
-      ...[...all.values()].map((each) => this.#probe(each)),
-    ]);
-    const connections = glanced.flat();
-    const keys = new Set(given.addresses.map(addressKey));
+    const [held, { given, connections }] = await Promise.all([this.#heldIfAnswering(), this.#probeAll(ofMembers)]);
+    const keys = new Set(given.map(addressKey));
     const ids = new Set(
       connections.filter(({ address }) => keys.has(addressKey(address))).map((each) => toHex(each.clusterID)),
     );
     const meantLines = [...held, ...connections].filter(({ clusterID }) => toHex(clusterID) === meant);
     const own = [...new Map(meantLines.map((connection) => [addressKey(connection.address), connection])).values()];
-    for (const { address } of own) this.#seen.set(addressKey(address), { address, time: performance.now() });
+    this.#noteAnswering(own);
     const answering = own.map(({ address, memberID }) => ({
       address: address.host,
       url: address.url,
@@ -225,6 +230,21 @@ export class SourceClient {
       throw new HaltError('LowerTerm', `The source has the raft term ${raftTerm}, but it had ${known.term} before.`);
     this.advancePosition(seen);
     return seen;
+  }
+
+  /** Probes the addresses of the spec, which are `given`, those of these URLs, and the remembered ones. */
+  async #probeAll(ofMembers: readonly string[]) {
+    const [given, listed] = await Promise.all([this.#resolve(this.#settings.urls), this.#resolve(ofMembers)]);
+    // Their certificates can have only the name of the Service.
+    const serverName = given.addresses.find(({ isSecure }) => isSecure)?.serverName;
+    const others = [...listed.addresses, ...this.#remembered()].map((each) => ({ ...each, otherName: serverName }));
+    const all = new Map([...others, ...given.addresses].map((each) => [addressKey(each), each]));
+    const probed = await Promise.all([...all.values()].map((each) => this.#probe(each)));
+    return { given: given.addresses, connections: probed.flat() };
+  }
+
+  #noteAnswering(connections: readonly SourceConnection[]): void {
+    for (const { address } of connections) this.#seen.set(addressKey(address), { address, time: performance.now() });
   }
 
   async #reconnect(): Promise<SourceConnection> {
@@ -276,7 +296,7 @@ export class SourceClient {
     try {
       return await SourceConnection.open(address, identity, { session: this.#session, logins });
     } catch (error) {
-      if (!explains) throw error;
+      if (!explains || error instanceof SourceProxyError) throw error;
       const diagnosis = await diagnoseConnection(address, identity);
       const isLate = diagnosis.why === 'SourceUnreachable' && toSourceError(error).why === 'SourceBusy';
       throw isLate && (await acceptsConnections(address.host, address.port)) ? error : diagnosis;
@@ -311,11 +331,10 @@ export class SourceClient {
   async #check(connection: SourceConnection, { ofAnyPast, notLeader }: SourceConnectOptions): Promise<void> {
     this.#assertSameCluster(connection);
     await connection.logIn();
-    const { version, isLearner, leader } = await connection.call().status();
+    const { version, leader } = await connection.voterStatus();
     if (!isVersionAtLeast(version, '3.4.0'))
       throw new RetryableError('SourceTooOld', `The source has etcd ${version}. Upgrade it to 3.4 first.`);
-    if (isLearner || leader === 0n || (notLeader === true && leader === connection.memberID))
-      throw new EtcdError('NoLeader', 'the member is no voter with a leader');
+    if (notLeader === true && leader === connection.memberID) throw new EtcdError('NoLeader', 'another member is wanted');
     if (ofAnyPast === undefined) await this.checkPosition(connection);
   }
 
@@ -326,17 +345,3 @@ export class SourceClient {
     throw new HaltError('OtherCluster', `${found} Check ${endpointsField('urls')}.`);
   }
 }
-
-/** The causes of a failed connection to the source that explain least, the least specific last: a member that is down. */
-const leastSpecificCauses: readonly FeederError['why'][] = [
-  'SourceHasNoLeader',
-  'OtherCluster',
-  'SourceBusy',
-  'NameUnknown',
-  'SourceUnreachable',
-];
-
-/** Of the errors of several connection attempts, the one that explains most. */
-const mostSpecificError = (problems: readonly FeederError[]): FeederError =>
-  problems.toSorted((a, b) => leastSpecificCauses.indexOf(a.why) - leastSpecificCauses.indexOf(b.why))[0] ??
-  new RetryableError('SourceUnreachable', `${endpointsField('urls')} has no URL.`);

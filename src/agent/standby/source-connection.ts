@@ -1,15 +1,19 @@
 // One connection to whoever answers at an address. It learns the cluster ID before it sends a password or a token, and ends with its socket.
 // Danger avoided: the Service of the source leads to the standby after a takeover, and the feeder raises the alarm there.
+import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
 import { connectivityState } from '@grpc/grpc-js';
 import { EtcdConnection, type SharedClusterState } from '../../etcd/connection.ts';
 import type { ClientIdentity } from '../../etcd/credentials.ts';
-import type { ResponseHeader } from '../../etcd/gen/rpc_pb.ts';
+import type { ResponseHeader, StatusResponse } from '../../etcd/gen/rpc_pb.ts';
 import { Watch, WatchRequestSchema, WatchResponseSchema } from '../../etcd/gen/stream_pb.ts';
 import type { WatchRequest, WatchResponse } from '../../etcd/gen/stream_pb.ts';
+import { BalancedCallsError, statusOfOneVoter } from '../history/follow/call-balancing.ts';
 import { memberCallTimeoutMs, MemberConnection } from '../history/follow/member-connection.ts';
 import { httpGet, type ClientAddress, type HttpResponse } from './address.ts';
+import { SourceProxyError } from './errors.ts';
+import { clientURLsOf } from './member-urls.ts';
 import { metricLookup } from './quota.ts';
 
 /** A larger flow control window: the default of 64 KiB makes the member wait for us. */
@@ -44,6 +48,8 @@ export class SourceConnection extends MemberConnection {
     const { client } = connection;
     try {
       const header = await readResponseHeader(connection);
+      // That is how `etcd grpc-proxy` refuses a watch without a user.
+      if (header.clusterId === 0n) throw new SourceProxyError(`a proxy at ${address.host} hides the cluster ID`);
       client.getChannel().watchConnectivityState(connectivityState.READY, Infinity, () => client.close());
       return new SourceConnection(address, header, connection, identity);
     } catch (error) {
@@ -66,6 +72,18 @@ export class SourceConnection extends MemberConnection {
       () => Date.now() + loginTimeoutMs,
     );
     if (authenticator !== undefined) await this.connection.visit.logInEagerly(authenticator);
+  }
+
+  /** As `statusOfOneVoter`. Throws a `SourceProxyError` with the URLs of the members if calls are balanced. */
+  async voterStatus(): Promise<StatusResponse> {
+    const { address, clusterID } = this;
+    try {
+      return await statusOfOneVoter({ ...address, clusterID }, this.connection);
+    } catch (error) {
+      if (!(error instanceof BalancedCallsError)) throw error;
+      const urls = error.members.flatMap((member) => clientURLsOf(member, error.members, !address.isSecure));
+      throw new SourceProxyError(error.message, { clusterID, urls });
+    }
   }
 
   get(path: string): Promise<HttpResponse> {
@@ -108,7 +126,8 @@ async function readResponseHeader({ client }: EtcdConnection): Promise<ResponseH
   // `once` below gets the error. This listener takes the one that `cancel` causes.
   stream.on('error', () => undefined).on('status', () => setImmediate(() => ended.abort()));
   try {
-    stream.write(create(WatchRequestSchema, { createRequest: { key: new Uint8Array([0]) } }));
+    // A random key, because `etcd grpc-proxy` answers a second watch of the same key itself, without IDs.
+    stream.write(create(WatchRequestSchema, { createRequest: { key: randomBytes(16) } }));
     const answers: readonly WatchResponse[] = await once(stream, 'data', { signal: ended.signal });
     const header = answers[0]?.header;
     if (header === undefined) throw new Error('the answer names no cluster');

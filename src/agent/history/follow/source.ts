@@ -1,15 +1,15 @@
 // The etcd cluster that is followed. Its members come and go: each connection brings their addresses up to date.
 import { EtcdError } from '../../../errors.ts';
-import { MemberCall } from '../../../etcd/call.ts';
 import { EtcdConnection } from '../../../etcd/connection.ts';
 import type { ClientIdentity } from '../../../etcd/credentials.ts';
 import type { Endpoint } from '../../../etcd/etcd.ts';
-import { Cluster } from '../../../etcd/gen/rpc_pb.ts';
+import type { Member } from '../../../etcd/gen/rpc_pb.ts';
 import { toEtcdError } from '../../../etcd/grpc-errors.ts';
 import { AuthSession } from '../../../etcd/login.ts';
 import { hostOfURL } from '../../../values/server-name.ts';
 import { directClientURLs } from '../../member-urls.ts';
-import { memberCallTimeoutMs, MemberConnection } from './member-connection.ts';
+import { BalancedCallsError, listMembers, statusOfOneVoter } from './call-balancing.ts';
+import { MemberConnection } from './member-connection.ts';
 
 /** How to reach the etcd cluster whose changes are streamed, and which members to avoid. */
 export interface SourceSettings {
@@ -55,7 +55,7 @@ export class SourceCluster {
 
   /** Connects to a raft follower, if possible another member than `beside`. Undefined if the cluster has none. */
   async connectToFollower(beside: MemberConnection, leader: bigint): Promise<MemberConnection | undefined> {
-    await this.#refreshVoters(beside);
+    this.#noteVoters(await listMembers(beside.call()));
     const followers = this.#voters.filter(({ id }) => id !== leader);
     followers.sort((a, b) => Number(a.id === beside.memberID) - Number(b.id === beside.memberID));
     return followers.length === 0 ? undefined : this.#connectToFirst(followers.map(urlOf));
@@ -63,11 +63,15 @@ export class SourceCluster {
 
   async #connectToFirst(urls: readonly string[]): Promise<MemberConnection> {
     const errors: EtcdError[] = [];
-    for (const url of new Set(urls)) {
+    const candidates = new Set(urls);
+    for (const url of candidates) {
       try {
         return await this.#open(new URL(url));
       } catch (error) {
         errors.push(toEtcdError(url, error));
+        if (!(error instanceof BalancedCallsError)) continue;
+        this.#noteVoters(error.members);
+        for (const voter of this.#voters) candidates.add(voter.url);
       }
     }
     throw errors.find(isSourceRefusal) ?? errors[0] ?? new EtcdError('Unavailable', 'no address is known');
@@ -80,14 +84,9 @@ export class SourceCluster {
     const certificate = protocol === 'https:' ? await identity() : undefined;
     const connection = new EtcdConnection(at, certificate, grpcWindowOptions, { session: this.#session });
     try {
-      const { header, isLearner, leader } = await new MemberCall(
-        at,
-        connection,
-        Date.now() + memberCallTimeoutMs,
-      ).status();
+      const { header } = await statusOfOneVoter(at, connection);
       const line = new MemberConnection(at, header?.memberId ?? 0n, connection);
-      if (isLearner || leader === 0n) throw new EtcdError('NoLeader', `${host} is a learner, or knows no leader`);
-      await this.#refreshVoters(line);
+      this.#noteVoters(await listMembers(line.call()));
       if (shunned.includes(line.memberID))
         throw new EtcdError('Unavailable', `${host} has other data than most voters`);
       return line;
@@ -97,9 +96,8 @@ export class SourceCluster {
     }
   }
 
-  async #refreshVoters(connection: MemberConnection): Promise<void> {
+  #noteVoters(members: readonly Member[]): void {
     const { endpoints, shunned } = this.#settings;
-    const { members } = await connection.call().sendUnary(Cluster.method.memberList, {});
     // While TLS is turned on or off, members name the other protocol. They answer both.
     const protocol = endpoints[0]?.startsWith('https:') === true ? 'https:' : 'http:';
     this.#voters = members

@@ -30,6 +30,7 @@ const feederErrorAdvice: Readonly<Record<FeederErrorCause, string>> = {
   SourceBusy:
     'A large delete can take minutes. If this stays, check the CPU, memory and disk of the source, and any proxy in front of it.',
   SourceHasNoLeader: 'If this stays, repair the source.',
+  SourceBehindProxy: `Put the members' own URLs into ${endpointsField('urls')}, and let the feeder reach them. A load balancer must forward whole TCP connections.`,
   NotEtcd: `Set ${endpointsField('urls')} to the client port of etcd, usually 2379.`,
   NeedsHTTPS: `Write https in ${endpointsField('urls')}, and name the CA in ${endpointsField('tlsSecret')}.`,
   NeedsHTTP: `Write http in ${endpointsField('urls')}, and remove ${endpointsField('tlsSecret')}.`,
