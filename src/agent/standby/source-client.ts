@@ -36,6 +36,7 @@ export interface SourceConnectOptions {
   /** Accepts also a source with a lower revision or term. */
   readonly ofAnyPast?: true;
   readonly notLeader?: true;
+  readonly memberID?: bigint;
   /** Rotates the addresses by this many places, so that another one is tried first. */
   readonly rotation?: number;
 }
@@ -328,13 +329,15 @@ export class SourceClient {
     }
   }
 
-  async #check(connection: SourceConnection, { ofAnyPast, notLeader }: SourceConnectOptions): Promise<void> {
+  async #check(connection: SourceConnection, options: SourceConnectOptions): Promise<void> {
+    const { ofAnyPast, notLeader, memberID = connection.memberID } = options;
     this.#assertSameCluster(connection);
     await connection.logIn();
     const { version, leader } = await connection.voterStatus();
     if (!isVersionAtLeast(version, '3.4.0'))
       throw new RetryableError('SourceTooOld', `The source has etcd ${version}. Upgrade it to 3.4 first.`);
-    if (notLeader === true && leader === connection.memberID) throw new EtcdError('NoLeader', 'another member is wanted');
+    if (memberID !== connection.memberID || (notLeader === true && leader === memberID))
+      throw new EtcdError('NoLeader', 'another member is wanted');
     if (ofAnyPast === undefined) await this.checkPosition(connection);
   }
 

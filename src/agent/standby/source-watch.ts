@@ -46,6 +46,7 @@ export class SourceWatch implements Disposable {
       source: {
         connect: () => source.connect({ rotation: rotation++ }),
         connectToFollower: () => source.connectToFollower(),
+        connectToMember: (memberID: bigint) => source.connect({ memberID }),
       },
       listener,
       salt: randomUUID(),

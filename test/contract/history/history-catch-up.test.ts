@@ -7,7 +7,7 @@
 import { expect, test } from '@jest/globals';
 import { toHex } from '../../../src/etcd/endpoint.ts';
 import { BulkClient, memberMetric } from '../../support/environments/bulk-client.ts';
-import { startGrpcProxy } from '../../support/environments/grpc-proxy.ts';
+import { isWatch, startGrpcProxy } from '../../support/environments/grpc-proxy.ts';
 import { Recording } from '../../support/environments/recording.ts';
 import { expectExact } from './history-exact.contract.ts';
 import { causes, followed, placeOf, writingBy } from './history-faults.contract.ts';
@@ -88,16 +88,17 @@ test.each([
   await recording.stop();
   await write(recording, 5, 100_000);
   let died = 0;
-  let isDown = false;
-  // The member's connections end at a watch, and stay refused until the recorder has tried again.
-  using proxy = await startGrpcProxy(recording.first.host, (stream, headers) => {
-    const dies =
-      !isDown && died < deaths && headers[':path']?.endsWith('/Watch') === true && !('x-request-id' in headers);
-    const ends = dies || isDown;
-    if (dies) died += 1;
-    if (ends) stream.session?.destroy();
-    isDown = dies;
-    return ends;
+  let stopping: Promise<void> | undefined;
+  // The member is killed at a watch, and stays down until the recorder has tried again.
+  using proxy = await startGrpcProxy(recording.first.host, (_stream, headers) => {
+    if (died === deaths || !isWatch(headers)) return false;
+    died += 1;
+    stopping = recording.env.stop(recording.first);
+    return true;
+  });
+  proxy.server.on('connection', () => {
+    void stopping?.then(() => recording.startMember(recording.first));
+    stopping = undefined;
   });
   recording.record({ endpoints: [proxy.url] }, { backlogLimits });
   await recording.waitUntilStored();

@@ -7,6 +7,7 @@
 import { open, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
+import { memberReturnMs } from '../../../src/agent/history/follow/backlog-guard.ts';
 import { MemberCall } from '../../../src/etcd/call.ts';
 import { EtcdConnection } from '../../../src/etcd/connection.ts';
 import { KV } from '../../../src/etcd/gen/rpc_pb.ts';
@@ -14,6 +15,7 @@ import { metricSamples } from '../../../src/values/prometheus.ts';
 import type { MemberSite } from '../../support/environments/etcd.ts';
 import { freeze } from '../../support/environments/freeze.ts';
 import { base64 } from '../../support/environments/gateway.ts';
+import { isWatch, startGrpcProxy } from '../../support/environments/grpc-proxy.ts';
 import { Migration } from '../../support/environments/migration.ts';
 
 const oneMiB = 'x'.repeat(2 ** 20);
@@ -224,6 +226,30 @@ test('a backlog beyond the limits starts the standby over, and as many writes du
   await fill(move, 'missed', 70);
   await move.restore(base);
   expect((await move.follow()).copy?.revision).toBe('141');
+});
+
+test.each(['restarts', 'only loses the connection'])('a catch-up goes on once a member serves that %s', async (fault) => {
+  await using move = await Migration.open({ from: '3.6' });
+  await fill(move, 'first', 17);
+  await move.begin();
+  await move.endFeeder();
+  const { header } = await move.put('missed');
+  const held = Promise.withResolvers<() => void>();
+  let watches = 0;
+  using proxy = await startGrpcProxy(move.source.host, (stream, headers) => {
+    // The watch that only asks for the cluster ID needs no leader.
+    if (!isWatch(headers) || !('hasleader' in headers) || ++watches > 1) return false;
+    held.resolve(() => stream.session?.destroy());
+    return true;
+  });
+  move.sourceSettings = { urls: [proxy.url] };
+  await move.startFeeder();
+  await move.order({ kind: 'Follow', copy: move.copy });
+  const cut = await held.promise;
+  const cutAt = performance.now();
+  await (fault === 'restarts' ? move.killLeader() : cut());
+  await move.until(async () => expect((await move.state()).copy?.revision).toBe(header.revision));
+  expect(performance.now() - cutAt).toBeLessThan(memberReturnMs);
 });
 
 test('the first feeder takes one snapshot, and knows the leases in it', async () => {

@@ -12,9 +12,11 @@ const ignore = () => undefined;
 export async function startGrpcProxy(host: string, intercepts: Interceptor) {
   const server = createServer().on('session', (session) => {
     const upstream = connect(`http://${host}:2379`).on('error', ignore);
+    upstream.on('close', () => session.destroy());
     session.on('close', () => upstream.destroy());
     session.on('stream', (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => {
       if (intercepts(stream.on('error', ignore), headers)) return;
+      if (upstream.closed || upstream.destroyed) return session.destroy();
       const forwarded = stream.pipe(upstream.request(headers).on('error', ignore));
       let trailers = {};
       stream.on('wantTrailers', () => stream.sendTrailers(trailers));
@@ -28,7 +30,11 @@ export async function startGrpcProxy(host: string, intercepts: Interceptor) {
     });
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
-  return { url: `http://127.0.0.1:${Object(server.address()).port}`, [Symbol.dispose]: () => void server.close() };
+  return {
+    server,
+    url: `http://127.0.0.1:${Object(server.address()).port}`,
+    [Symbol.dispose]: () => void server.close(),
+  };
 }
 
 /** Whether a gRPC call is etcd's LeaseTimeToLive. */

@@ -7,19 +7,23 @@ import { backlogBytesOf, exceedsBytes, firstSampleRevisions, revisionsPerRespons
 import type { BacklogLimits } from './backlog.ts';
 import { DiscontinuityError } from './listener.ts';
 import type { MemberConnection } from './member-connection.ts';
+import type { SourceCluster } from './source.ts';
 import type { Transaction } from './transactions.ts';
 
 /** After so many members have gone down during one catch-up, the estimate counts as wrong. */
 const maxMembersLost = 2;
 
 /** How long a member that went down gets to return, before the same backlog is asked of another one. */
-const memberReturnMs = 60_000;
+export const memberReturnMs = 60_000;
 
 /** How many responses etcd buffers for a running watch. Only later revisions are loaded from the database. */
 const bufferedResponses = 128;
 
 /** How long a sample can send nothing. */
 const sampleIdleMs = 30_000;
+
+/** Opens a connection to one member. */
+type MemberSource = Pick<SourceCluster, 'connectToMember'>;
 
 /** Holds the backlog of a change stream to its limits, across connections. */
 export class BacklogGuard {
@@ -93,14 +97,16 @@ export class BacklogGuard {
   }
 
   /** After an error: counts a member that went down under a backlog, and waits for it, so that the quorum stays. */
-  async waitIfMemberLost(connection: MemberConnection, stopping: AbortSignal): Promise<void> {
+  async waitIfMemberLost(connection: MemberConnection, source: MemberSource, stopping: AbortSignal): Promise<void> {
+    const { memberID } = connection;
     const wasAtRisk = this.#isMemberAtRisk;
     this.#isMemberAtRisk = false;
-    if (!wasAtRisk || (await isServing(connection)) || !(await connection.isLost())) return;
+    // `isLost` comes last: a call can fail before its socket has closed.
+    if (!wasAtRisk || (await isServing(source, memberID)) || !(await connection.isLost())) return;
     this.#membersLost += 1;
     if (this.#membersLost >= maxMembersLost) return;
     const end = performance.now() + memberReturnMs;
-    while (!stopping.aborted && performance.now() < end && !(await isServing(connection)))
+    while (!stopping.aborted && performance.now() < end && !(await isServing(source, memberID)))
       await abortableSleep(500, stopping);
   }
 
@@ -122,15 +128,17 @@ export class BacklogGuard {
   }
 }
 
-/** Whether the member answers a linearizable read. */
-const isServing = (connection: MemberConnection): Promise<boolean> =>
-  connection
-    .call()
-    .linearizableRead()
-    .then(
-      () => true,
-      () => false,
-    );
+/** Whether the member answers a linearizable read. The old connection has ended, or leads to another member now. */
+async function isServing(source: MemberSource, memberID: bigint): Promise<boolean> {
+  try {
+    using connection = await source.connectToMember(memberID);
+    await connection.call().linearizableRead();
+    return connection.memberID === memberID;
+  } catch {
+    // No answer is the result, whatever its cause.
+    return false;
+  }
+}
 
 /** Reads the sizes of `count` revisions by a short watch. */
 async function readSizes(connection: MemberConnection, start: bigint, count: number): Promise<readonly number[]> {

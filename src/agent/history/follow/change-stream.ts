@@ -29,7 +29,7 @@ export interface ChangeStreamIntervals {
 
 /** The source cluster, listener and intervals of a stream of etcd changes. */
 export interface ChangeStreamOptions {
-  readonly source: Pick<SourceCluster, 'connect' | 'connectToFollower'>;
+  readonly source: Pick<SourceCluster, 'connect' | 'connectToFollower' | 'connectToMember'>;
   /** The listener gets no entries about users and roles. */
   readonly withoutUsers?: true;
   readonly listener: ChangeListener;
@@ -107,7 +107,7 @@ export class ChangeStream {
   }
 
   async #handleError(error: unknown, connection: MemberConnection | undefined): Promise<void> {
-    const { listener, stopping } = this.#options;
+    const { source, listener, stopping } = this.#options;
     if (error instanceof DiscontinuityError) {
       this.#next = error.why;
       // The next watch has no backlog, so it needs no backoff.
@@ -115,7 +115,7 @@ export class ChangeStream {
       return;
     }
     listener.onError(toEtcdError('The member', error));
-    if (connection !== undefined) await this.#backlog.waitIfMemberLost(connection, stopping);
+    if (connection !== undefined) await this.#backlog.waitIfMemberLost(connection, source, stopping);
   }
 
   /** Follows one member until the stream stops, or resolves to the connection to fail over to. */

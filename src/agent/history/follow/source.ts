@@ -61,6 +61,12 @@ export class SourceCluster {
     return followers.length === 0 ? undefined : this.#connectToFirst(followers.map(urlOf));
   }
 
+  /** Connects to this member at its own address, or else to whichever member the endpoints lead to. */
+  connectToMember(memberID: bigint): Promise<MemberConnection> {
+    const own = this.#voters.filter(({ id }) => id === memberID).map(urlOf);
+    return this.#connectToFirst([...own, ...this.#settings.endpoints]);
+  }
+
   async #connectToFirst(urls: readonly string[]): Promise<MemberConnection> {
     const errors: EtcdError[] = [];
     const candidates = new Set(urls);
