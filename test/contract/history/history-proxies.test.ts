@@ -11,9 +11,11 @@ import { expect, test } from '@jest/globals';
 import { fromHex } from '../../../src/etcd/endpoint.ts';
 import { RangeResponseSchema } from '../../../src/etcd/gen/rpc_pb.ts';
 import { withPrefix } from '../../../src/etcd/raw-grpc.ts';
+import { BulkClient, forEachConcurrently } from '../../support/environments/bulk-client.ts';
+import { base64, gateway } from '../../support/environments/gateway.ts';
 import { isWatch, startGrpcProxy } from '../../support/environments/grpc-proxy.ts';
 import { compareKeys, deletePrefix, keysTask, valuesOf } from '../../support/environments/keys.ts';
-import { etcdProxyListing, listingProxies } from '../../support/environments/real-proxies.ts';
+import { etcdProxyListing, listingProxies, startNginx } from '../../support/environments/real-proxies.ts';
 import { Recording } from '../../support/environments/recording.ts';
 
 const expectStored = (recording: Recording, revision: bigint) =>
@@ -79,4 +81,25 @@ test('the recorder names a proxy that balances calls and hides the members', asy
   recording.record({ endpoints: [proxy.url] });
   const message = expect.stringContaining('hides the member list');
   await recording.until(() => expect(recording.state?.trouble).toEqual({ reason: 'SourceRefused', message }));
+});
+
+test.each([
+  ['with', 20],
+  ['without', 0],
+])('more leases %s keys than nginx allows calls on one connection are recorded', async (_, transactions) => {
+  await using recording = await Recording.startWithBase('3.6');
+  await using proxy = await startNginx(recording.env, recording.members);
+  await recording.stop();
+  using client = new BulkClient(recording.first);
+  await forEachConcurrently(2_000, 64, (n) => client.grant(BigInt(n + 1), BigInt(n + 1_001)));
+  // Few revisions, so that one batch of the watch has all leases.
+  await forEachConcurrently(transactions, 4, (n) => {
+    const put = (at: number) => ({ request_put: { key: base64(String(at)), lease: 100 * n + at + 1 } });
+    return gateway(recording.first, 'kv/txn', { success: Array.from({ length: 100 }, (__, at) => put(at)) });
+  });
+  recording.record({ endpoints: [proxy.url] });
+  await recording.until(async () => {
+    const grants = (await recording.entries()).entries.filter((entry) => entry.kind === 'Grant');
+    expect(new Set(grants.flatMap(({ lease, ttl }) => (ttl === 1_000n + lease ? lease : []))).size).toBe(2_000);
+  });
 });

@@ -9,7 +9,7 @@ import { defaultBacklogLimits, type BacklogLimits } from './backlog.ts';
 import { BacklogGuard } from './backlog-guard.ts';
 import { CallRetrier } from './call-retrier.ts';
 import { LeasePoller } from './lease-poller.ts';
-import type { LeaseTable } from './lease-lookups.ts';
+import { TTLLookups, type LeaseTable } from './lease-lookups.ts';
 import type { InterruptionCause } from '../../protocol/record-task.ts';
 import type { MemberConnection } from './member-connection.ts';
 import { DiscontinuityError, type ChangeListener, type StreamPosition } from './listener.ts';
@@ -51,6 +51,9 @@ const failoverBackOff = { firstMs: 2_500, maxMs: 600_000 };
 /** How long a watch that owes a revision can be silent. Doubles with each watch that ends before it catches up. */
 const silenceBackOff = { firstMs: 30_000, maxMs: 600_000 };
 
+/** A watch that brings so many revisions and TTLs resets the backoffs: a proxy can end connections by a count. */
+const minProgress = 100;
+
 /** How many poll intervals a watch can lag before its backlog is checked. */
 const pollsPerBacklogCheck = 5;
 
@@ -61,8 +64,9 @@ export class ChangeStream {
   #next: StreamPosition | InterruptionCause;
   #nextHashAt: number;
   readonly #leases: LeaseTable = new Map();
+  readonly #lookups = new TTLLookups();
   readonly #backlog: BacklogGuard;
-  /** How many watches in a row have ended before they had caught up. */
+  /** How many watches in a row have ended before they had caught up or made progress. */
   #failedWatches = 0;
 
   /** Without a position, it begins at the newest revision. */
@@ -136,13 +140,20 @@ export class ChangeStream {
       failoverMs,
       ended: AbortSignal.any([ended, stopping]),
     });
-    const tail = new WatchTail({ connection, listener, salt, leases: this.#leases, retrier, backlog, ended }, position);
+    const lookups = this.#lookups;
+    const answersBefore = lookups.answerCount;
+    const tail = new WatchTail(
+      { connection, listener, salt, leases: this.#leases, lookups, retrier, backlog, ended },
+      position,
+    );
     try {
       const watching = tail.watch(exponentialDelayMs(silenceBackOff, doublings));
       return await Promise.race([watching, retrier.replacement, this.#runPolls(tail, retrier, ended)]);
     } finally {
       ending.abort();
       this.#next = tail.position;
+      const progress = Number(tail.position.revision - position.revision) + lookups.answerCount - answersBefore;
+      if (progress >= minProgress) this.#failedWatches = 0;
     }
   }
 
@@ -160,6 +171,7 @@ export class ChangeStream {
     this.#next = position;
     this.#backlog.noteCaughtUp(performance.now());
     this.#leases.clear();
+    this.#lookups.forget();
     this.#options.listener.onBegin(cause, position, toHex(connection.memberID));
     return position;
   }
@@ -168,7 +180,7 @@ export class ChangeStream {
   async #runPolls(tail: WatchTail, retrier: CallRetrier, ended: AbortSignal): Promise<undefined> {
     const { listener, pace, stopping, withoutUsers } = this.#options;
     const poller = new MetadataPoller(tail);
-    const leases = new LeasePoller(tail, this.#leases);
+    const leases = new LeasePoller(tail, this.#leases, this.#lookups);
     const signal = AbortSignal.any([stopping, ended]);
     // A poll that fails each time stays an error, also if the others work.
     const untried = new Set<unknown>();

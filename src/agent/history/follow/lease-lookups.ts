@@ -18,18 +18,32 @@ export const fallbackTTLSeconds = 60n;
 /** The timeout of a call about leases. The calls of other polls notice earlier that a member hangs. */
 export const leaseCallTimeoutMs = 30_000;
 
-/** Asks etcd for the granted TTLs of those leases that `ttls` lacks, and adds them. After an error, it has the ones that were answered. */
-export async function lookUpTTLs(
-  connection: MemberConnection,
-  leases: readonly bigint[],
-  ttls: Map<bigint, bigint>,
-): Promise<void> {
-  const missing = [...new Set(leases)].filter((lease) => !ttls.has(lease));
-  // In rounds, so that many requests share one write to the socket.
-  while (missing.length > 0)
-    await connection.readGrantedTTLs(
-      missing.splice(0, ttlLookupsPerRound),
-      Date.now() + leaseCallTimeoutMs,
-      (lease, ttl) => ttls.set(lease, ttl || fallbackTTLSeconds),
-    );
+/**
+ * Looks up granted TTLs, and keeps each answer until its grant is emitted. It outlasts connections: a proxy can end
+ * each one after fewer calls than a batch needs.
+ */
+export class TTLLookups {
+  /** How many answers have arrived so far. */
+  answerCount = 0;
+  readonly #answers = new Map<bigint, bigint>();
+
+  async lookUp(connection: MemberConnection, leases: readonly bigint[]): Promise<ReadonlyMap<bigint, bigint>> {
+    // A copy, because another caller can forget an answer meanwhile.
+    const ttls = new Map(leases.map((lease) => [lease, this.#answers.get(lease) ?? 0n]));
+    const missing = leases.filter((lease) => !this.#answers.has(lease));
+    const onTTL = (lease: bigint, ttl: bigint): void => {
+      ttls.set(lease, ttl || fallbackTTLSeconds);
+      this.#answers.set(lease, ttl || fallbackTTLSeconds);
+      this.answerCount += 1;
+    };
+    // In rounds, so that many requests share one write to the socket.
+    while (missing.length > 0)
+      await connection.readGrantedTTLs(missing.splice(0, ttlLookupsPerRound), Date.now() + leaseCallTimeoutMs, onTTL);
+    return ttls;
+  }
+
+  /** Drops the answers for these leases, by default for all. */
+  forget(leases: Iterable<bigint> = this.#answers.keys()): void {
+    for (const lease of leases) this.#answers.delete(lease);
+  }
 }

@@ -1,5 +1,5 @@
 // Polls what a watch does not tell about leases: those without keys, and the end of each one.
-import { leaseCallTimeoutMs, lookUpTTLs, type KnownLease, type LeaseTable } from './lease-lookups.ts';
+import { leaseCallTimeoutMs, type KnownLease, type LeaseTable, type TTLLookups } from './lease-lookups.ts';
 import type { WatchTail } from './tail.ts';
 
 /** How many polls of etcd's leases pass between two entries of the continuous backup that list all leases. */
@@ -18,13 +18,15 @@ const listedLease: KnownLease = { lastPutRevision: 0n };
 export class LeasePoller {
   readonly #tail: WatchTail;
   readonly #table: LeaseTable;
+  readonly #lookups: TTLLookups;
   /** Listed leases whose grant is still to be emitted, the most recently found last. */
   #pending: bigint[] = [];
   #polls = 0;
 
-  constructor(tail: WatchTail, table: LeaseTable) {
+  constructor(tail: WatchTail, table: LeaseTable, lookups: TTLLookups) {
     this.#tail = tail;
     this.#table = table;
+    this.#lookups = lookups;
   }
 
   async poll(): Promise<void> {
@@ -41,6 +43,7 @@ export class LeasePoller {
       const ended = absent.filter((lease) => (table.get(lease) ?? listedLease).lastPutRevision <= since);
       tail.emitMetadata(ended.map((lease) => ({ kind: 'Revoke', lease })));
       for (const lease of ended) table.delete(lease);
+      this.#lookups.forget(ended);
       for (const lease of found) table.set(lease, table.get(lease) ?? listedLease);
       if (isRestated) tail.emitMetadata([{ kind: 'Leases', leases: [...table.keys()] }]);
     }
@@ -52,12 +55,13 @@ export class LeasePoller {
   /** Looks up and emits the next leases that were only listed. After an error, the next `poll` finds them again. */
   async emitPendingGrants(): Promise<void> {
     const isPending = (lease: bigint) => this.#table.get(lease) === listedLease;
-    const ttls = new Map<bigint, bigint>();
-    await lookUpTTLs(this.#tail.connection, this.#pending.splice(-maxLookupsPerPoll).filter(isPending), ttls);
+    const leases = this.#pending.splice(-maxLookupsPerPoll).filter(isPending);
+    const ttls = await this.#lookups.lookUp(this.#tail.connection, leases);
     if (ttls.size === 0) return;
     await this.#tail.waitUntilCaughtUp();
     const grants = [...ttls].filter(([lease]) => isPending(lease));
     this.#tail.emitMetadata(grants.map(([lease, ttl]) => ({ kind: 'Grant', lease, ttl })));
     for (const [lease, ttl] of grants) this.#table.set(lease, { ...listedLease, ttl });
+    this.#lookups.forget(leases);
   }
 }

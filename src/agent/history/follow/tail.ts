@@ -7,7 +7,7 @@ import { Notifier } from '../../waiting.ts';
 import type { HistoryEntry, HistoryEntryContent } from '../entry.ts';
 import type { BacklogGuard } from './backlog-guard.ts';
 import type { CallRetrier } from './call-retrier.ts';
-import { fallbackTTLSeconds, lookUpTTLs, type LeaseTable } from './lease-lookups.ts';
+import { fallbackTTLSeconds, type LeaseTable, type TTLLookups } from './lease-lookups.ts';
 import { DiscontinuityError, maxClockStepMs, type ChangeListener, type StreamPosition } from './listener.ts';
 import type { MemberConnection } from './member-connection.ts';
 import {
@@ -34,6 +34,7 @@ export interface TailOptions {
   readonly listener: ChangeListener;
   readonly salt: string;
   readonly leases: LeaseTable;
+  readonly lookups: TTLLookups;
   readonly retrier: Pick<CallRetrier, 'retry'>;
   readonly backlog: BacklogGuard;
   /** The connection has ended. */
@@ -147,7 +148,7 @@ export class WatchTail {
   }
 
   async #deliverBatch(start: bigint): Promise<void> {
-    const { leases, retrier } = this.#options;
+    const { leases, lookups, retrier } = this.#options;
     const batch = this.#queue.splice(0);
     if (batch[0]?.revision === start || !this.#isContinuityVerified) await this.#verifyContinuity(batch[0]);
     const transactions = batch.filter(({ revision }) => revision > start);
@@ -160,8 +161,11 @@ export class WatchTail {
       const ttl = leases.get(lease)?.ttl;
       if (ttl !== undefined) ttls.set(lease, ttl);
     }
-    if (ttls.size < used.size) await retrier.retry(() => lookUpTTLs(this.connection, [...used], ttls));
+    const unknown = [...used].filter((lease) => !ttls.has(lease));
+    const found = unknown.length === 0 ? [] : await retrier.retry(() => lookups.lookUp(this.connection, unknown));
+    for (const [lease, ttl] of found) ttls.set(lease, ttl);
     this.#emitTransactions(transactions, ttls);
+    lookups.forget(unknown);
   }
 
   async #verifyContinuity(first: Transaction | undefined): Promise<void> {
