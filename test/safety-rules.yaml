@@ -770,6 +770,8 @@ test/contract/history/history-proxies.test.ts:
   - a silent watch never stops a change stream for good
 test/contract/standby/standby-proxies.test.ts:
   - the member list behind a proxy never leads the feeder to another cluster
+test/contract/standby/standby-leases.test.ts:
+  - no cutover gives a lease the TTL of an earlier lease with its ID
 test/unit/agent/history/watch-decoder.test.ts:
   - no part of a revision is stored without the rest
   - the name of a segment confirms no guess of a value

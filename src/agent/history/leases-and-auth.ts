@@ -3,13 +3,17 @@ import { open } from 'node:fs/promises';
 import { fromBinary } from '@bufbuild/protobuf';
 import { toPermissionEntry } from '../../etcd/auth-calls.ts';
 import type { AuthEntry } from '../../etcd/auth.ts';
+import { varintTag } from '../../etcd/byte-writer.ts';
 import { StoredRoleSchema, StoredUserSchema } from '../../etcd/gen/stream_pb.ts';
+import { readerOf, readInt64, seekField } from '../../etcd/txn-bytes.ts';
 import { leafEntries, readBucket } from '../formats/bbolt.ts';
 import { readLeafPages, readRootBucketPages, readNewestMeta } from '../formats/database-file.ts';
 import type { LeasesAndAuth } from './requests.ts';
 
 /** The leases, users and roles in an etcd database file, with password hashes and the auth revision. */
 export interface StoredLeasesAndAuth extends LeasesAndAuth {
+  /** The granted TTL of each lease, in seconds. */
+  readonly leaseTTLs: ReadonlyMap<bigint, bigint>;
   /** The hash of each user's password, in base64. A user that can have no password is absent. */
   readonly passwords: ReadonlyMap<string, string>;
   /** Grows with each change of users and roles. */
@@ -40,16 +44,24 @@ export async function readStoredLeasesAndAuth(path: string): Promise<StoredLease
     ...fromBinary(StoredUserSchema, value),
   }));
   const withPassword = users.filter(({ options }) => options?.noPassword !== true);
+  const leaseTTLs = new Map((await read('lease')).map(([key, value]) => [key.readBigInt64BE(0), storedTTLOf(value)]));
   return {
     passwords: new Map(withPassword.map(({ user, password }) => [user, Buffer.from(password).toString('base64')])),
     authRevision: settings.get('authRevision')?.readBigUInt64BE(0) ?? 0n,
-    leases: (await read('lease')).map(([key]) => key.readBigInt64BE(0)),
+    leases: [...leaseTTLs.keys()],
+    leaseTTLs,
     auth: [
       ...(isOn ? [{ kind: 'Enabled' } as const] : []),
       ...(await read('authRoles')).flatMap(([name, value]) => roleEntries(name.toString(), value)),
       ...users.flatMap(({ user, roles }) => userEntries(user, roles)),
     ],
   };
+}
+
+/** The field `TTL` of a stored lease. */
+function storedTTLOf(value: Buffer): bigint {
+  const reader = readerOf(value);
+  return seekField(reader, varintTag(2), reader.len) ? readInt64(reader) : 0n;
 }
 
 /** The entries for a stored role and its permissions. As in the API, the permissions of the role root do not count. */

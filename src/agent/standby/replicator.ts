@@ -14,6 +14,7 @@ import { deletedRangeOf, rangeDeleteRequest } from './mass-delete.ts';
 import type { SourceWatch } from './source-watch.ts';
 import type { SourceConnection } from './source-connection.ts';
 import type { FeederContext } from './tools.ts';
+import { TTLComparison } from './ttl-comparison.ts';
 import { HaltError, isWrongSourceHalt, RetryableError, type FeederError } from './errors.ts';
 import { changedPasswords, isAuthEnabledIn, userChangeRequests, type AuthData } from './users.ts';
 import { abortableSleep, Mutex, retryPauseMs } from '../waiting.ts';
@@ -30,6 +31,8 @@ const leaseLookupsAtOnce = 256;
 const userSyncIntervalMs = 1_000;
 /** How often the standby's members are checked for whether they need a defragmentation. */
 const spaceCheckIntervalMs = 1_000;
+/** How often TTLs are read ahead of a cutover. Short leases end meanwhile, and cost no call. */
+const ttlReadIntervalMs = 10_000;
 /** The least time between two routine comparisons of the source and the standby. */
 const compareIntervalMs = 600_000;
 /** The pause before a comparison without a result is continued or repeated. */
@@ -54,6 +57,7 @@ export class Replicator {
   readonly #defragmenter: Defragmenter;
   readonly #tools: FeederContext;
   readonly #requests: RaftRequestBuilder;
+  readonly #ttls: TTLComparison;
   readonly #mutexes = { members: new Mutex(), users: new Mutex(), hashes: new Mutex() };
   readonly #problems = new Map<unknown, FeederError>();
   #users: AuthData;
@@ -66,6 +70,8 @@ export class Replicator {
     this.#inputs = inputs;
     this.#tools = tools;
     this.#requests = new RaftRequestBuilder(inputs.leasesAndAuth);
+    const hasLease = (lease: bigint) => this.#requests.hasLease(lease);
+    this.#ttls = new TTLComparison(inputs.leasesAndAuth.leaseTTLs, tools.source, hasLease);
     this.#users = inputs.leasesAndAuth;
     this.#comparer = new StandbyComparer(inputs, tools.source, this.#mutexes);
     this.#defragmenter = new Defragmenter(inputs.members, tools.source, this.#mutexes.members);
@@ -115,6 +121,8 @@ export class Replicator {
       return this.compared === undefined ? compareRetryMs + 5 * tookMs : compareIntervalMs + 100 * tookMs;
     };
     const compare = () => this.#comparer.compare((step) => this.#retryUntilSuccess(step, signal));
+    // Replication does not depend on this. A cutover repeats it, and reports the error.
+    const readTTLs = () => this.#ttls.readSourceTTLs('Routine').catch(() => undefined);
     await Promise.race([
       this.#applySpooledEntries(signal),
       repeat(
@@ -122,6 +130,7 @@ export class Replicator {
         (tookMs) => userSyncIntervalMs + tookMs,
       ),
       repeat(compare, untilComparison, untilComparison(0)),
+      repeat(readTTLs, () => ttlReadIntervalMs, ttlReadIntervalMs),
       repeat(
         () => this.#mutexes.hashes.runExclusive(() => this.#defragmenter.defragmentIfNeeded()),
         () => spaceCheckIntervalMs,
@@ -141,11 +150,12 @@ export class Replicator {
     );
   }
 
-  /** Gives the members the leases that the stream has not reported yet, so that few are left to look up behind the fence. */
+  /** Grants the leases that the stream has not reported yet, and compares TTLs. So few are left behind the fence. */
   async catchUpOnLeases(signal: AbortSignal): Promise<void> {
     // Replication goes on during the list, so that no lag builds up.
     const leases = await this.#listLeases();
     await this.#mutexes.members.runExclusive(() => this.#grantMissingLeases(leases, signal));
+    await this.#ttls.assertEqual('BeforeFence');
   }
 
   /** For a source that accepts no writes. Resolves when the standby has this revision, and exactly the leases of the source. */
@@ -171,8 +181,9 @@ export class Replicator {
     if (lastRevision > this.revision) await this.#waitForRevision(lastRevision, signal);
   }
 
-  compareWhileFenced(): Promise<boolean> {
-    return this.#comparer.compareWhileFenced();
+  async compareWhileFenced(): Promise<boolean> {
+    const [isEqual] = await Promise.all([this.#comparer.compareWhileFenced(), this.#ttls.assertEqual('BehindFence')]);
+    return isEqual;
   }
 
   /**
@@ -228,7 +239,7 @@ export class Replicator {
   /** Applies one batch. A mass delete, which is always its last entry, becomes a range delete if no other key lies in its range. */
   async #applyEntries(entries: readonly HistoryEntry[]): Promise<void> {
     const { members } = this.#inputs;
-    const requests = entries.flatMap((entry) => this.#requests.requestsFor(entry));
+    const requests = entries.flatMap((entry) => this.#requestsFor(entry));
     const last = entries.at(-1);
     const range = last?.kind === 'Transaction' ? deletedRangeOf(last.request) : undefined;
     if (last === undefined || range === undefined) return members.apply(requests, last?.revision);
@@ -236,6 +247,11 @@ export class Replicator {
     await members.apply(requests, last.revision - 1n);
     const isWholeRange = (await members.countKeys(range)) === range.count;
     await members.apply(isWholeRange ? [rangeDeleteRequest(range)] : singleDeletes, last.revision);
+  }
+
+  #requestsFor(entry: HistoryEntry): readonly Uint8Array[] {
+    if (entry.kind === 'Grant') this.#ttls.noteGrant(entry.lease, entry.ttl);
+    return this.#requests.requestsFor(entry);
   }
 
   /** Repeats the work until it succeeds, but not during a switch. */
@@ -279,7 +295,7 @@ export class Replicator {
 
   #applyLeaseChanges(contents: readonly HistoryEntryContent[]): Promise<void> {
     const at = { revision: this.revision, time: 0 };
-    return this.#inputs.members.apply(contents.flatMap((content) => this.#requests.requestsFor({ ...content, ...at })));
+    return this.#inputs.members.apply(contents.flatMap((content) => this.#requestsFor({ ...content, ...at })));
   }
 
   async #applyUserChanges(wanted: AuthData, isFenced: boolean): Promise<void> {

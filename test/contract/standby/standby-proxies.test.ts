@@ -8,6 +8,7 @@
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { SourceClient } from '../../../src/agent/standby/source-client.ts';
+import { BulkClient, forEachConcurrently } from '../../support/environments/bulk-client.ts';
 import { allKeys, gateway } from '../../support/environments/gateway.ts';
 import { Migration } from '../../support/environments/migration.ts';
 import { etcdProxyListing, listingProxies, startNginx } from '../../support/environments/real-proxies.ts';
@@ -64,4 +65,18 @@ test('a proxy is named if the URLs that its members advertise lead to another cl
   for (const at of hidden) await move.until(() => gateway(at, 'kv/range', { key: 'AA==' }));
   await using proxy = await startNginx(move.env, hidden);
   await expect(connectTo(move, proxy.url)).rejects.toMatchObject(proxyError('no member answers'));
+});
+
+test.each([
+  ['nginx', startNginx],
+  ['etcd grpc-proxy', etcdProxyListing('Itself')],
+])('a single member with many leases is taken over through %s', async (_, start) => {
+  await using move = await Migration.open({ from: '3.6' });
+  await using proxy = await start(move.env, move.sources);
+  move.sourceSettings = { urls: [proxy.url] };
+  await move.begin();
+  using client = new BulkClient(move.source);
+  await forEachConcurrently(1_200, 64, (n) => client.grant(BigInt(n + 1)));
+  await move.takeOver('first', await move.fence('first'));
+  expect((await move.callAsRoot('lease/leases', {}, move.member)).leases).toHaveLength(1_200);
 });
