@@ -164,7 +164,13 @@ export class StandbyComparer {
     const { revision = 0n } = this.#inputs.members;
     this.#record(undefined);
     if (verdict.kind === 'MembersDiffer') {
-      const message = `The members of the source have different data: ${verdict.memberIDs.join(', ')} against the others and the standby. Replace the damaged member.`;
+      const { memberIDs, equalIDs } = verdict;
+      // Names the minority: the standby can have the snapshot of the damaged member.
+      const sides =
+        equalIDs.length < memberIDs.length
+          ? `${equalIDs.join(', ')} and the standby against the others`
+          : `${memberIDs.join(', ')} against the others and the standby`;
+      const message = `The members of the source have different data: ${sides}. Replace the damaged member.`;
       this.sourceDifference = { cause: 'MembersDiffer', message };
       return;
     }

@@ -12,8 +12,8 @@ import type { SourceConnection } from './source-connection.ts';
 /** The result for one page. Only `Equal` moves on to the next. */
 export type PageVerdict =
   | { readonly kind: 'Equal' | 'Compacted' | 'StandbyDiffers' }
-  /** `memberIDs`: those voters of the source that differ from the others and from the standby. */
-  | { readonly kind: 'MembersDiffer'; readonly memberIDs: readonly string[] };
+  /** `memberIDs`: the voters of the source that differ from the standby. `equalIDs`: the others. */
+  | { readonly kind: 'MembersDiffer'; readonly memberIDs: readonly string[]; readonly equalIDs: readonly string[] };
 
 /** Compares a standby with its source, one page for each call. After an error, it goes on where it was. */
 export class PageComparison implements Disposable {
@@ -42,8 +42,9 @@ export class PageComparison implements Disposable {
     );
     const memberIDs = page && (await this.#differingVoters(voters, page));
     if (page === undefined || memberIDs === undefined) return { kind: 'Compacted' };
-    if (memberIDs.length === voters.length) return { kind: 'StandbyDiffers' };
-    if (memberIDs.length > 0) return { kind: 'MembersDiffer', memberIDs };
+    const equalIDs = voters.map(({ memberID }) => toHex(memberID)).filter((id) => !memberIDs.includes(id));
+    if (equalIDs.length === 0) return { kind: 'StandbyDiffers' };
+    if (memberIDs.length > 0) return { kind: 'MembersDiffer', memberIDs, equalIDs };
     this.#cursor.advance(page);
     return { kind: 'Equal' };
   }

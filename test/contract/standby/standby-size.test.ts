@@ -190,6 +190,20 @@ test('a damaged leader of a large source is named, and no member is hashed', asy
   await finishChecks(move);
 });
 
+test('a damaged member of a large source is also named if the standby has its snapshot', async () => {
+  await using move = await Migration.open({ from: '3.6', sizes: [3, 1] });
+  await fillAndMark(move);
+  await flipBit(move, move.source);
+  move.sourceSettings = { urls: move.sourceSettings.urls.slice(0, 1) };
+  await move.startFeeder();
+  await move.restore(await move.takeBase());
+  await move.waitForState(({ answering }) => answering?.length === 3);
+  await move.order({ kind: 'Follow', copy: move.copy });
+  const { source } = await move.waitForState((state) => state.source?.findings?.[0]?.cause === 'MembersDiffer');
+  const named = source?.members.filter(({ id }) => source.findings?.[0]?.message.includes(id));
+  expect(named?.map(({ name }) => name)).toEqual([move.source.name]);
+});
+
 test('a large source with users is compared across versions, under writes and compactions', async () => {
   await using move = await Migration.open({ from: '3.4', to: '3.6', copyTLS: { client: 'Allow' } });
   await fill(move, 'first');
@@ -228,29 +242,32 @@ test('a backlog beyond the limits starts the standby over, and as many writes du
   expect((await move.follow()).copy?.revision).toBe('141');
 });
 
-test.each(['restarts', 'only loses the connection'])('a catch-up goes on once a member serves that %s', async (fault) => {
-  await using move = await Migration.open({ from: '3.6' });
-  await fill(move, 'first', 17);
-  await move.begin();
-  await move.endFeeder();
-  const { header } = await move.put('missed');
-  const held = Promise.withResolvers<() => void>();
-  let watches = 0;
-  using proxy = await startGrpcProxy(move.source.host, (stream, headers) => {
-    // The watch that only asks for the cluster ID needs no leader.
-    if (!isWatch(headers) || !('hasleader' in headers) || ++watches > 1) return false;
-    held.resolve(() => stream.session?.destroy());
-    return true;
-  });
-  move.sourceSettings = { urls: [proxy.url] };
-  await move.startFeeder();
-  await move.order({ kind: 'Follow', copy: move.copy });
-  const cut = await held.promise;
-  const cutAt = performance.now();
-  await (fault === 'restarts' ? move.killLeader() : cut());
-  await move.until(async () => expect((await move.state()).copy?.revision).toBe(header.revision));
-  expect(performance.now() - cutAt).toBeLessThan(memberReturnMs);
-});
+test.each(['restarts', 'only loses the connection'])(
+  'a catch-up goes on once a member serves that %s',
+  async (fault) => {
+    await using move = await Migration.open({ from: '3.6' });
+    await fill(move, 'first', 17);
+    await move.begin();
+    await move.endFeeder();
+    const { header } = await move.put('missed');
+    const held = Promise.withResolvers<() => void>();
+    let watches = 0;
+    using proxy = await startGrpcProxy(move.source.host, (stream, headers) => {
+      // The watch that only asks for the cluster ID needs no leader.
+      if (!isWatch(headers) || !('hasleader' in headers) || ++watches > 1) return false;
+      held.resolve(() => stream.session?.destroy());
+      return true;
+    });
+    move.sourceSettings = { urls: [proxy.url] };
+    await move.startFeeder();
+    await move.order({ kind: 'Follow', copy: move.copy });
+    const cut = await held.promise;
+    const cutAt = performance.now();
+    await (fault === 'restarts' ? move.killLeader() : cut());
+    await move.until(async () => expect((await move.state()).copy?.revision).toBe(header.revision));
+    expect(performance.now() - cutAt).toBeLessThan(memberReturnMs);
+  },
+);
 
 test('the first feeder takes one snapshot, and knows the leases in it', async () => {
   await using move = await Migration.open({ from: '3.6' });
