@@ -41,7 +41,7 @@ export function chooseFromBackup(
   const later = unusable.find(({ name }) => startTimeInName(name) > `${end.time.replace(/[-:]/g, '')}.json`);
   const complete = `complete only up to ${end.time} (revision ${end.revision})`;
   const isIncomplete = lacksIndex || later !== undefined || !cutOff.every(isBeforeFirstBase);
-  if (isIncomplete) assertLossAccepted(replay, complete, later);
+  if (isIncomplete) assertLossAccepted(replay, complete, causeOfLoss(cutOff, later, lacksIndex));
   return isIncomplete || cutOff.length > 0
     ? { ...choice, warning: `The data is ${complete}. Any later writes are lost.` }
     : choice;
@@ -68,15 +68,21 @@ export const stillGrowingError = (when: string): AgentError =>
   new AgentError('BackupStillGrowing', `The backup was still written ${when}, so the original cluster possibly runs.`);
 
 /** Throws BackupIncomplete for a backup that lacks its newest data, unless the restore has `acceptLoss`. */
-function assertLossAccepted(
-  { acceptLoss }: ReplayOptions,
-  complete: string,
-  later?: UnlistedBackupObjects['unusable'][number],
-): void {
-  if (acceptLoss === true) return;
-  const cause =
-    later?.defect === undefined ? 'The store lacks objects' : `A later snapshot ${later.defect}: ${later.name}`;
-  throw new AgentError('BackupIncomplete', `The backup is ${complete}. ${cause}.`);
+function assertLossAccepted({ acceptLoss }: ReplayOptions, complete: string, cause: string): void {
+  if (acceptLoss !== true) throw new AgentError('BackupIncomplete', `The backup is ${complete}. ${cause}.`);
+}
+
+/** Why the newest writes cannot be restored. Blames the store only if something points to a missing object. */
+function causeOfLoss(
+  cutOff: readonly ClusterBackups[],
+  later: UnlistedBackupObjects['unusable'][number] | undefined,
+  lacksIndex: boolean,
+): string {
+  if (later?.defect !== undefined) return `A later snapshot ${later.defect}: ${later.name}`;
+  const newest = cutOff.flatMap(({ ranges }) => ranges).at(-1);
+  return newest?.runs[0]?.number === 0 && later === undefined && !lacksIndex
+    ? `No snapshot follows the interruption (${newest.cause})`
+    : 'The store lacks objects';
 }
 
 /** The time and revision that a chosen restore reaches: the end of its replay, or else those of its snapshot. */

@@ -37,8 +37,8 @@ export const restoreReasons = {
     'Restore the cluster that the message names. To get the old data anyway, use `bootstrap.restore`.',
   ),
   BackupIncomplete: person(
-    'Objects in the store are missing or damaged, so the newest writes cannot be restored.',
-    'Wait for the replication of the bucket, or bring the objects back. To start without these writes, set `bootstrap.fromBackup.acceptLoss`.',
+    'The newest writes cannot be restored: objects in the store are missing or damaged, or no snapshot follows an interruption of the backup.',
+    'Wait only if the bucket is a late replica, or bring the objects back. To start without these writes, set `bootstrap.fromBackup.acceptLoss`.',
   ),
   DataDamaged: person(
     'The data of the member that is left is damaged.',

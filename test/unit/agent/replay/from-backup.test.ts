@@ -223,6 +223,20 @@ test.each<[string, (history: HistoryBuilder) => unknown]>([
   expect(await planned(history, lossy)).toMatchObject({ revision: 40 });
 });
 
+test.each([
+  ['Compacted', {}, 60],
+  ['NewCluster', { clusterID: 'beef' }, jumped],
+] as const)('the refusal names the interruption %s, unless an object is missing', async (cause, more, revision) => {
+  const { history } = await recorded();
+  const before = history.segments();
+  const next = await history.beginTimeline(500, revision, { cause, ...more });
+  const first = history.segments().find((name) => !before.includes(name));
+  await next.appendUpTo(2_000, revision + 5);
+  expect(await planned(history)).toMatchObject({ reason: 'BackupIncomplete', message: expect.stringContaining(cause) });
+  deleteWhere(history, (name) => name === first);
+  expect(await planned(history)).toMatchObject({ message: expect.not.stringContaining(cause) });
+});
+
 test('a recorder that has moved to a node whose clock is ahead does not count as silent', async () => {
   const { history, timeline } = await recorded();
   await timeline.appendUpTo(4_000, 50);

@@ -70,8 +70,7 @@ const fromBackupAdviceByReason: Readonly<Partial<Record<Reason, string>>> = {
   NoBackup: 'Check `spec.backup.destination`. For a new cluster, set `spec.bootstrap.fromBackup.policy` to IfPresent.',
   BackupStillGrowing: 'If this lasts, stop the original cluster, and check the clocks.',
   BackupReplaced: 'Restore that cluster instead.',
-  BackupIncomplete:
-    'Wait if objects are late. Or set `spec.bootstrap.fromBackup.acceptLoss`, and lose the later writes.',
+  BackupIncomplete: 'Unless a replica is late, set `spec.bootstrap.fromBackup.acceptLoss`, and lose the later writes.',
   DecryptionFailed: 'Name the Secret with the private key in `spec.bootstrap.fromBackup.decryptionSecret`.',
   SnapshotNotFound:
     'Wait for a late replica. Or start empty: set another `spec.backup.destination.prefix`, and the policy IfPresent.',
