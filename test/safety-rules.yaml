@@ -772,6 +772,8 @@ test/contract/standby/standby-proxies.test.ts:
   - the member list behind a proxy never leads the feeder to another cluster
 test/contract/standby/standby-leases.test.ts:
   - no cutover gives a lease the TTL of an earlier lease with its ID
+test/unit/agent/history/lost-node.test.ts:
+  - a lost node at 200 small writes a second fits into the limits of a backlog
 test/unit/agent/history/watch-decoder.test.ts:
   - no part of a revision is stored without the rest
   - the name of a segment confirms no guess of a value

@@ -31,7 +31,7 @@ export interface HistoryPorts extends ReconcilePorts<HistorySources> {
 }
 
 /** Time between two reconciles of a history (continuous backup): as often as the recorder writes a log line. */
-const requeueMs = 5_000;
+export const requeueMs = 5_000;
 
 /** Reconciles the continuous backup of the cluster `namespace/name`. A throw makes the queue back off. */
 export async function reconcileHistory(ports: HistoryPorts, key: string): Promise<void> {

@@ -90,7 +90,7 @@ function isProbeableVoter(m: ObservedMember): boolean {
 }
 
 /** The longest time between two full reconciles of an idle cluster. */
-const maxIdleMs = 60_000;
+export const maxIdleMs = 60_000;
 
 /** When the next periodic read is due, of what no watch reports: Secrets, users, and the hashes of compactions. Or when new sizes are due in the status. */
 function nextReadAt({ now, members, auth, login, collectorCA, compaction, earlier }: Observed): number {
