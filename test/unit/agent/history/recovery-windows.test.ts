@@ -8,10 +8,11 @@ import type { HistoryState } from '../../../../src/agent/protocol/record-task.ts
 import { HistoryCatalog } from '../../../../src/agent/history/catalog.ts';
 import type { HistoryListing, ListedSnapshot } from '../../../../src/agent/history/continuous-ranges.ts';
 import { chooseRestore } from '../../../../src/agent/replay/choose.ts';
+import { planFromBackup } from '../../../../src/agent/replay/from-backup.ts';
 import type { ReplayOptions, ReplayTarget } from '../../../../src/agent/protocol/replay-task.ts';
 import { fetchFirstUsableBase } from '../../../../src/agent/replay/usable-base.ts';
 import { flattenBatches, atSecond } from '../../../support/builders/histories.ts';
-import { keepMs, minuteMs, SimulatedBackup, type SimulatedRecorder } from '../../../support/loop/simulated-backup.ts';
+import { keepMs, minuteMs, SimulatedBackup, type ClusterData, type SimulatedRecorder } from '../../../support/loop/simulated-backup.ts';
 import { task } from '../../../support/builders/snapshot-task.ts';
 
 const kind = <K extends string>(name: K) => fc.constant(name);
@@ -158,6 +159,9 @@ const dispatch = <K extends Event['kind']>(
   event: Of<K>,
 ): unknown => handlers[name](event);
 
+/** A target with any options. `named`: the snapshot that the restore names. */
+type Request = ReplayTarget & Omit<ReplayOptions, 'target' | 'copy'> & { readonly named?: ListedSnapshot };
+
 /** Restores with the version of the cluster, and with all keys that its history has had. */
 class Restorer {
   readonly #world: SimulatedBackup;
@@ -169,8 +173,12 @@ class Restorer {
     this.#catalog = new HistoryCatalog(world.history.store, task.destination, task.cluster, () => world.now);
   }
 
+  list(): Promise<HistoryListing> {
+    return (this.#listing ??= this.#catalog.listAll());
+  }
+
   /** The writes of the result, or the refusal. */
-  async restore(target: ReplayTarget & Pick<ReplayOptions, 'lineage'>, version = this.#world.version) {
+  async restore({ named, ...options }: Request, version = this.#world.version) {
     const open = async ({ manifest }: ListedSnapshot): Promise<void> => {
       assertRestorable(manifest, { version, quota: Infinity, acceptsAuth: true });
       if (!manifest.object.recipients.some((key) => this.#world.keys.includes(key)))
@@ -178,7 +186,11 @@ class Restorer {
     };
     const writesOf = ({ manifestName }: ListedSnapshot) => this.#world.snapshots.get(manifestName)?.writes ?? [];
     try {
-      const choice = chooseRestore(await (this.#listing ??= this.#catalog.listAll()), { ...target, copy: '' });
+      const replay = { ...options, copy: '' };
+      const choice =
+        replay.fromBackup === undefined
+          ? chooseRestore(await this.list(), replay, named)
+          : await planFromBackup(this.#catalog, await this.list(), replay);
       if (choice.restorePlan === undefined) return { writes: writesOf(choice.snapshot), warning: choice.warning };
       const restorePlan = await fetchFirstUsableBase(choice.restorePlan, open);
       const entries = await flattenBatches(
@@ -273,6 +285,76 @@ test('the newest moment and each revision are exact or are refused, and a new ba
     // If only the segments of a wrong clock are left of an earlier cluster, it looks like one that ran at the same time.
     const isUnclear = newest.refusal?.startsWith('SnapshotUnclear') && events.some(({ kind }) => kind === 'delete');
     expect(newest).toEqual(isUnclear ? { refusal: newest.refusal } : { writes: world.data.writes });
+  });
+  await fc.assert(property, settings);
+});
+
+type Result = Awaited<ReturnType<Restorer['restore']>>;
+
+/** Expects data that the cluster has had: without a warning, that of one of these states. */
+function expectOneOf(world: SimulatedBackup, wanted: readonly (ClusterData | undefined)[], request: Request, result: Result) {
+  const { writes, warning } = result;
+  if (writes === undefined) return;
+  const allowed = warning === undefined ? wanted : world.states.map(({ data }) => data);
+  const asked = JSON.stringify({ ...request, named: request.named?.manifestName });
+  expect({ asked, allowed: allowed.map((data) => data?.writes) }).toEqual({ asked, allowed: expect.arrayContaining([writes]) });
+}
+
+const lossOptions = [{}, { orLess: true }, { acceptLoss: true }] as const;
+
+test('with any options, a restore of the newest data is exact, warns, or is refused', async () => {
+  const restored = new Set<string>();
+  const property = fc.asyncProperty(stories, async (events) => {
+    const { world, recorder } = await Story.of(events);
+    await recorder.state();
+    // The cluster is lost, and its backup no longer grows.
+    await world.advanceMinutes(2, false);
+    const restorer = new Restorer(world);
+    const newest = newestTarget(world, events);
+    const { snapshots } = await restorer.list();
+    const current = snapshots.filter(({ manifestName }) => world.snapshots.get(manifestName)?.timeline === world.data.timeline);
+    const sources: readonly Request[] = [
+      newest,
+      { target: 'Newest', lineage: lineageOf(world) },
+      { target: 'Newest', fromBackup: { intervalMs: 2_000 } },
+      ...snapshots.slice(0, 1).map((named) => ({ ...newest, named, ofAnyCluster: true }) as const),
+      ...current.map((named) => ({ target: 'Newest', named }) as const),
+    ];
+    for (const request of sources.flatMap((source) => lossOptions.map((loss) => ({ ...source, ...loss })))) {
+      const result = await restorer.restore(request);
+      expectOneOf(world, [world.data], request, result);
+      if (result.writes !== undefined) for (const option of Object.keys(request)) restored.add(option);
+    }
+    const trial = { target: 'Newest', trialMs: 10 * minuteMs } as const;
+    expectOneOf(world, world.states.map(({ data }) => data), trial, await restorer.restore(trial));
+  });
+  await fc.assert(property, settings);
+  expect(restored).toEqual(new Set(['target', 'lineage', 'fromBackup', 'named', 'ofAnyCluster', 'orLess', 'acceptLoss']));
+});
+
+test('a restore that names a snapshot stays in its cluster, and none reaches a time after its request', async () => {
+  const property = fc.asyncProperty(stories, fc.nat(), async (events, pick) => {
+    const { world, recorder, ambiguous } = await Story.of(events);
+    await recorder.state();
+    const restorer = new Restorer(world);
+    const times = timesToTry(world).filter((each) => each <= world.now && !ambiguous.some(({ from, until }) => from <= each && each <= until));
+    const time = times[pick % times.length] ?? 0;
+    const atTime = { target: 'Time', time: new Date(time).toISOString() } as const;
+    expect(await restorer.restore({ ...atTime, askedTime: atTime.time })).toEqual(await restorer.at(time));
+    const early = new Date(time - 10 * minuteMs).toISOString();
+    expect(await restorer.restore({ ...atTime, askedTime: early })).toHaveProperty('refusal');
+    for (const named of (await restorer.list()).snapshots) {
+      const own = world.states.map(({ data }) => data).filter(({ clusterID }) => clusterID === named.manifest.cluster.id);
+      const { revision = 0 } = own[pick % own.length] ?? {};
+      const targets = [
+        [{ target: 'Newest' }, own],
+        [{ target: 'Revision', revision: String(revision) }, own.filter((data) => data.revision === revision)],
+        [atTime, [world.dataAt(time)]],
+      ] as const;
+      for (const [target, wanted] of targets)
+        for (const request of lossOptions.map((loss) => ({ ...target, ...loss, named })))
+          expectOneOf(world, wanted, request, await restorer.restore(request));
+    }
   });
   await fc.assert(property, settings);
 });
