@@ -1,11 +1,19 @@
 // Decides which times can be restored, for the status and for each restore. Retention starts from the same continuous ranges, and also keeps what only a
 // revision can name. Pure.
 // Danger avoided: after a wrong clock or a second recorder, a restore to a time brings the data of another time, and nobody notices.
-import { clockSkewToleranceMs } from '../../values/time.ts';
+import { clockSkewToleranceMs, parseTimeMs } from '../../values/time.ts';
 import { observedSpansOf, type ClockPeriod } from './clock-periods.ts';
 import type { TimeSpan } from './names.ts';
 import { maxSegmentDistanceMs } from './runs.ts';
-import { subtractSpans, gapsBetween, intersectSpans, overlappingSpans, unionOfSpans, widenSpan } from './spans.ts';
+import {
+  subtractSpans,
+  gapsBetween,
+  intersectSpans,
+  overlappingSpans,
+  spanContains,
+  unionOfSpans,
+  widenSpan,
+} from './spans.ts';
 import { earliestRestorableTime, type ContinuousRange } from './continuous-ranges.ts';
 
 /** A time span in which each point can be restored from one continuous range. */
@@ -40,6 +48,7 @@ export function recoveryWindows(all: readonly ContinuousRange[]): readonly Recov
         ...own.late,
         ...repeatedClockSpans(own, range.periods),
         ...spansAfterClockJump(own, siblings),
+        ...gapsAfterClockBehind(own, range),
         ...observedFurther,
         ...otherTimelines,
       ];
@@ -85,6 +94,19 @@ function spansAfterClockJump({ observed, runs }: ClockPeriod, others: readonly C
     return [{ from: until + 1, until: Math.max(reached.end.time, reached.late?.until ?? 0) - 1 }];
   });
 }
+
+/**
+ * The gaps that only look idle, because the clock before them was behind. The evidence: a snapshot that began in the
+ * gap lacks a write that is dated before it.
+ */
+const gapsAfterClockBehind = ({ observed, runs }: ClockPeriod, { bases }: ContinuousRange): readonly TimeSpan[] =>
+  gapsBetween(observed).filter((gap) =>
+    bases.some(
+      ({ manifest, revision }) =>
+        spanContains(gap, parseTimeMs(manifest.startTime)) &&
+        runs.some(({ end }) => end.time < gap.from && end.last > revision),
+    ),
+  );
 
 /** Whether a recorder's clock was behind: its range has a revision before another recorder saw it, as after the pause of a machine. */
 function isClockBehind({ runs, last, until }: ContinuousRange, other: ContinuousRange): boolean {

@@ -12,7 +12,13 @@ import { planFromBackup } from '../../../../src/agent/replay/from-backup.ts';
 import type { ReplayOptions, ReplayTarget } from '../../../../src/agent/protocol/replay-task.ts';
 import { fetchFirstUsableBase } from '../../../../src/agent/replay/usable-base.ts';
 import { flattenBatches, atSecond } from '../../../support/builders/histories.ts';
-import { keepMs, minuteMs, SimulatedBackup, type ClusterData, type SimulatedRecorder } from '../../../support/loop/simulated-backup.ts';
+import {
+  keepMs,
+  minuteMs,
+  SimulatedBackup,
+  type ClusterData,
+  type SimulatedRecorder,
+} from '../../../support/loop/simulated-backup.ts';
 import { task } from '../../../support/builders/snapshot-task.ts';
 
 const kind = <K extends string>(name: K) => fc.constant(name);
@@ -263,6 +269,18 @@ test('a restore to a time is exact or is refused, and each time that the status 
   expect(restored).toBeGreaterThan(settings.numRuns);
 });
 
+test('the time after a clock that was behind is not restored if a snapshot of that time lacks its writes', async () => {
+  const world = new SimulatedBackup();
+  world.snapshot();
+  const behind = await world.recorder(-10 * minuteMs);
+  await behind.follow();
+  await world.advanceMinutes(2, true, behind);
+  await world.advanceMinutes(2, false, await world.recorder());
+  const restorer = new Restorer(world);
+  expect(await restorer.at(atSecond(40))).toHaveProperty('refusal');
+  expect(await restorer.at(world.now)).toEqual({ writes: world.data.writes });
+});
+
 test('the newest moment and each revision are exact or are refused, and a new base makes the newest moment restorable', async () => {
   const property = fc.asyncProperty(stories, async (events) => {
     const { world, recorder } = await Story.of(events);
@@ -292,12 +310,20 @@ test('the newest moment and each revision are exact or are refused, and a new ba
 type Result = Awaited<ReturnType<Restorer['restore']>>;
 
 /** Expects data that the cluster has had: without a warning, that of one of these states. */
-function expectOneOf(world: SimulatedBackup, wanted: readonly (ClusterData | undefined)[], request: Request, result: Result) {
+function expectOneOf(
+  world: SimulatedBackup,
+  wanted: readonly (ClusterData | undefined)[],
+  request: Request,
+  result: Result,
+) {
   const { writes, warning } = result;
   if (writes === undefined) return;
   const allowed = warning === undefined ? wanted : world.states.map(({ data }) => data);
   const asked = JSON.stringify({ ...request, named: request.named?.manifestName });
-  expect({ asked, allowed: allowed.map((data) => data?.writes) }).toEqual({ asked, allowed: expect.arrayContaining([writes]) });
+  expect({ asked, allowed: allowed.map((data) => data?.writes) }).toEqual({
+    asked,
+    allowed: expect.arrayContaining([writes]),
+  });
 }
 
 const lossOptions = [{}, { orLess: true }, { acceptLoss: true }] as const;
@@ -312,7 +338,9 @@ test('with any options, a restore of the newest data is exact, warns, or is refu
     const restorer = new Restorer(world);
     const newest = newestTarget(world, events);
     const { snapshots } = await restorer.list();
-    const current = snapshots.filter(({ manifestName }) => world.snapshots.get(manifestName)?.timeline === world.data.timeline);
+    const current = snapshots.filter(
+      ({ manifestName }) => world.snapshots.get(manifestName)?.timeline === world.data.timeline,
+    );
     const sources: readonly Request[] = [
       newest,
       { target: 'Newest', lineage: lineageOf(world) },
@@ -326,10 +354,17 @@ test('with any options, a restore of the newest data is exact, warns, or is refu
       if (result.writes !== undefined) for (const option of Object.keys(request)) restored.add(option);
     }
     const trial = { target: 'Newest', trialMs: 10 * minuteMs } as const;
-    expectOneOf(world, world.states.map(({ data }) => data), trial, await restorer.restore(trial));
+    expectOneOf(
+      world,
+      world.states.map(({ data }) => data),
+      trial,
+      await restorer.restore(trial),
+    );
   });
   await fc.assert(property, settings);
-  expect(restored).toEqual(new Set(['target', 'lineage', 'fromBackup', 'named', 'ofAnyCluster', 'orLess', 'acceptLoss']));
+  expect(restored).toEqual(
+    new Set(['target', 'lineage', 'fromBackup', 'named', 'ofAnyCluster', 'orLess', 'acceptLoss']),
+  );
 });
 
 test('a restore that names a snapshot stays in its cluster, and none reaches a time after its request', async () => {
@@ -337,14 +372,18 @@ test('a restore that names a snapshot stays in its cluster, and none reaches a t
     const { world, recorder, ambiguous } = await Story.of(events);
     await recorder.state();
     const restorer = new Restorer(world);
-    const times = timesToTry(world).filter((each) => each <= world.now && !ambiguous.some(({ from, until }) => from <= each && each <= until));
+    const times = timesToTry(world).filter(
+      (each) => each <= world.now && !ambiguous.some(({ from, until }) => from <= each && each <= until),
+    );
     const time = times[pick % times.length] ?? 0;
     const atTime = { target: 'Time', time: new Date(time).toISOString() } as const;
     expect(await restorer.restore({ ...atTime, askedTime: atTime.time })).toEqual(await restorer.at(time));
     const early = new Date(time - 10 * minuteMs).toISOString();
     expect(await restorer.restore({ ...atTime, askedTime: early })).toHaveProperty('refusal');
     for (const named of (await restorer.list()).snapshots) {
-      const own = world.states.map(({ data }) => data).filter(({ clusterID }) => clusterID === named.manifest.cluster.id);
+      const own = world.states
+        .map(({ data }) => data)
+        .filter(({ clusterID }) => clusterID === named.manifest.cluster.id);
       const { revision = 0 } = own[pick % own.length] ?? {};
       const targets = [
         [{ target: 'Newest' }, own],
