@@ -69,9 +69,12 @@ function chooseForRestore(
     );
   if (isTargetAfterRequest(replay)) throw futureTargetError(ranges);
   if (replay.target !== 'Newest') return { snapshot: restorePlan.base, restorePlan };
-  // Ignores later timelines: they have no base, and must not rule out a newer snapshot of the chosen one.
-  const upToChosen = ofCluster.slice(0, ofCluster.indexOf(restorePlan.range) + 1);
-  const current = trustedSnapshots(listing).filter(({ manifest }) => !isOfEarlierTimeline(manifest, upToChosen));
+  // Ignores later timelines of this cluster: they have no base, and must not rule out a newer snapshot of the chosen one.
+  const chosenAt = ofCluster.indexOf(restorePlan.range);
+  const relevant = ofCluster.filter(
+    ({ part }, at) => at <= chosenAt || part.clusterID !== restorePlan.range.part.clusterID,
+  );
+  const current = trustedSnapshots(listing).filter(({ manifest }) => !isOfEarlierTimeline(manifest, relevant));
   return chooseNewest(restorePlan, ranges, ranges.at(-1) === ofCluster.at(-1) ? current : [], replay);
 }
 

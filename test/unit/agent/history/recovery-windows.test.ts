@@ -281,6 +281,17 @@ test('the time after a clock that was behind is not restored if a snapshot of th
   expect(await restorer.at(world.now)).toEqual({ writes: world.data.writes });
 });
 
+test('a snapshot of a restored cluster from before its volumes went back is not the newest data', async () => {
+  const { world } = await Story.of([
+    { kind: 'run', minutes: 1, isBusy: true },
+    { kind: 'restore' },
+    { kind: 'run', minutes: 2, isBusy: true },
+    { kind: 'snapshot with a wrong clock', skewMs: 60 * minuteMs },
+    { kind: 'volumes go back', writes: 2 },
+  ]);
+  expect(await new Restorer(world).restore({ target: 'Newest' })).toHaveProperty('refusal');
+});
+
 test('the newest moment and each revision are exact or are refused, and a new base makes the newest moment restorable', async () => {
   const property = fc.asyncProperty(stories, async (events) => {
     const { world, recorder } = await Story.of(events);
