@@ -1,7 +1,7 @@
 // How much of its data a learner has. Pure.
 import type { Progress } from '../../../crd/schema/progress.ts';
 import { caughtUpLagEntries, isReceivingSnapshot, learnerLagOf } from '../assess/down.ts';
-import { leaderOf, raftIndexOf, reachableAnswerOf } from '../assess/members.ts';
+import { leaderOf, reachableAnswerOf } from '../assess/members.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 
@@ -12,8 +12,19 @@ import type { Observed } from '../observed/observed.ts';
 export function learnerProgressOf(o: Observed, m: ObservedMember): Progress | undefined {
   if (isReceivingSnapshot(m)) return snapshotProgressOf(o, m);
   const lag = learnerLagOf(o, m) ?? 0;
-  const total = raftIndexOf(o);
-  return lag > caughtUpLagEntries ? { done: total - lag, total, unit: 'Entries' } : undefined;
+  return lag > caughtUpLagEntries ? logProgressOf(o, lag) : undefined;
+}
+
+/**
+ * By how many entries the lag has shrunk since the status first showed it. The raft index is no measure: it also counts
+ * all entries before the snapshot, and jumps at a restore.
+ */
+function logProgressOf({ cluster }: Observed, lag: number): Progress {
+  const { plan } = { ...cluster.status };
+  const shown = [plan, ...(plan?.also ?? [])].map((each) => each?.progress).find((each) => each?.unit === 'Entries');
+  const { done: before = 0, total = lag } = { ...shown };
+  const done = Math.max(before, total - lag);
+  return { done, total: done + lag, unit: 'Entries' };
 }
 
 /**
