@@ -490,7 +490,7 @@ spec:
                             minLength: 1
                             x-kubernetes-validations:
                               - rule: self.matches('^[a-zA-Z_][a-zA-Z0-9_.-]*$') && !self.matches('^(ETCD_.*|ETCDCTL_.*|GOMAXPROCS|GOMEMLIMIT|MEMORY_LIMIT_MIB|OTEL_EXPORTER_OTLP_CERTIFICATE)$')
-                                message: a name in pod.env must be that of a variable, and not ETCD_*, ETCDCTL_*, GOMAXPROCS, GOMEMLIMIT or another one of the operator. Set flags of etcd in etcd.extraArgs
+                                message: a name in pod.env must be that of a variable, and not ETCD_*, ETCDCTL_*, GOMAXPROCS, GOMEMLIMIT or another one of the operator. Use a field such as etcd.backendQuota, or else etcd.extraArgs
                           value:
                             type: string
                             maxLength: 16384
@@ -702,7 +702,7 @@ spec:
                         - rule: self.all(k, k.matches('^[a-z0-9]([a-z0-9-]*[a-z0-9])?$'))
                           message: etcd.extraArgs must name flags of etcd in lower case and without leading dashes, such as max-txn-ops
                         - rule: self.all(k, !k.lowerAscii().replace('_', '-').matches('^-*(experimental-)?(name|data-dir|wal-dir|config-file|force-new-cluster|unsafe-no-fsync|strict-reconfig-check|pre-vote|max-learners|feature-gates|downgrade-check-time|next-cluster-version-compatible|ca-file|cert-file|key-file|trusted-ca-file|crl-file|auto-tls|cipher-suites|self-signed-cert-validity|quota-backend-bytes|snapshot-count|heartbeat-interval|election-timeout|max-request-bytes|metrics|log-level|logger|version|help|h|(initial-|listen-|advertise-|discovery|proxy|peer-|client-|tls-|v2-|enable-v2|auto-compaction-|corrupt-check-|compact-hash-check-).*)$'))
-                          message: etcd.extraArgs must not set flags of the operator. They are about identity, URLs, TLS, directories, bootstrap, membership, feature gates, integrity, quota, compaction, timing, metrics and log level
+                          message: etcd.extraArgs must not set flags of the operator, as for identity, URLs, TLS, membership or feature gates. Quota, compaction, timing, metrics and log level have fields, such as etcd.backendQuota
                         - rule: (oldSelf.hasValue() && oldSelf.value() == self) || (self.all(k, !k.matches('^(experimental-)?(.*-(interval|timeout|duration|min-time))$') || k.matches('^-*(experimental-)?(name|data-dir|wal-dir|config-file|force-new-cluster|unsafe-no-fsync|strict-reconfig-check|pre-vote|max-learners|feature-gates|downgrade-check-time|next-cluster-version-compatible|ca-file|cert-file|key-file|trusted-ca-file|crl-file|auto-tls|cipher-suites|self-signed-cert-validity|quota-backend-bytes|snapshot-count|heartbeat-interval|election-timeout|max-request-bytes|metrics|log-level|logger|version|help|h|(initial-|listen-|advertise-|discovery|proxy|peer-|client-|tls-|v2-|enable-v2|auto-compaction-|corrupt-check-|compact-hash-check-).*)$') || self[k].matches('^([-+]?(0|([0-9.]+(ns|us|µs|μs|ms|s|m|h))+))?$')))
                           message: in etcd.extraArgs, a flag that ends with interval, timeout, duration or time needs a unit, such as 5s or 10m. The units are ms, s, m and h
                           optionalOldSelf: true

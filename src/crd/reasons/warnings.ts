@@ -111,8 +111,12 @@ export const warningReasons = {
     'After the first backup, set `bootstrap.fromBackup.policy` to Required.',
   ),
   StorageGrowthBlocked: warning(
-    'Volumes or quota cannot grow by themselves: the limit, the StorageClass, a pause or a maintenance window is in the way.',
+    'Volumes or quota cannot grow by themselves: the limit, the StorageClass, the driver, a pause or a maintenance window is in the way.',
     'Change what the message names, before the database is full.',
+  ),
+  QuotaExceedsVolume: warning(
+    'The volumes cannot hold a database of `etcd.backendQuota`, and the copy that a defragmentation writes.',
+    'Set the `storage.size` that the status names, or lower `etcd.backendQuota`.',
   ),
   PrefixWithoutEnd: warning(
     'A delegated prefix also opens longer names, as /shop opens /shopping/.',

@@ -57,7 +57,7 @@ export const messages = {
   inheritedAnnotations: annotationsReserved('inheritedMetadata.annotations'),
   inheritedAnnotationForm: annotationForm('inheritedMetadata.annotations'),
   podVariable:
-    'a name in pod.env must be that of a variable, and not ETCD_*, ETCDCTL_*, GOMAXPROCS, GOMEMLIMIT or another one of the operator. Set flags of etcd in etcd.extraArgs',
+    'a name in pod.env must be that of a variable, and not ETCD_*, ETCDCTL_*, GOMAXPROCS, GOMEMLIMIT or another one of the operator. Use a field such as etcd.backendQuota, or else etcd.extraArgs',
   podValue: 'a variable in pod.env has either value or valueFrom. Remove one of them',
   podVolume:
     'each entry of pod.volumes needs a name of lower case letters, digits and dashes, and exactly one of secret, configMap and emptyDir',
@@ -156,7 +156,7 @@ export const messages = {
     'in etcd.extraArgs, a count or limit must be a whole number without a unit, such as max-txn-ops: "256". auth-token-ttl counts seconds',
   argumentSwitch: 'in etcd.extraArgs, a switch such as enable-pprof must be "true" or "false"',
   argumentDenied:
-    'etcd.extraArgs must not set flags of the operator. They are about identity, URLs, TLS, directories, bootstrap, membership, feature gates, integrity, quota, compaction, timing, metrics and log level',
+    'etcd.extraArgs must not set flags of the operator, as for identity, URLs, TLS, membership or feature gates. Quota, compaction, timing, metrics and log level have fields, such as etcd.backendQuota',
   operationName: 'the name of an EtcdOperation must have at most 63 characters',
   operationCluster: 'clusterName must be the name of an EtcdCluster in the same namespace',
   operationKept: 'clusterName, type and ignoreWindow cannot change: create another EtcdOperation',

@@ -38,12 +38,16 @@ export function nextVolumeSize(spec: EtcdClusterSpec, dataBytes = 0): string | u
 }
 
 /** Why the volumes cannot grow, as a part of a sentence. With the policy Replace, new members bring larger ones. */
-export const growthObstacle = (o: Observed): string | undefined =>
-  hasReplacePolicy(o.cluster.spec)
-    ? undefined
-    : presumedVoters(o).flatMap(({ claim }) =>
-        claim?.phase === 'Bound' ? (storageClassObstacle(o, claim.storageClassName ?? '') ?? []) : [],
-      )[0];
+export function growthObstacle(o: Observed): string | undefined {
+  if (hasReplacePolicy(o.cluster.spec)) return undefined;
+  // A volume can be larger than its request, as local volumes are. It needs no expansion up to its capacity.
+  const next = bytesOf(nextVolumeSize(o.cluster.spec, liveDataBytes(o)));
+  return presumedVoters(o).flatMap(({ claim }) =>
+    claim?.phase === 'Bound' && (claim.capacity ?? 0) < next
+      ? (storageClassObstacle(o, claim.storageClassName ?? '') ?? [])
+      : [],
+  )[0];
+}
 
 /** The size of a backup from which a new cluster gets larger volumes at once, so that it does not begin almost full. Undefined if they cannot be larger. */
 export function backupSizeThatGrows(o: Observed): number | undefined {

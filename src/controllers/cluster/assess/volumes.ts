@@ -138,8 +138,15 @@ export function storageClassObstacle({ cluster: { spec }, classes }: Observed, h
     : undefined;
 }
 
+/** Whether the storage driver reports an error for the expansion of the member's volume, or does not finish it. */
+export function isExpansionFailing(o: Observed, m: ObservedMember): boolean {
+  if (m.claim === undefined || !isVolumeTooSmall(o.cluster.spec, m.claim)) return false;
+  const { infeasible, error } = m.claim.growth ?? {};
+  return infeasible === true || error !== undefined || isExpansionStuck(o, m);
+}
+
 /** Whether a PVC expansion has lasted longer than `expansionTimeoutMs`, and does not just wait for a new Pod. */
-const isExpansionStuck = (o: Observed, m: MemberWithClaim): boolean =>
+const isExpansionStuck = (o: Observed, m: ObservedMember): boolean =>
   hasTimerLasted(o, growingTimer(m), expansionTimeoutMs) && !awaitsNewPod(m);
 
 /** After this time a PVC expansion counts as stuck. A driver that works needs less time. */

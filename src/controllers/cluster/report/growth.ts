@@ -1,16 +1,38 @@
-// Says what stands in the way of `storage.maxSize`. Pure.
+// Warns of volumes that are too small for the quota, or cannot grow to `storage.maxSize`. Pure.
+import { volumeBytesWithoutWAL, volumeForQuota } from '../../../etcd/arguments.ts';
+import { formatExactBytes } from '../../../values/quantity.ts';
 import { growthObstacle, isHalfFull, largestUsefulBytes, nextVolumeSize } from '../assess/growth.ts';
-import { reachableAnswerOf } from '../assess/members.ts';
+import { formatMemberNames, presumedVoters, reachableAnswerOf } from '../assess/members.ts';
+import { hasReplacePolicy, isExpansionFailing } from '../assess/volumes.ts';
 import { windowClosedNow } from '../assess/wanted.ts';
 import { quotaOf } from '../desired/arguments.ts';
 import { bytesOf } from '../observed/grown-size.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { Warning } from './warning.ts';
 
+/** Warns of an explicit quota that the volumes cannot hold twice, as a defragmentation needs, even when grown. */
+export function quotaWarning(o: Observed): Warning | undefined {
+  const { etcd, storage } = o.cluster.spec;
+  if (etcd.backendQuota === undefined) return undefined;
+  const [smallest = 0] = presumedVoters(o)
+    .flatMap(({ claim }) => claim?.capacity ?? [])
+    .sort((a, b) => a - b);
+  const volume = Math.max(smallest, bytesOf(storage.size), bytesOf(storage.maxSize));
+  const quota = bytesOf(etcd.backendQuota);
+  if (2 * quota <= volumeBytesWithoutWAL(volume)) return undefined;
+  const field = storage.maxSize === undefined ? 'size' : 'maxSize';
+  return {
+    reason: 'QuotaExceedsVolume',
+    message: `etcd can crash on a full disk: the volumes cannot hold the quota of ${etcd.backendQuota}, the WAL, and the copy that a defragmentation writes.`,
+    action: `Set spec.storage.${field} to ${formatExactBytes(volumeForQuota(quota))}, or lower spec.etcd.backendQuota.`,
+  };
+}
+
 /** Warns that the database can become full, because the automatic growth of its volumes or its quota is blocked. */
 export function growthWarning(o: Observed): Warning | undefined {
   if (o.cluster.spec.storage.maxSize === undefined) return undefined;
-  const cause = storageClassGrowthBlocker(o) ?? rolloutGrowthBlocker(o) ?? sizeLimitGrowthBlocker(o);
+  const cause =
+    storageClassGrowthBlocker(o) ?? driverGrowthBlocker(o) ?? rolloutGrowthBlocker(o) ?? sizeLimitGrowthBlocker(o);
   return (
     cause && {
       reason: 'StorageGrowthBlocked',
@@ -22,11 +44,22 @@ export function growthWarning(o: Observed): Warning | undefined {
 
 /** The cause and the advice if the StorageClass blocks the automatic growth of volumes. Reported also long before the data needs the room. */
 function storageClassGrowthBlocker(o: Observed) {
-  const obstacle = nextVolumeSize(o.cluster.spec) && growthObstacle(o);
+  const obstacle = growthObstacle(o);
   if (obstacle === undefined) return undefined;
   return {
     why: `spec.storage.maxSize needs volumes that grow, but ${obstacle}`,
     action: 'Set spec.storage.updatePolicy to Replace, or allow the expansion in the StorageClass.',
+  };
+}
+
+/** The cause and the advice if the storage driver does not expand a volume. With Replace, a new member follows. */
+function driverGrowthBlocker(o: Observed) {
+  const failing = presumedVoters(o).filter((m) => isExpansionFailing(o, m));
+  if (failing.length === 0 || hasReplacePolicy(o.cluster.spec)) return undefined;
+  return {
+    why: `the storage driver does not expand the volume of ${formatMemberNames(failing)}`,
+    action:
+      'If the driver limits expansions, or expands only detached volumes, set spec.storage.updatePolicy to Replace.',
   };
 }
 

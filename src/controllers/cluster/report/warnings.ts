@@ -27,7 +27,7 @@ import {
   fromBackupBlockedWarning,
   leftoverWarning,
 } from './disaster-recovery.ts';
-import { growthWarning } from './growth.ts';
+import { growthWarning, quotaWarning } from './growth.ts';
 import { isStartAwaited, uncomparedVoters } from '../assess/starts.ts';
 
 /** The checks that produce warnings, in the order in which the status lists them. */
@@ -40,6 +40,7 @@ const warningChecks: readonly ((o: Observed) => Warning | readonly Warning[] | u
   unmovedServiceWarnings,
   formerTenantsWarning,
   growthWarning,
+  quotaWarning,
   policyWarnings,
   grantWarnings,
   unusablePasswordWarnings,

@@ -8,6 +8,7 @@ import { warningsOf } from '../../../../src/controllers/cluster/report/warnings.
 import type { MemberTLS } from '../../../../src/etcd/tls-arguments.ts';
 import { tlsSpec } from '../../../support/loop/certificates.ts';
 import {
+  claim,
   down,
   latched,
   member,
@@ -24,6 +25,8 @@ import {
 import { authSpec } from '../../../support/loop/users.ts';
 import { lintMessages } from '../../../support/wording.ts';
 import { withDatabaseSize } from '../../../support/builders/full-databases.ts';
+import { messages } from '../../../../src/crd/schema/messages.ts';
+import { exampleSpec } from './desired/example.ts';
 
 const settled: Plan = { kind: 'settled', reason: 'Settled', message: 'All is well.', held: [] };
 const warningsIn = (o: Observed) => clusterStatusOf(o, settled).plan?.also ?? [];
@@ -179,4 +182,33 @@ test.each([
 ])('memory for $gib GiB with $asked is too small: $warns', ({ gib, asked, warns }) => {
   const o = observed(members(runs('a', '3.6.18', pod({ resources: { asked } }))), withDatabaseSize(gib));
   expect(reasonsIn(o).includes('MemoryTooSmall')).toBe(warns);
+});
+
+describe('an explicit quota', () => {
+  const withQuota = (backendQuota: string, storage: object) =>
+    withSpec({ etcd: { ...exampleSpec().etcd, backendQuota }, storage });
+
+  test.each([
+    ['8G', { size: '8Gi' }, 'size', '18Gi'],
+    ['1G', { size: '1Gi' }, 'size', '3Gi'],
+    ['1G', { size: '1Gi', maxSize: '2Gi' }, 'maxSize', '3Gi'],
+  ])('of %s on %j has a warning, which its advice ends', (quota, storage, field, size) => {
+    const warnings = warningsOf(observed(withQuota(quota, storage))).filter(
+      ({ reason }) => reason !== 'StorageGrowthBlocked',
+    );
+    expect(warnings).toMatchObject([
+      { reason: 'QuotaExceedsVolume', action: expect.stringContaining(`storage.${field} to ${size}`) },
+    ]);
+    expect(lintMessages(warnings[0])).toEqual([]);
+    expect(reasonsIn(observed(withQuota(quota, { ...storage, [field]: size })))).not.toContain('QuotaExceedsVolume');
+  });
+
+  test('has none on volumes that are larger than their request', () => {
+    const large = members(member('a', voter(), claim({ capacity: 100 * 2 ** 30 })));
+    expect(reasonsIn(observed(withQuota('8G', { size: '8Gi' }), large))).toEqual([]);
+  });
+
+  test.each(['argumentDenied', 'podVariable'] as const)('is named by the refusal %s', (refusal) => {
+    expect(messages[refusal]).toContain('etcd.backendQuota');
+  });
 });

@@ -124,6 +124,40 @@ test('a class that cannot grow is named at once, and Replace gets past it', asyn
   await expectSize(env, 4);
 });
 
+test('volumes that are larger than their request need no class that can grow, up to their capacity', async () => {
+  const env = await begin({}, false);
+  env.driver.manner = 'Never';
+  const larger = { metadata: {}, status: { capacity: { storage: '5Gi' } } };
+  for (const { metadata } of await listAll(env, claimKind))
+    await env.others.patch(claimKind, { ...at, name: metadata?.name ?? '' }, larger, 'status');
+  await settle(env);
+  expect(await warningOf(env)).toBeUndefined();
+  await fill(env, 0.4);
+  await settle(env);
+  await expectSize(env, 2, quotaForVolume(4 * GiB));
+  expect(await warningOf(env)).toContain('StorageClass ssd');
+});
+
+test.each([
+  { manner: { error: 'VolumeModificationRateExceeded' }, stepMs: 0 },
+  { manner: 'Never', stepMs: 50_000 },
+] as const)('a driver that does not expand is named, until it does: $manner', async ({ manner, stepMs }) => {
+  const env = await begin();
+  const operator = new TestOperator(env);
+  env.driver.manner = manner;
+  await fill(env, 0.4);
+  for (let turn = 0; turn < 20; turn += 1) {
+    await operator.pass();
+    await env.moves();
+    env.now += stepMs;
+  }
+  expect(await warningOf(env)).toEqual(expect.stringContaining('storage driver'));
+  env.driver.manner = 'Online';
+  await settle(env, operator);
+  await expectSize(env, 4);
+  expect(await warningOf(env)).toBeUndefined();
+});
+
 test('a closed maintenance window is named', async () => {
   const env = await begin();
   await editSpec(env, { maintenance: { windows: [{ schedule: '0 12 * * *', duration: '1h' }] } });
