@@ -37,6 +37,7 @@ import { externalAddressStatus } from './addresses.ts';
 import { clusterConditions, lastSnapshotStatus } from './conditions.ts';
 import { memberStatuses } from './members.ts';
 import { networkPolicyStatus } from './network-policy.ts';
+import { withOutageAdvice } from './outage.ts';
 import { clusterPhaseOf, rolloutStatus } from './phase.ts';
 import { planHistory, planStatus, withOutageImpact, type ReportedFailure } from './plan.ts';
 import { highestSeen, quorumLossStatusOf, recoveriesOf } from './quorum-loss.ts';
@@ -67,7 +68,7 @@ export function clusterStatusOf(o: Observed, plan: Plan, failure?: ReportedFailu
     trial: nextTrial(o, plannedRestart(plan)),
     lastSettings: serializeLastGoodSpec(o),
     downgrade: downgradeStatusOf(o, plannedDowngrade(plan)),
-    plan: planStatus(o, withOutageImpact(plan, conditions), failure, warningsOf(o)),
+    plan: withOutageAdvice(o, planStatus(o, withOutageImpact(plan, conditions), failure, warningsOf(o)), conditions),
     history: planHistory(o, plan),
     step: plannedStepStatus(o, plan),
     ...identityStatusOf(o, plan),
