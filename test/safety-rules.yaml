@@ -416,6 +416,9 @@ test/unit/controllers/cluster/rules/places.test.ts:
   - a member without a node has no connections, whatever old reports say
   - a member with a ticket is no new member, also without a membership list
   - a PVC that is noted as used belongs to no new member
+test/unit/controllers/cluster/crash-loops.test.ts:
+  - without a quorum, an edit restarts no member that has finished its start
+  - an edit deletes no crashing Pod whose data would go with it
 test/unit/controllers/cluster/rules/pods.test.ts:
   - a volume under the same claim that is another one is not its own
   - a voter whose volume is gone is lost

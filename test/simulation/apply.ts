@@ -39,6 +39,7 @@ import {
   upCount,
   voterCount,
   voters,
+  lacksMemory,
   type SimState,
   type SimMember,
 } from './state.ts';
@@ -279,7 +280,7 @@ function faultAfterRestart({ unfit }: SimState, { node, fault }: SimMember): Cha
   if (node === 'gone') return { fault: 'pending' };
   if (unfit) return { fault: 'unfit' };
   // A new process has not had the time to be mistaken, and announces itself again.
-  return fault === 'unfit' || fault === 'mistaken' || fault === 'waits' ? { fault: 'none' } : {};
+  return ['unfit', 'mistaken', 'waits'].includes(fault) || lacksMemory({ fault }) ? { fault: 'none' } : {};
 }
 
 const asAddedLearner = (m: SimMember): Changes => ({

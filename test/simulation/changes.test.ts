@@ -1,7 +1,7 @@
 // A changed spec reaches every member, whatever is the matter with one of them, without a quorum lost or a loop; also where it is changed
 // again, a member fails, or somebody interferes at any point of it.
 import { expect, test } from '@jest/globals';
-import { rolloutStates, outdatedStates } from './enumerate.ts';
+import { crashLoopStates, rolloutStates, outdatedStates } from './enumerate.ts';
 import { findViolations, slowMachineTimeoutMs, reportTotals } from './findings.ts';
 import { specEdits, memberFailures, podDeletions, sizeChanges } from './disturbances.ts';
 
@@ -41,6 +41,14 @@ test.each(['Replace', 'Restart'] as const)(
     const worlds = [...outdatedStates(1, 1, { isNarrow: true, onlyMember })];
     expect(findViolations(worlds)).toEqual([]);
     expect(findViolations(worlds, podDeletions)).toEqual([]);
+  },
+  slowMachineTimeoutMs,
+);
+
+test.each([1, 3, 5])(
+  'a change cures a crash loop among %s voters',
+  (voters) => {
+    expect(findViolations(crashLoopStates(voters))).toEqual([]);
   },
   slowMachineTimeoutMs,
 );

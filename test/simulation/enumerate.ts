@@ -181,6 +181,19 @@ export function* outdatedStates(count: number, size: number, odd: Partial<SimSta
   }
 }
 
+/** Clusters of an earlier spec, with which any number of members is OOM-killed in a loop. */
+export function* crashLoopStates(count: number): Generator<SimState> {
+  const killed =
+    (fault: 'oom' | 'thrashes'): Condition =>
+    () => ({ pod: 'crashed', fault, serves: 'no' });
+  for (let looping = 1; looping <= count; looping += 1)
+    for (let running = 0; running <= looping; running += 1) {
+      const conditions = Array.from({ length: looping }, (_, i) => killed(i < running ? 'thrashes' : 'oom'));
+      for (const w of statesPerLeader(count, count, conditions, [], {}))
+        yield { ...w, members: w.members.map((m) => ({ ...m, outdated: 'pod' })) };
+    }
+}
+
 interface RolloutOptions {
   readonly by?: 'pod' | 'image';
   readonly condition?: Condition;

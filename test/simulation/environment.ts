@@ -12,6 +12,7 @@ import {
   hasQuorum,
   listedNames,
   upVoters,
+  lacksMemory,
   type SimState,
   type SimMember,
 } from './state.ts';
@@ -172,7 +173,12 @@ const failedStart: StartOutcome = { data: false };
 /** Starts a member as etcd does: its data decides, and its ticket only where there is none. */
 function startEtcd(w: SimState, m: SimMember): StartOutcome {
   if (hasRunningOldMember(w)) return { data: true, violation: `${m.name} was started beside the old members` };
-  if (['crashes', 'unfit'].includes(m.fault) || (m.fault === 'differs' && !m.unchecked) || exitsAsRemoved(m))
+  if (
+    ['crashes', 'unfit'].includes(m.fault) ||
+    lacksMemory(m) ||
+    (m.fault === 'differs' && !m.unchecked) ||
+    exitsAsRemoved(m)
+  )
     return failedStart;
   if (m.claim === 'other') return m.ticket === 'new' ? identityReused(m, 'another disk') : failedStart;
   return m.data ? restart(w, m) : startEmpty(w, m);

@@ -31,6 +31,7 @@ import {
   learnerOf,
   voterCount,
   voters,
+  lacksMemory,
   type SimState,
   type SimMember,
 } from './state.ts';
@@ -153,6 +154,7 @@ const waitingInvariants: EndInvariants = {
     w.members.some(
       (m) => m.pod === 'crashed' && m.outdated !== 'no' && m.claim === 'bound' && isListed(m) && m.fault === 'unfit',
     ),
+  'a crash loop keeps the quorum down though the spec was changed': (w) => !hasQuorum(w) && voters(w).some(lacksMemory),
   'a member with its disk has no Pod': (w) =>
     w.members.some((m) => m.claim === 'bound' && m.pod === 'none' && m.data && isListed(m)),
   'a voter that runs is not latched': (w) =>

@@ -43,6 +43,7 @@ import {
   upCount,
   voterCount,
   voters,
+  lacksMemory,
   type SimState,
   type SimMember,
 } from './state.ts';
@@ -322,6 +323,8 @@ const invariantsByStep: Readonly<Partial<Record<StepKind, StepInvariants>>> = {
   },
   DeletePod: {
     ...podDeletionInvariants,
+    'restarts a survivor of a crash loop without a quorum': ({ m, before }) =>
+      isUp(m) && !hasQuorum(before) && voters(before).some(lacksMemory),
     'restarts a voter that serves past the budget': (c) => isRestart(c) && healthyVoters(c.before).includes(c.m),
   },
   EvictPod: podDeletionInvariants,

@@ -14,7 +14,7 @@ import { skipPeerSANCheckOptions, peerScheme } from '../../src/etcd/tls-argument
 import { withoutUndefined } from '../../src/values/without-undefined.ts';
 import { cluster, exampleSpec, settings } from '../unit/controllers/cluster/desired/example.ts';
 import { memberTLS, podTLSOf, withoutTLS } from './tls.ts';
-import { idOf, type SimState, type SimMember } from './state.ts';
+import { idOf, lacksMemory, type SimState, type SimMember } from './state.ts';
 
 export const now = 1_700_000_000_000;
 export const clusterID = 'c1';
@@ -112,6 +112,7 @@ const exited = (cause?: EndCause): ContainerFacts => ({
 });
 
 function exitedContainerOf(m: SimMember): ContainerFacts {
+  if (lacksMemory(m)) return { ...exited('OutOfMemory'), state: m.fault === 'oom' ? 'exited' : 'running', restarts: 3 };
   if (m.fault === 'differs') return exited('DataDiffers');
   if (!m.data && m.ticket === 'void') return exited('EmptyDisk');
   return exited();

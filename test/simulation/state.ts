@@ -139,6 +139,7 @@ export interface SimMember {
    * ends at the check at boot, it `hangs`, never catches up (`slow`), is reached by others but not by us (`unseen`) nor by its kubelet
    * (`unheard`), by us but not by others (`apart`), by its kubelet only (`alone`), by the leader only (`loose`), takes the others for
    * disconnected (`mistaken`), answers another membership list (`diverged`), or `waits` for its own announcement for a moment.
+   * With the earlier spec, etcd is OOM-killed in a loop: seen between starts (`oom`) or during one (`thrashes`).
    */
   readonly fault: MemberFault;
   /** Its client port is open, and who of the others sees it: after a start first the leader. */
@@ -177,6 +178,8 @@ export type MemberFault =
   | 'pending'
   | 'crashes'
   | 'unfit'
+  | 'oom'
+  | 'thrashes'
   | 'differs'
   | 'hangs'
   | 'slow'
@@ -355,3 +358,6 @@ export const foreignID = '99';
 /** The names in the membership list, as a ticket has to list them. */
 export const listedNames = (w: SimState): string =>
   [...w.members.filter(isListed).map((m) => m.name), ...(w.foreign === 'none' ? [] : ['foreign'])].join();
+
+/** Whether the member is OOM-killed in a loop until it gets the current spec. */
+export const lacksMemory = ({ fault }: Pick<SimMember, 'fault'>): boolean => fault === 'oom' || fault === 'thrashes';

@@ -30,6 +30,10 @@ export const warningReasons = {
     'A member has restarted, and the operator cannot compare its data, because it has no user in etcd.',
     'Fix what `status.plan` names. The operator compares the data as soon as etcd accepts it.',
   ),
+  MemberCrashed: warning(
+    'etcd is in a crash loop on a member. Or in the last hour it was OOM-killed, or has crashed after a restart.',
+    'After an OOM kill, raise the memory in `spec.resources`. Otherwise read the log of the previous container.',
+  ),
   MemoryTooSmall: warning(
     'The database is larger than the memory of a member. Requests can stall, and etcd can run out of memory.',
     'Raise the memory in `spec.resources` to 1.5 times the database file. If much of the file is unused, defragment the members.',

@@ -1,12 +1,23 @@
 // Whether a member is down, by all that one observation shows. For how long, timers.ts says. Pure.
 import { defragmentsAtStart } from '../../../etcd/arguments.ts';
+import { quorumSize } from '../../../etcd/quorum.ts';
 import { parseOptionalDurationMs } from '../desired/arguments.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { PodFacts } from '../observed/pod.ts';
 import { isDisconnected } from './connections.ts';
+import { isCrashLooping, isDownInCrashLoop } from './crashes.ts';
 import { exitedOnInconsistentData } from './data.ts';
-import { healthyVoters, isHealthy, isLearner, isOnDeadNode, isVoter, lagOf, raftIndexOf } from './members.ts';
+import {
+  healthyVoters,
+  isHealthy,
+  isLearner,
+  isOnDeadNode,
+  isVoter,
+  lagOf,
+  presumedVoters,
+  raftIndexOf,
+} from './members.ts';
 import { hasSameSpec, isOutdated, membersToUpdate } from './outdated.ts';
 import { isDefragmenting, readAllowanceMs } from './space.ts';
 import { downTimer, hasTimerLasted, timerStartedAt, stuckTimer, unstartedTimer } from './timers.ts';
@@ -68,6 +79,16 @@ export function isVisiblyDown(o: Observed, m: ObservedMember): boolean {
 }
 
 /**
+ * Whether Kubernetes shows too few stable voters for a quorum. A missing membership list is not enough: it is also
+ * missing during an election, and while the operator is cut off.
+ */
+export function isQuorumDown(o: Observed): boolean {
+  const voters = presumedVoters(o);
+  const stable = voters.filter((m) => !isVisiblyDown(o, m) && !isCrashLooping(o, m));
+  return !o.membership.known && stable.length < quorumSize(voters.length);
+}
+
+/**
  * At least one voter reports its connections, and no voter is connected to this member. Reports can be old: a Pod without
  * a node has no connections.
  */
@@ -80,7 +101,8 @@ function isDisconnectedFromAll(o: Observed, m: ObservedMember): boolean {
 /** Whether this member's etcd fails to run, and no healthy voter has the same Pod spec. A replacement with that spec would not help. */
 export function specNeverRan(o: Observed, m: ObservedMember): boolean {
   const { pod } = m;
-  if (pod === undefined || pod.container.state === 'running' || exitedCleanly(pod)) return false;
+  if (pod === undefined || exitedCleanly(pod)) return false;
+  if (pod.container.state === 'running' && !isDownInCrashLoop(o, m)) return false;
   return !healthyVoters(o).some((voter) => hasSameSpec(voter, m));
 }
 
@@ -126,7 +148,7 @@ const longerThanRestartMs = 15_000;
 
 /** Whether etcd exits because of the new spec. For example, etcd refuses a flag. A new member shows that only when it joins. */
 export const crashesOnSpec = (o: Observed, m: ObservedMember): boolean =>
-  m.pod?.container.state === 'exited' && isBlamedOnSpec(o, m);
+  (m.pod?.container.state === 'exited' || isDownInCrashLoop(o, m)) && isBlamedOnSpec(o, m);
 
 /** The most log entries that a learner can lag and count as caught up. At a few thousand writes a second this is a tenth of a second. */
 export const caughtUpLagEntries = 300;

@@ -1,9 +1,9 @@
 // What keeps a member from running or answering, as the messages that `status.members` and plans show. Pure.
 import { formatList, formatShortList } from '../../../values/sentence.ts';
 import type { UnreachableAnswer } from '../observed/answer.ts';
-import type { ContainerFacts } from '../observed/container.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
+import { unresolvedCrashOf } from './crashes.ts';
 import { awaitsRestore, hasEmptiedDisk, exitedOnInconsistentData, volumeLossReason } from './data.ts';
 import { hasStarted } from './identity.ts';
 import { isDefragmenting } from './space.ts';
@@ -19,18 +19,15 @@ export function memberProblem(m: ObservedMember): string {
   if (state !== 'running') return notRunningMessage(m, message === '' ? `its Pod is ${state}` : message);
   if (m.answer.reachable) return notServingMessage(m, m.answer);
   if (isDefragmenting(m)) return 'it gives unused space back to the disk, and answers when that is done';
-  return noAnswerMessage(m.answer, m.pod.container);
+  return noAnswerMessage(m, m.answer, message);
 }
 
-/** The status message for a member whose container runs, but whose etcd does not answer. */
-function noAnswerMessage(answer: UnreachableAnswer, container: ContainerFacts): string {
-  if (answer.refused === true) return connectionRefusedMessage(container);
+/** The status message for a container that runs and does not answer. Between two crashes, its last exit says more. */
+function noAnswerMessage(m: ObservedMember, answer: UnreachableAnswer, lastExit: string): string {
+  if (unresolvedCrashOf(m) !== undefined) return lastExit;
+  if (answer.refused === true) return 'etcd does not accept connections yet';
   return answer.announcing === true ? 'it serves no clients until etcd has confirmed its address' : answer.why;
 }
-
-/** The message for a refused connection. While the kubelet restarts etcd again and again, its last exit says more. */
-const connectionRefusedMessage = ({ end, message }: ContainerFacts): string =>
-  (end?.code ?? 0) === 0 ? 'etcd does not accept connections yet' : message;
 
 /** The status message for a member that answers: why it serves no clients, if it does not. */
 function notServingMessage(m: ObservedMember, answer: ReachableMemberAnswer): string {
@@ -82,8 +79,8 @@ export function detailedMemberProblem(o: Observed, m: ObservedMember): string {
 export const formatDetailedMemberProblems = (o: Observed, members: readonly ObservedMember[]): string =>
   members.map((m) => `${m.name}: ${detailedMemberProblem(o, m)}`).join('; ');
 
-/** Whether the member's etcd has exited on a full disk. */
-export const isDiskFull = (m: ObservedMember): boolean => diskProblem(m) !== undefined;
+/** Whether the member's etcd has exited on a full disk, and has not started since. */
+export const isDiskFull = (m: ObservedMember): boolean => unresolvedCrashOf(m)?.cause === 'DiskFull';
 
 /**
  * Says for a plan's message which members are not in a state, such as `a is not healthy: …` with its problem. Of several members only the names, because
@@ -114,8 +111,11 @@ function claimProblem(m: ObservedMember): string | undefined {
 }
 
 /** The status message for a member whose etcd exited on a full disk. Undefined otherwise. */
-const diskProblem = ({ pod }: ObservedMember): string | undefined =>
-  pod?.container.end?.cause === 'DiskFull' ? 'its volume is full: raise storage.size' : undefined;
+function diskProblem(m: ObservedMember): string | undefined {
+  if (isDiskFull(m)) return 'its volume is full: raise storage.size';
+  const isLikely = unresolvedCrashOf(m)?.cause === 'WALRepairFailed';
+  return isLikely ? 'its volume is probably full: raise storage.size' : undefined;
+}
 
 /** The status message for a member that crashes after the rollback of an upgrade. Undefined otherwise. */
 function rollbackProblem(m: ObservedMember): string | undefined {

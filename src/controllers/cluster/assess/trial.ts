@@ -9,11 +9,13 @@ import { podHashesOf } from '../desired/pod.ts';
 import { parseLastGoodSpec, podSpecFields, type LastGoodSpec } from '../observed/last-good-spec.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
+import { isCrashLooping, lastCrashOf } from './crashes.ts';
 import { listedDataLossReason, mayHavePod } from './data.ts';
-import { isBlamedOnSpec, specFailsToStart } from './down.ts';
+import { isBlamedOnSpec, isQuorumDown, specFailsToStart } from './down.ts';
 import { latchedVersion, hasStarted } from './identity.ts';
 import { isHealthy, isOnDeadNode, isVoter } from './members.ts';
 import { isBehindSpec, isOutdated } from './outdated.ts';
+import { awaitsLeader } from './survivor.ts';
 import { authTokenOf, pinnedAuthToken, withAuthToken } from './token-type.ts';
 import { specProblems } from './wanted.ts';
 
@@ -26,7 +28,11 @@ export const trialOf: (o: Observed) => Trial | undefined = memoizeByObject((o) =
   // Other data replaces that of the whole cluster, so the spec is not why the member left.
   if (clusterID === undefined) return undefined;
   if (trial?.specHash !== specHashOf(o) || isSpecProven(o)) return undefined;
-  return o.members.some((m) => m.name === trial.member && (isBack(m) || hasOtherCause(o, m))) ? undefined : trial;
+  return o.members.some(
+    (m) => m.name === trial.member && (isBack(m) || hasOtherCause(o, m) || awaitsCrashingPeers(o, m)),
+  )
+    ? undefined
+    : trial;
 });
 
 /** Whether the member is healthy, and not about to restart. Also if the restart was refused, or if a part of the change comes later. */
@@ -38,6 +44,17 @@ const isBack = (m: ObservedMember): boolean => isHealthy(m) && m.pod?.deleting =
  */
 const hasOtherCause = (o: Observed, m: ObservedMember): boolean =>
   isOnDeadNode(o, m) || listedDataLossReason(o, m) !== undefined || m.latch.removed === 'Scaled';
+
+/**
+ * Whether the canary runs with the new spec, and has no quorum while others crash with the old one. It cannot become
+ * healthy before they get the new spec too.
+ */
+const awaitsCrashingPeers = (o: Observed, m: ObservedMember): boolean =>
+  awaitsLeader(m) &&
+  lastCrashOf(m) === undefined &&
+  !isBehindSpec(o, m) &&
+  isQuorumDown(o) &&
+  o.members.some((other) => isCrashLooping(o, other));
 
 /** Whether a healthy voter runs with the current spec, which proves that the spec works. */
 const isSpecProven = (o: Observed): boolean => o.members.some((m) => isVoter(m) && isHealthy(m) && !isOutdated(o, m));

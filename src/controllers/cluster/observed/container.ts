@@ -2,6 +2,7 @@
 import { annotations } from '../../../crd/labels.ts';
 import { missingPodUserMessage } from '../../../crd/helpers/pod-security.ts';
 import { findPodCondition, type Pod } from '../../../kube/objects.ts';
+import { parseTimeMs } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { containersOf } from '../desired/container.ts';
 import { ticketName } from '../desired/names.ts';
@@ -12,8 +13,9 @@ export const hasEnded = ({ status }: Pod): boolean => status?.phase === 'Failed'
 /** The state of the etcd container of a Pod. */
 export function containerFacts(pod: Pod): ContainerFacts {
   if (hasEnded(pod)) return { state: 'exited', message: joinReasonAndMessage(pod.status?.reason, pod.status?.message) };
-  const status = pod.status?.containerStatuses?.find((c) => c.name === 'etcd');
-  return factsOfContainerState(pod, status?.state ?? {}, ignoreImageChangeExit(pod, status?.lastState?.terminated));
+  const { state = {}, lastState, restartCount = 0 } = containerStatuses(pod).find((c) => c.name === 'etcd') ?? {};
+  const facts = factsOfContainerState(pod, state, ignoreImageChangeExit(pod, lastState?.terminated));
+  return restartCount === 0 ? facts : { ...facts, restarts: restartCount };
 }
 
 /** Why a container that runs once has failed or cannot start. Undefined while it makes normal progress, and after success. */
@@ -54,7 +56,7 @@ function factsOfContainerState(
 function ignoreImageChangeExit({ metadata }: Pod, end: TerminatedState | undefined): TerminatedState | undefined {
   const former = metadata?.annotations?.[annotations.formerContainer];
   const isOrdered = end !== undefined && former !== undefined && end.containerID === former;
-  return isOrdered && containerEndOf(end).cause === undefined ? { exitCode: 0 } : end;
+  return isOrdered && endCauseOf(end.message) === undefined ? { exitCode: 0 } : end;
 }
 
 /** The facts of a container in CrashLoopBackOff. That includes one that restarted often only because its image was changed. */
@@ -193,6 +195,8 @@ export interface ContainerFacts {
   readonly blocked?: true;
   /** How etcd ended last. Absent: it has not ended in this Pod, or its next start waits for something else. */
   readonly end?: ContainerEnd;
+  /** How often the kubelet has restarted it in this Pod, also for a new image. Absent: never. */
+  readonly restarts?: number;
 }
 
 // How a container ended: a typed fact for decisions, and a sentence for people.
@@ -204,11 +208,16 @@ export interface TerminatedState {
   readonly message?: string | undefined;
   readonly exitCode?: number | undefined;
   readonly containerID?: string | undefined;
+  readonly finishedAt?: string | null | undefined;
 }
 
-/** The exit code of a terminated container, and the cause that its last log line shows. */
-export const containerEndOf = ({ exitCode, message }: TerminatedState): ContainerEnd =>
-  withoutUndefined<ContainerEnd>({ code: exitCode, cause: endCauseOf(message) });
+/** The exit code and time of a terminated container, and the cause that its log or its kubelet shows. */
+export const containerEndOf = ({ exitCode, message, reason, finishedAt }: TerminatedState): ContainerEnd =>
+  withoutUndefined<ContainerEnd>({
+    code: exitCode,
+    cause: endCauseOf(message) ?? (reason === 'OOMKilled' ? 'OutOfMemory' : undefined),
+    at: typeof finishedAt === 'string' ? parseTimeMs(finishedAt) : undefined,
+  });
 
 /** The status message for a terminated container: its exit code, and why it ended. */
 function formatTermination(state: TerminatedState, program = 'etcd'): string {
@@ -247,6 +256,7 @@ const endCausesByPhrase: readonly (readonly [string, EndCause])[] = [
   ['cannot fetch cluster info from peer urls', 'EmptyDisk'],
   ['found data inconsistency with peers', 'DataDiffers'],
   ['no space left on device', 'DiskFull'],
+  ['failed to repair WAL: unexpected EOF', 'WALRepairFailed'],
 ];
 
 /** etcd logs JSON. Of its last line, the message and the error say why it ended. */
@@ -278,6 +288,8 @@ export interface ContainerEnd {
   readonly code?: number;
   /** Absent: any other cause. */
   readonly cause?: EndCause;
+  /** By the clock of the node; milliseconds since the epoch. */
+  readonly at?: number;
 }
 
 /** The known causes of an exit of etcd. */
@@ -287,4 +299,8 @@ export type EndCause =
   /** etcd compared its data with its peers before it served, and found a difference. */
   | 'DataDiffers'
   /** etcd could not write. */
-  | 'DiskFull';
+  | 'DiskFull'
+  /** A WAL record is torn, and etcd could not write the copy of the file that it makes before a repair. */
+  | 'WALRepairFailed'
+  /** The kernel killed etcd, at its memory limit or on a node without free memory. */
+  | 'OutOfMemory';

@@ -32,7 +32,7 @@ export function planStatus(
 ): PlanStatus {
   const { kind, reason } = plan;
   const waits = plan.held.filter((held) => held.reason !== reason && !isExplainedBy(plan, held));
-  const isSaid = (warning: Warning) => [plan, ...waits].some(({ message }) => message === warning.message);
+  const isSaid = (warning: Warning) => [plan, ...waits].some(({ message }) => message.endsWith(warning.message));
   const also = [...waits, ...warnings.filter((warning) => !isSaid(warning))].slice(0, 5);
   const before = o.cluster.status?.plan;
   const isSame = before?.kind === planKindNames[kind] && before.reason === reason;

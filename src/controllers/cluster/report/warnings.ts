@@ -16,6 +16,7 @@ import { formerTenantsWarning } from '../gates/auth/tenants.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import { addressWarnings } from './addresses.ts';
+import { crashWarning } from './crashes.ts';
 import { isolationWarnings } from './isolation.ts';
 import { unmovedServiceWarnings, lateSourceWritesWarning } from './standby/switch.ts';
 import type { Warning } from './warning.ts';
@@ -36,6 +37,7 @@ const warningChecks: readonly ((o: Observed) => Warning | readonly Warning[] | u
   noClientServiceWarning,
   startedEmptyWarning,
   uncheckedMemberWarning,
+  crashWarning,
   caRotationWarning,
   unmovedServiceWarnings,
   formerTenantsWarning,

@@ -19,6 +19,7 @@ import { failuresTolerated } from '../../../../etcd/quorum.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
 import { lacksAdvertisedNodePort } from '../../assess/client-service.ts';
 import { disconnectedWithout } from '../../assess/connections.ts';
+import { isDownInCrashLoop } from '../../assess/crashes.ts';
 import { caughtUpLagEntries, isDown, isRestarting, specFailsToStart } from '../../assess/down.ts';
 import { isInMemory } from '../../assess/medium.ts';
 import {
@@ -265,7 +266,7 @@ function isDownAndNeedsNewPod(o: Observed, m: ObservedMember): boolean {
   const version = versionAllowedNow(o, m);
   const hasEnded = m.pod !== undefined && m.pod.container.state !== 'running' && !isOnDeadNode(o, m);
   return (
-    hasEnded &&
+    (hasEnded || isDownInCrashLoop(o, m)) &&
     version !== undefined &&
     needsNewPod(o, m, version) &&
     isDown(o, m) &&

@@ -4,6 +4,7 @@ import { annotations } from '../../../../crd/labels.ts';
 import { availableConditionOf } from '../../../../crd/helpers/recovery.ts';
 import { quorumSize as quorumOf } from '../../../../etcd/quorum.ts';
 import { formatShortList } from '../../../../values/sentence.ts';
+import { isCrashLooping, lastCrashOf, unresolvedCrashOf } from '../../assess/crashes.ts';
 import { mayHavePod, dataLossReason } from '../../assess/data.ts';
 import { latchedClusterID } from '../../assess/identity.ts';
 import { isInMemory } from '../../assess/medium.ts';
@@ -14,6 +15,7 @@ import { awaitsLeader, dataLeft, isLeaderless } from '../../assess/survivor.ts';
 import { formatDetailedMemberProblems } from '../../assess/member-problems.ts';
 import { hasTimerLasted, refusingTimer } from '../../assess/timers.ts';
 import { kubectl } from '../../gates/commands.ts';
+import { explainCrashes, isCurable } from '../../gates/crashes.ts';
 import { dataLossAdvice, describeLostData, describeSurvivingData } from '../../gates/restore/data-loss.ts';
 import { recoverQuorumCommand } from '../../gates/restore/quorum-loss.ts';
 import { stalled, wait, type Held, type Rule } from '../../gates/rule.ts';
@@ -54,12 +56,17 @@ export const quorumRule = {
       stallOnAuthentication(o, count) ??
       waitForSlowMembers(o, voters, count.needed) ??
       stallOnUnreachable(o, count) ??
-      waitForStartingMembers(o, count) ??
-      waitForElection(o, count) ??
-      stallOnQuorumLoss(o, count)
+      reportMissingVoters(o, count)
     );
   },
 } as const satisfies Rule;
+
+/** Says whether the voters that a quorum needs crash, start, elect a leader, or are down. */
+const reportMissingVoters = (o: Observed, count: QuorumCount): Held =>
+  stallOnCrashLoop(o, count) ??
+  waitForStartingMembers(o, count) ??
+  waitForElection(o, count) ??
+  stallOnQuorumLoss(o, count);
 
 /** Whether only the operator has no access, because of the network, TLS or authentication. All members can be healthy then. */
 export const isOperatorCutOff = (o: Observed): boolean =>
@@ -137,31 +144,46 @@ const isOutOfReach = (o: Observed, m: ObservedMember): boolean =>
 const isReportedRunning = (o: Observed, m: ObservedMember): boolean =>
   m.pod?.container.state === 'running' && m.pod.containersReady && !m.pod.deleting && !isOnDeadNode(o, m);
 
+/** Stalls if a quorum needs members in a crash loop. Their starts are no progress. */
+function stallOnCrashLoop(o: Observed, count: QuorumCount): Held | undefined {
+  const looping = count.voters.filter((m) => isCrashLooping(o, m));
+  const others = count.voters.filter(
+    (m) => !looping.includes(m) && (m.answer.reachable || isReportedRunning(o, m) || isStarting(o, m)),
+  );
+  const crashes = explainCrashes(o, looping);
+  return crashes === undefined || others.length >= count.needed
+    ? undefined
+    : quorumLost(o, count, crashes.cause, crashes.action);
+}
+
 /** Waits for quorum while voters are still starting. */
 function waitForStartingMembers(o: Observed, count: QuorumCount): Held | undefined {
   const members = count.voters.filter((m) => isStarting(o, m) && !isRetryingAfterCrash(o, m));
   if (members.length === 0) return undefined;
   const blocked = members.filter((m) => isBlocked(o, m));
-  const advice =
+  const action =
     blocked.length === 0
-      ? {}
-      : { action: `Fix what keeps ${formatMemberNames(blocked)} from starting: \`status.members\` says what.` };
+      ? crashAdvice(o, count)
+      : `Fix what keeps ${formatMemberNames(blocked)} from starting: \`status.members\` says what.`;
   return wait('WaitingForQuorum', `The cluster accepts no writes while members start: ${formatMemberNames(members)}.`, {
     next: describeQuorumCondition(count),
-    ...advice,
+    ...(action === undefined ? {} : { action }),
     ...lacksQuorum,
   });
 }
 
 /** Whether the member has crashed, quorum is reported as lost, and its new process shows no progress yet. In a crash loop, each one runs for a moment. */
 function isRetryingAfterCrash({ cluster }: Observed, m: ObservedMember): boolean {
-  if (m.pod?.deleting !== false || m.answer.reachable || awaitsLeader(m)) return false;
-  const { code = 0 } = m.pod.container.end ?? {};
-  return ![0, rebootExitCode].includes(code) && availableConditionOf(cluster.status)?.reason === 'QuorumLost';
+  if (m.answer.reachable || awaitsLeader(m)) return false;
+  return lastCrashOf(m) !== undefined && availableConditionOf(cluster.status)?.reason === 'QuorumLost';
 }
 
-/** What the container runtime reports for a process that ended with its node. */
-const rebootExitCode = 255;
+/** The advice for voters that lack memory or space, with that cause. It does not wait for a second crash. */
+function crashAdvice(o: Observed, { voters }: QuorumCount): string | undefined {
+  const crashed = voters.filter((m) => isCurable(unresolvedCrashOf(m)));
+  const crashes = explainCrashes(o, crashed);
+  return crashes && `${crashes.action} ${crashes.cause}`;
+}
 
 /** Whether the member's Pod is about to be created or scheduled, or has not run for long enough to answer. */
 function isStarting(o: Observed, m: ObservedMember): boolean {
@@ -235,10 +257,16 @@ function stallOnQuorumLoss(o: Observed, count: QuorumCount): Held {
     down.length === 1
       ? formatDetailedMemberProblems(o, down)
       : `${formatMemberCount(down.length, voters)} do not answer: ${formatMemberNames(down)}`;
-  const inMemory = voters.some((m) => isInMemory(o, m));
-  return stalled('QuorumLost', `The cluster accepts no writes: quorum is lost. ${who}.`, {
+  const advice = crashAdvice(o, count) ?? 'Fix what keeps members down: `status.members` says what.';
+  return quorumLost(o, count, `${who}.`, advice);
+}
+
+/** The stall for members that are down, and still have their data. */
+function quorumLost(o: Observed, count: QuorumCount, cause: string, advice: string): Held {
+  const inMemory = count.voters.some((m) => isInMemory(o, m));
+  return stalled('QuorumLost', `The cluster accepts no writes: quorum is lost. ${cause}`, {
     next: `${describeQuorumCondition(count)} The operator deletes nothing.`,
-    action: `Fix what keeps members down: \`status.members\` says what.${inMemory ? ' Delete no Pod: the data is in its memory.' : giveUpMembersAdvice(o)}`,
+    action: `${advice}${inMemory ? ' Delete no Pod: the data is in its memory.' : giveUpMembersAdvice(o)}`,
     ...lacksQuorum,
   });
 }

@@ -3,10 +3,13 @@
 import { isMinorAbove } from '../../../../etcd/upgrade-path.ts';
 import { formatShortList } from '../../../../values/sentence.ts';
 import { isColdStart } from '../../assess/starts.ts';
+import { isCrashLooping, isDownInCrashLoop } from '../../assess/crashes.ts';
 import { mayHavePod } from '../../assess/data.ts';
+import { isQuorumDown } from '../../assess/down.ts';
 import { hasStarted, isFormerMember, isNewMember, wasKnown } from '../../assess/identity.ts';
 import { isInMemory } from '../../assess/medium.ts';
-import { isReadyToStart, formatMemberNames } from '../../assess/members.ts';
+import { isReadyToStart, formatMemberNames, presumedVoters } from '../../assess/members.ts';
+import { isBlocked } from '../../assess/new-members.ts';
 import { differsFromSpecAt, hasSameSpec, needsNewPod } from '../../assess/outdated.ts';
 import { currentTLS, hasCertificates } from '../../assess/tls.ts';
 import { followsSpec } from '../../assess/trial.ts';
@@ -83,10 +86,15 @@ function preemptNewMembers(o: Observed) {
  * Gives failing Pods the current spec. If no member runs the spec of a failing Pod, a later change of the spec can help: a fixed image, a smaller
  * request, a removed flag. Replacing such Pods costs nothing, because none of them works, and it needs no quorum. If another member runs the same spec,
  * the spec is not the cause, and the Pod keeps it: a failing Pod of the new spec would look like a fault of the new spec.
+ * But a Pod that the quorum needs always gets the spec: no rollout would bring it.
  */
 function recreateFailingPods(o: Observed) {
   if (specProblems(o).length > 0) return undefined;
-  const failing = o.members.filter((m) => isFailing(m) && (isUnreadyNewMember(o, m) || isSpecRunningNowhere(o, m)));
+  const failing = o.members.filter(
+    (m) =>
+      (isFailing(m) || isDownInCrashLoop(o, m)) &&
+      (isUnreadyNewMember(o, m) || isSpecRunningNowhere(o, m) || blocksQuorum(o, m)),
+  );
   const steps = failing.flatMap((m) => updateFailingPodSteps(o, m));
   const names = formatShortList([...new Set(steps.map(stepTargetOf))]);
   return actIfAny(
@@ -98,7 +106,14 @@ function recreateFailingPods(o: Observed) {
 
 /** Whether no member runs with the spec of this Pod, so that the spec can be the cause of its failure. */
 const isSpecRunningNowhere = (o: Observed, m: ObservedMember): boolean =>
-  (mayHavePod(o, m) || isInMemory(o, m)) && !o.members.some((other) => runsWithSameSpec(other, m));
+  (mayHavePod(o, m) || isInMemory(o, m)) && !o.members.some((other) => runsWithSameSpec(o, other, m));
+
+/** Whether the member does not start by itself, and too few others run for a quorum. */
+const blocksQuorum = (o: Observed, m: ObservedMember): boolean =>
+  (mayHavePod(o, m) || isInMemory(o, m)) &&
+  (isCrashLooping(o, m) || isBlocked(o, m)) &&
+  presumedVoters(o).includes(m) &&
+  isQuorumDown(o);
 
 /** The steps that give a failing Pod the current spec and version, unless that would lose data in memory. */
 function updateFailingPodSteps(o: Observed, m: ObservedMember): Step[] {
@@ -122,9 +137,9 @@ function latchRollback(o: Observed, m: ObservedMember, version: string): Step[] 
 const isUnreadyNewMember = (o: Observed, m: ObservedMember): boolean =>
   isNewMember(o, m) && !isReadyToStart(m) && (mayHavePod(o, m) || isInMemory(o, m));
 
-/** Whether the member `other` runs, and has the same spec as `m`. */
-const runsWithSameSpec = (other: ObservedMember, m: ObservedMember): boolean =>
-  other.pod?.container.state === 'running' && hasSameSpec(other, m);
+/** Whether the member `other` runs outside of a crash loop, and has the same spec as `m`. */
+const runsWithSameSpec = (o: Observed, other: ObservedMember, m: ObservedMember): boolean =>
+  other.pod?.container.state === 'running' && !isCrashLooping(o, other) && hasSameSpec(other, m);
 
 /** Whether the member's Pod is pending, has exited, or waits for a ticket that does not exist, and so has never run. */
 const isFailing = ({ pod, ticket }: ObservedMember): boolean =>

@@ -1,0 +1,57 @@
+// What the status says about members whose etcd has crashed: the cause, and the field that cures it. Pure.
+import { lastCrashOf } from '../assess/crashes.ts';
+import { isInMemory } from '../assess/medium.ts';
+import { formatMemberNames } from '../assess/members.ts';
+import type { ContainerEnd, EndCause } from '../observed/container.ts';
+import type { ObservedMember } from '../observed/member.ts';
+import type { Observed } from '../observed/observed.ts';
+import { kubectl } from './commands.ts';
+
+/** The crashes that an edit of the spec cures, in the order in which the status prefers them. */
+const curableCrashes: readonly { cause: EndCause; what: string; advise: typeof logAdvice }[] = [
+  { cause: 'OutOfMemory', what: 'ran out of memory (OOMKilled)', advise: memoryAdvice },
+  { cause: 'DiskFull', what: 'crashed with a full volume', advise: spaceAdvice },
+  { cause: 'WALRepairFailed', what: 'cannot repair its WAL, probably for lack of space,', advise: spaceAdvice },
+];
+
+/** Whether an edit of the spec is known to cure this crash. */
+export const isCurable = (crash: ContainerEnd | undefined): boolean =>
+  curableCrashes.some(({ cause }) => cause === crash?.cause);
+
+/** The cause of the last crash of these members as a sentence, and the advice. Undefined if none has crashed. */
+export function explainCrashes(
+  o: Observed,
+  members: readonly ObservedMember[],
+): { readonly cause: string; readonly action: string } | undefined {
+  const crashed = members.filter((m) => lastCrashOf(m) !== undefined);
+  const curable = curableCrashes.find(({ cause }) => crashed.some((m) => lastCrashOf(m)?.cause === cause));
+  const named = curable === undefined ? crashed : crashed.filter((m) => lastCrashOf(m)?.cause === curable.cause);
+  const [first] = named;
+  if (first === undefined) return undefined;
+  const { what = 'crashed', advise = logAdvice } = curable ?? {};
+  const restarts = named.reduce((sum, { pod }) => sum + (pod?.container.restarts ?? 0), 0);
+  const count = restarts === 0 ? '' : ` (restarts: ${String(restarts)})`;
+  return { cause: `etcd ${what} on ${formatMemberNames(named)}${count}.`, action: advise(o, first) };
+}
+
+/** Whether no edit reaches the member: a new Pod would lose its data, and no replacement can join. */
+const mustKeepPod = (o: Observed, m: ObservedMember): boolean => isInMemory(o, m) && !o.membership.known;
+
+/** The advice after an OOM kill. Without a limit, the node has run out of memory, and only the request helps. */
+function memoryAdvice(o: Observed, m: ObservedMember): string {
+  const { limits } = m.pod?.resources?.asked ?? o.cluster.spec.resources;
+  const raise = `Raise \`spec.resources.${limits?.['memory'] === undefined ? 'requests' : 'limits'}.memory\``;
+  return mustKeepPod(o, m)
+    ? `${raise}, and resize each Pod yourself (Kubernetes 1.33 or newer): ${kubectl(o, `edit pod ${m.name} --subresource=resize`)}.`
+    : `${raise}.`;
+}
+
+/** The advice for a full volume. */
+function spaceAdvice(o: Observed, m: ObservedMember): string {
+  return mustKeepPod(o, m) ? logAdvice(o, m) : 'Raise `spec.storage.size`, or free space on the volume.';
+}
+
+/** The advice for a crash of unknown cause. */
+function logAdvice(o: Observed, m: ObservedMember): string {
+  return `Fix what the log names: ${kubectl(o, `logs ${m.name} --previous`)}.`;
+}
