@@ -53,6 +53,7 @@ import { agentsUnderPolicies } from './policies-agents.ts';
 import { quickstart, releaseFiles } from './quickstart.ts';
 import { quorumLost, quorumLostAmidUpgrade, quorumLostWithUsers } from './quorum-lost.ts';
 import { repair } from './repair.ts';
+import { outOfMemory } from './out-of-memory.ts';
 import { resize } from './resize.ts';
 import { restart, restartOfOne } from './restart.ts';
 import { restore, restoreElsewhere, restoreInPlace, restoreOfEachMinor } from './restore.ts';
@@ -131,6 +132,7 @@ export const scenarios: readonly Scenario[] = [
   changeOfThree,
   ...versions,
   resize,
+  outOfMemory,
   changeOfFive,
   changeThatFails,
   ...troubledVersions,
