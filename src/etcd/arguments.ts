@@ -1,6 +1,7 @@
 // The arguments and variables that start an etcd member. The same options work on 3.4 to 3.7. Pure.
 // Arguments have the same name in all minors: etcd refuses an unknown argument, but ignores an unknown variable.
 // Where the names differ by minor, the ticket of the member has variables: a Pod cannot change its arguments.
+import { joinHostPort } from '../values/server-name.ts';
 import { translateExtraArguments } from './extra-arguments.ts';
 import {
   clientSchemes,
@@ -157,7 +158,7 @@ export const volumeBytesWithoutWAL = (volumeBytes: number): number =>
 /** The flags that are specific to one member: its name, data directory and URLs. */
 function identityFlags(member: MemberArguments): FlagValues {
   const host = member.listenHost ?? '0.0.0.0';
-  const listen = (scheme: string, port: number) => `${scheme}//${host.includes(':') ? `[${host}]` : host}:${port}`;
+  const listen = (scheme: string, port: number) => `${scheme}//${joinHostPort(host, port)}`;
   return {
     name: member.name,
     'data-dir': member.dataDir,

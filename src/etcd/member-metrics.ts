@@ -4,6 +4,7 @@ import { Agent, get, type IncomingMessage, type RequestOptions } from 'node:http
 import { Agent as SecureAgent, get as getSecurely } from 'node:https';
 import { EtcdError } from '../errors.ts';
 import { metricSamples, metricValue } from '../values/prometheus.ts';
+import { joinHostPort } from '../values/server-name.ts';
 import { readBoundedText } from './bounded-text.ts';
 import { withoutUndefined } from '../values/without-undefined.ts';
 import { clientPort, metricsPort } from './arguments.ts';
@@ -177,7 +178,7 @@ export async function fetchResponse(wanted: PageRequest, milliseconds: number) {
 /** The Host header for a member with `host-whitelist`. etcd takes brackets and port off, and compares the rest with that list. */
 function hostHeaderOf({ allowedHost: name }: Endpoint, port: number): Readonly<Record<string, string>> {
   if (name === undefined) return {};
-  return { host: `${name.includes(':') ? `[${name}]` : name}:${String(port)}` };
+  return { host: joinHostPort(name, port) };
 }
 
 function httpGet(options: RequestOptions, servername: string, identity?: ClientIdentity): Promise<IncomingMessage> {

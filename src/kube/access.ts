@@ -3,6 +3,7 @@
 import { readFile } from 'node:fs/promises';
 import type { OutgoingHttpHeaders } from 'node:http';
 import type { RequestOptions } from 'node:https';
+import { joinHostPort } from '../values/server-name.ts';
 
 /** The options of an HTTP request before it is sent. */
 export type HttpRequestOptions = Omit<RequestOptions, 'headers'> & { headers: OutgoingHttpHeaders };
@@ -42,7 +43,7 @@ const tokenRereadMs = 60_000;
 function inClusterAccess(host: string, port: string, folder: string): ApiServerAccess {
   let read: { readonly at: number; readonly token: string; readonly ca: string } | undefined;
   return {
-    server: `https://${host.includes(':') ? `[${host}]` : host}:${port}`,
+    server: `https://${joinHostPort(host, port)}`,
     isProxied: false,
     async authenticate(options) {
       if (read === undefined || performance.now() - read.at > tokenRereadMs) {

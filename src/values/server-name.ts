@@ -16,6 +16,10 @@ export const isIPAddress = (name: string): boolean => name.includes(':') || /^\d
 /** The host of a URL as a certificate names it: an IPv6 address has no brackets. */
 export const hostOfURL = (url: string): string => new URL(url).hostname.replace(/^\[(.*)\]$/, '$1');
 
+/** `host:port` as a URL has it: an IPv6 address is in brackets. */
+export const joinHostPort = (host: string, port: number | string): string =>
+  `${host.includes(':') ? `[${host}]` : host}:${port}`;
+
 /** Whether a certificate with these names is valid for the host. A wildcard stands for one label. */
 export const coversHost = (names: readonly string[], host: string): boolean =>
   names.some((name) => [host, host.replace(/^[^.]+/, '*')].includes(name.toLowerCase()));

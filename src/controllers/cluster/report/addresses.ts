@@ -3,7 +3,7 @@ import { advertiseURLsOf } from '../../../crd/helpers/advertised.ts';
 import type { EtcdClusterStatus } from '../../../crd/schema/status.ts';
 import { clientPort } from '../../../etcd/arguments.ts';
 import { formatShortList } from '../../../values/sentence.ts';
-import { coversHost, hostOfURL } from '../../../values/server-name.ts';
+import { coversHost, hostOfURL, joinHostPort } from '../../../values/server-name.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { assignedNodePort, clientService, lacksAdvertisedNodePort } from '../assess/client-service.ts';
 import { clusterName } from '../assess/identity.ts';
@@ -34,7 +34,7 @@ function externalURLs(o: Observed, scheme: string): readonly string[] {
   if (advertised.length > 0) return advertised;
   return (clientService(o)?.status?.loadBalancer?.ingress ?? [])
     .flatMap(({ hostname, ip }) => hostname ?? ip ?? [])
-    .map((host) => `${scheme}//${host.includes(':') ? `[${host}]` : host}:${String(clientPort)}`)
+    .map((host) => `${scheme}//${joinHostPort(host, clientPort)}`)
     .filter((url) => URL.canParse(url));
 }
 
