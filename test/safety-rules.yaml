@@ -1034,6 +1034,7 @@ test/unit/controllers/cluster/rules/network-policy.test.ts:
   - a refused NetworkPolicy does not prolong a cutover
 test/unit/controllers/cluster/network-policy-access.test.ts:
   - an empty list of the NetworkPolicy admits nobody
+  - the NetworkPolicy does not separate meshed members, and opens their tunnel ports to nobody else
   - clients and delegated namespaces get only the client port
   - a wildcard delegation admits only namespaces with an accepted EtcdUser
   - peer and feeder ports admit only the Pods of the cluster and of the operator

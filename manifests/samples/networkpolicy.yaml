@@ -11,15 +11,13 @@ spec:
       app.kubernetes.io/managed-by: etcd-operator
   policyTypes: [Ingress]
   ingress:
-    # Members connect to each other. The feeder of a standby leads them.
+    # Members connect to each other. The feeder of a standby leads them. All ports: a service mesh uses its own.
     - from:
         - podSelector:
             matchLabels: *members
         - podSelector:
             matchLabels:
               app.kubernetes.io/name: etcd-feeder
-      ports:
-        - port: 2380
     # The operator asks members for their state and metrics. This is its namespace.
     - from:
         - namespaceSelector:
@@ -67,9 +65,9 @@ spec:
         - podSelector:
             matchLabels:
               app.kubernetes.io/managed-by: etcd-operator
-      ports:
-        - port: 2390
-          endPort: 2399
+            matchExpressions:
+              - key: etcdoperator.dev/cluster
+                operator: Exists
     # The operator. This is its namespace.
     - from:
         - namespaceSelector:

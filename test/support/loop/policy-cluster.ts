@@ -48,8 +48,11 @@ export const podIn = (namespace: string, podLabels: Record<string, string> = {})
   metadata: { namespace, labels: podLabels },
 });
 
+/** The ports at which meshed Pods receive all connections: in Linkerd, and in Istio's ambient mode. */
+export const tunnelPorts = [4143, 15008];
+
 /** The ports that `openPorts` checks against the NetworkPolicies. */
-const probedPorts = [80, 2379, 2380, 2381, 2390, 2391, 2399];
+export const probedPorts = [80, 2379, 2380, 2381, 2390, 2391, 2399, ...tunnelPorts];
 
 /** The probed ports on which the stored NetworkPolicies admit a connection from `from` to `to`, by default a member. */
 export async function openPorts(env: TestEnv, from: Connection['from'], to?: KubeObject): Promise<readonly number[]> {

@@ -7,7 +7,6 @@ import type { PolicyPeer } from '../../../crd/schema/network-policy.ts';
 import { clientPort, metricsPort, peerPort } from '../../../etcd/arguments.ts';
 import { networkPolicyKind, type NetworkPolicy, type Raw } from '../../../kube/objects.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
-import { votePorts } from './standby/feeder.ts';
 import { clusterLabels, networkPolicyName, type ClusterName } from './names.ts';
 import { ownedObjectMetadata } from './user-fields.ts';
 
@@ -40,9 +39,10 @@ export type IngressRule = Omit<Raw<V1NetworkPolicyIngressRule>, '_from'> & { fro
 
 export function desiredNetworkPolicy(input: NetworkPolicyInput): NetworkPolicy {
   const { cluster, lists, operator, hasFeeder, delegated, tenants } = input;
-  const [control, votes] = hasFeeder ? [[feederPort], votePorts.map(({ port }) => port)] : [[], []];
-  const ingress = [
-    ...allowIngress([{ podSelector: ownPodSelector(cluster) }], [clientPort, peerPort, ...control, ...votes]),
+  const control = hasFeeder ? [feederPort] : [];
+  const ingress: IngressRule[] = [
+    // All ports: in a service mesh, the network plugin sees only the port of the tunnel.
+    { from: [{ podSelector: ownPodSelector(cluster) }] },
     // Without a user in etcd, the operator reads the membership list at the peer port.
     ...allowIngress(operatorPeers(operator), [clientPort, peerPort, metricsPort, ...control]),
     ...allowIngress(agentPeers(cluster), [clientPort]),

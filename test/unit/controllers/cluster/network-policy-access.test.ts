@@ -31,7 +31,7 @@ import { foundSnapshot } from '../../../support/builders/from-snapshot.ts';
 import { listAll, editSpec } from '../../../support/loop/lifecycle.ts';
 import { untilSettled } from '../../../support/loop/loop-end.ts';
 import { at, TestOperator, type TestEnv } from '../../../support/loop/loop.ts';
-import { admits } from '../../../support/network-policies.ts';
+import { admits, type Connection } from '../../../support/network-policies.ts';
 import {
   policyEnabled,
   labelOperator,
@@ -40,7 +40,9 @@ import {
   operatorPod,
   podIn,
   policyRef,
+  probedPorts,
   runningCluster,
+  tunnelPorts,
 } from '../../../support/loop/policy-cluster.ts';
 
 const outside = '192.0.2.1';
@@ -66,7 +68,7 @@ test('the peer port admits the members and each replica of this operator, and no
   const member = await anyMemberPod(env);
   const ofOperator = operatorPod.metadata.labels;
   const ofMember = { ...member.metadata?.labels };
-  expect(await openPorts(env, member)).toEqual([2379, 2380]);
+  expect(await openPorts(env, member)).toEqual(probedPorts);
   expect(await openPorts(env, podIn('operators', { ...ofOperator, 'pod-template-hash': 'b' }))).toEqual([
     2379, 2380, 2381,
   ]);
@@ -207,12 +209,56 @@ describe('delegations', () => {
   });
 });
 
+const samplePolicies = (name: string): NetworkPolicy[] =>
+  parseAllDocuments(readFileSync(`manifests/samples/${name}.yaml`, 'utf8')).map((each) => ({
+    ...each.toJS(),
+    metadata: at,
+  }));
+
 test('the sample admits the operator to each port that it uses', async () => {
   const env = await runningCluster({});
-  const documents = parseAllDocuments(readFileSync('manifests/samples/networkpolicy.yaml', 'utf8'));
-  const policies = documents.map((each): NetworkPolicy => ({ ...each.toJS(), metadata: at }));
+  const policies = samplePolicies('networkpolicy');
   const from = podIn('etcd-operator-system', operatorPod.metadata.labels);
   const to = await anyMemberPod(env);
   expect([2379, 2380, 2381].filter((port) => !admits(policies, { from, to, port }))).toEqual([]);
   expect(admits(policies, { from: podIn('etcd-operator-system'), to, port: 2380 })).toBe(false);
+});
+
+describe('in a service mesh', () => {
+  test.each(['spec', 'sample'])('the policy of the %s opens the tunnel ports only among our own Pods', async (kind) => {
+    const everybody = [{ namespaceSelector: {} }, { ipBlock: { cidr: '0.0.0.0/0' } }];
+    const env = await createStandby({ networkPolicy: { enabled: true, clients: everybody, metrics: everybody } });
+    await labelOperator(env);
+    await untilSettled(env, new TestOperator(env));
+    const policies = kind === 'spec' ? await listAll(env, networkPolicyKind) : samplePolicies('networkpolicy');
+    const open = (from: Connection['from'], to: Connection['to']) =>
+      tunnelPorts.filter((port) => admits(policies, { from, to, port }));
+    const [feeder = {}] = (await listAll(env, podKind)).filter(isFeederPod);
+    const member = await anyMemberPod(env);
+    expect(open(member, member)).toEqual(tunnelPorts);
+    expect(open(feeder, member)).toEqual(tunnelPorts);
+    expect(open(member, feeder)).toEqual(tunnelPorts);
+    expect(open(await podFor('restore'), feeder)).toEqual(tunnelPorts);
+    for (const from of [
+      podIn('prod'),
+      podIn('other', member.metadata?.labels),
+      operatorPod,
+      await podFor('snapshot'),
+      outside,
+    ])
+      expect([...open(from, member), ...open(from, feeder)]).toEqual([]);
+  });
+
+  test('the extra policy admits the application, the agents, the operator and probes, and nobody else', async () => {
+    const env = await runningCluster();
+    for (const policy of samplePolicies('networkpolicy-mesh')) await env.others.create(networkPolicyKind, policy);
+    const operator = podIn('etcd-operator-system', operatorPod.metadata.labels);
+    for (const from of [podIn('prod', { app: 'shop' }), operator, ...(await agentsOf(await env.cluster()))])
+      expect(await openPorts(env, from)).toEqual(expect.arrayContaining(tunnelPorts));
+    for (const from of ['169.254.7.127', 'fd16:9254:7127:1337:ffff:ffff:ffff:ffff'])
+      expect(await openPorts(env, from)).toContain(2381);
+    const ofAnother = { ...(await anyMemberPod(env)).metadata?.labels, [labels.cluster]: 'blog' };
+    for (const from of [podIn('prod'), podIn('prod', ofAnother), podIn('etcd-operator-system'), outside])
+      expect(await openPorts(env, from)).toEqual([]);
+  });
 });

@@ -126,7 +126,7 @@ export const feederHost = ({ name, namespace, domain }: ClusterName): string =>
   `${feederName(name)}.${namespace}.svc.${domain}`;
 
 /** One port for each vote that the feeder holds in the standby's raft group. Equal URLs would give the votes equal IDs. */
-export const votePorts = Array.from({ length: Math.max(...allowedClusterSizes) }, (_, i) => ({
+const votePorts = Array.from({ length: Math.max(...allowedClusterSizes) }, (_, i) => ({
   name: `feeder-${String(i + 1)}`,
   port: feederPort + i + 1,
 }));
