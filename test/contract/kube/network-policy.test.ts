@@ -7,6 +7,7 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from '@jest/globals';
 import { feederClient } from '../../../src/agent/protocol/feeder-client.ts';
 import { policyDifference } from '../../../src/controllers/cluster/assess/network-policy.ts';
+import { desiredClientService } from '../../../src/controllers/cluster/desired/services.ts';
 import { trimOwnPolicy } from '../../../src/controllers/cluster/observed/network-policy.ts';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
 import { networkPolicyRule } from '../../../src/controllers/cluster/rules/objects/network-policy.ts';
@@ -14,7 +15,7 @@ import { messages } from '../../../src/crd/schema/messages.ts';
 import type { PolicyPeer } from '../../../src/crd/schema/network-policy.ts';
 import { orAbsent } from '../../../src/kube/absent.ts';
 import { createKube, type KubeClient } from '../../../src/kube/client.ts';
-import { networkPolicyKind } from '../../../src/kube/objects.ts';
+import { networkPolicyKind, serviceKind } from '../../../src/kube/objects.ts';
 import { tlsSpec } from '../../support/loop/certificates.ts';
 import { standbySpec } from '../../support/loop/standbys.ts';
 import { startCrdTestEnv, validationMessages, type CrdTestEnv } from '../../support/environments/crd.ts';
@@ -128,4 +129,20 @@ test('the API server refuses an exception outside of its range, which the CRD ca
     message: expect.stringContaining('strict subset'),
   });
   expect(await settle(everything)).toBe(0);
+});
+
+test('ranges with host bits, which Kubernetes 1.36 refuses, are stored without them', async () => {
+  const given = ['10.0.0.5/8', 'fd00::1/08', '::ffff:192.0.2.1/120'];
+  const stored = ['10.0.0.0/8', 'fd00::/8', '192.0.2.0/24'];
+  const blocks = (cidrs: string[], except: string) => [
+    ...cidrs.map((cidr) => ({ ipBlock: { cidr } })),
+    { ipBlock: { cidr: '0.0.0.0/0', except: [except] } },
+  ];
+  await expect(settle({ networkPolicy: { enabled: true, clients: blocks(given, '10.1.2.3/16') } })).resolves.toBe(1);
+  const { spec } = await kube.get(networkPolicyKind, at);
+  expect(spec?.ingress?.at(-1)).toMatchObject({ from: blocks(stored, '10.1.0.0/16') });
+  const service = desiredClientService(cluster, { type: 'LoadBalancer', loadBalancerSourceRanges: given });
+  await expect(kube.create(serviceKind, service)).resolves.toMatchObject({
+    spec: { loadBalancerSourceRanges: stored },
+  });
 });

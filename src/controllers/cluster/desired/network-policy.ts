@@ -6,6 +6,7 @@ import { labels } from '../../../crd/labels.ts';
 import type { PolicyPeer } from '../../../crd/schema/network-policy.ts';
 import { clientPort, metricsPort, peerPort } from '../../../etcd/arguments.ts';
 import { networkPolicyKind, type NetworkPolicy, type Raw } from '../../../kube/objects.ts';
+import { canonicalCIDR } from '../../../values/cidr.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { clusterLabels, networkPolicyName, type ClusterName } from './names.ts';
 import { ownedObjectMetadata } from './user-fields.ts';
@@ -124,7 +125,10 @@ const normalizePeer = ({ podSelector, namespaceSelector, ipBlock }: PolicyPeer):
   withoutUndefined<Peer>({
     podSelector: podSelector && normalizeSelector(podSelector),
     namespaceSelector: namespaceSelector && normalizeSelector(namespaceSelector),
-    ipBlock: ipBlock && { cidr: ipBlock.cidr, ...unlessEmpty('except', ipBlock.except) },
+    ipBlock: ipBlock && {
+      cidr: canonicalCIDR(ipBlock.cidr),
+      ...unlessEmpty('except', ipBlock.except?.map(canonicalCIDR)),
+    },
   });
 
 /** A label selector as the API server stores it: without empty lists and maps. */

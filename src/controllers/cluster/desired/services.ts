@@ -4,6 +4,7 @@ import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
 import { labels } from '../../../crd/labels.ts';
 import { clientPort, metricsPort, peerPort } from '../../../etcd/arguments.ts';
 import type { Service } from '../../../kube/objects.ts';
+import { canonicalCIDR } from '../../../values/cidr.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import {
   clientServiceName,
@@ -25,7 +26,7 @@ import {
 export function userFieldsOfService(cluster: ClusterName, service: EtcdClusterSpec['service']): UserFields {
   const { labels: own, annotations: notes, loadBalancerSourceRanges: ranges = [] } = service;
   const optional = Object.fromEntries(optionalServiceFields.map((name) => [name, service[name]]));
-  const fields = { ...optional, loadBalancerSourceRanges: ranges.length === 0 ? undefined : ranges };
+  const fields = { ...optional, loadBalancerSourceRanges: ranges.length === 0 ? undefined : ranges.map(canonicalCIDR) };
   return withInherited(cluster, userFields(own, notes, withoutUndefined(fields)));
 }
 

@@ -104,7 +104,7 @@ const noRemovedFields: RemovedFields = { labels: [], annotations: [], fields: []
 const toNullEntries = (names: readonly string[]): Record<string, null> =>
   Object.fromEntries(names.map((name) => [name, null]));
 
-/** The fields that go from `spec.service` into the Service unchanged. A patch removes no others, because people can edit the annotation. */
+/** The fields that go from `spec.service` into the Service. A patch removes no others, because people can edit the annotation. */
 export const optionalServiceFields = [
   'loadBalancerClass',
   'externalTrafficPolicy',

@@ -120,6 +120,14 @@ describe('the step', () => {
     expect(second).toMatchObject({ service: { spec: { type: 'LoadBalancer', loadBalancerClass: 'b' } } });
   });
 
+  test('has source ranges without host bits, and is not repeated', () => {
+    const withHostBits = { ...loadBalancer, loadBalancerSourceRanges: ['10.0.0.5/8'] };
+    expect(steps(withHostBits, liveServices(plain))).toMatchObject([
+      { service: { spec: { loadBalancerSourceRanges: ['10.0.0.0/8'] } } },
+    ]);
+    expect(steps(withHostBits, liveServices(loadBalancer))).toEqual([]);
+  });
+
   test('never removes the class of a load balancer: Kubernetes would refuse that', () => {
     const [step] = steps(loadBalancer, liveServices(withClass('a')));
     expect(step).toMatchObject({
