@@ -93,6 +93,19 @@ test.each<[string, boolean, ...Modifier[]]>([
   expect(conditionOf(readyStandby(...modifiers))?.status).toBe('True');
 });
 
+test.each([
+  [{ enabled: true }, true],
+  [{ enabled: true, clients: [], metrics: [{ podSelector: {} }] }, true],
+  [{ enabled: true, clients: [{ podSelector: {} }] }, false],
+  [{ enabled: false }, false],
+])(
+  'a standby with the networkPolicy %j is ready, and warns that it admits no client: %s',
+  (networkPolicy, isWarned) => {
+    const condition = conditionOf(readyStandby(withSpec({ networkPolicy })));
+    expect([condition?.status, condition?.message.includes('spec.networkPolicy.clients')]).toEqual(['True', isWarned]);
+  },
+);
+
 test.each<[string, readonly string[], ...Modifier[]]>([
   ['nothing is missing', []],
   ['a member also answers at the address of its Service', [], ofService],

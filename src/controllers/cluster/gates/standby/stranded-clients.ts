@@ -3,13 +3,23 @@ import { formatShortList, quoteIfUnusual, withFullStop } from '../../../../value
 import type { Observed } from '../../observed/observed.ts';
 import { isPodName } from '../../observed/standby/pod-names.ts';
 
-/** All notes on clients that a cutover would cut off or leave at the source: by Pod DNS names, certificate names, Services or tenancy. */
+/** All notes on clients that a cutover would cut off or leave at the source. */
 export const strandedClientNotes = (o: Observed): readonly string[] => [
+  ...networkPolicyNotes(o),
   ...podNameNotes(o),
   ...certificateNameNotes(o),
   ...serviceNotes(o),
   ...tenantNotes(o),
 ];
+
+/** A note if the standby's own NetworkPolicy lists no client. A policy of the user can still admit them. */
+function networkPolicyNotes({ cluster }: Observed): readonly string[] {
+  const { enabled, clients = [] } = { ...cluster.spec.networkPolicy };
+  if (enabled !== true || clients.length > 0) return [];
+  return [
+    'Clients will be cut off, unless a delegation or another NetworkPolicy admits them: spec.networkPolicy.clients is empty. List them there before the switch.',
+  ];
+}
 
 /** The most names that a note about clients left behind by a cutover lists. */
 const maxListed = 8;
