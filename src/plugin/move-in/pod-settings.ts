@@ -1,6 +1,8 @@
-// Lists the settings of the source's Pods and PVCs that the manifest lacks. A field that no table has is listed. Prints no values. Pure.
+// Lists the settings of the source's Pods and PVCs that the manifest lacks. A field that no table has is listed. Pure.
+// Prints no values, except the registry of the image.
+import { publicRepository } from '../../etcd/versions.ts';
 import { quoteIfUnusual } from '../../values/sentence.ts';
-import { listNote, podTemplateSpecOf, type MigrationNote, type SourceInstallation } from './installation.ts';
+import { listNote, noteIf, podTemplateSpecOf, type MigrationNote, type SourceInstallation } from './installation.ts';
 import type { SourceEtcdSettings } from './settings.ts';
 
 /** Which fields of one part of the source's StatefulSet need no migration note: those that are handled, irrelevant, or the same in the new members. */
@@ -122,8 +124,23 @@ function droppedClaimSettings({ set }: SourceInstallation): readonly string[] {
   ];
 }
 
+/** Matches the well-known public images of etcd. Nodes that pull one of them can reach the internet. */
+const publicImagePattern =
+  /^(gcr\.io\/etcd-development|quay\.io\/coreos|registry\.k8s\.io|((registry-1\.)?docker\.io\/)?bitnami(legacy)?)\/etcd([:@]|$)/;
+
+/** A note if the image possibly comes from a private registry. It is not carried over: it can have another layout. */
+function registryNotes({ container: { image = '' } }: SourceEtcdSettings): readonly MigrationNote[] {
+  const [, registry = 'docker.io'] = /^(localhost|[^/.:]*[.:][^/]*)\//.exec(image) ?? [];
+  return noteIf(
+    !publicImagePattern.test(image),
+    'Do',
+    `The old image comes from ${quoteIfUnusual(registry)}. The new members pull ${publicRepository}, unless the operator has another default. If the nodes cannot, copy that image to your registry, and set spec.image.repository and, for a login, spec.image.pullSecrets.`,
+  );
+}
+
 /** The migration notes on the settings of the source's Pods and PVCs that the manifest leaves out. */
 export const podNotes = (installation: SourceInstallation, settings: SourceEtcdSettings): readonly MigrationNote[] => [
+  ...registryNotes(settings),
   ...listNote(
     networkSettings(installation, settings),
     'Access',

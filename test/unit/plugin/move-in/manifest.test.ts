@@ -9,6 +9,7 @@ import {
   formatManifestYAML,
 } from '../../../../src/plugin/move-in/manifest.ts';
 import { findEtcdContainer, sourceSettingsOf } from '../../../../src/plugin/move-in/settings.ts';
+import { quoteIfUnusual } from '../../../../src/values/sentence.ts';
 import {
   sourceCA,
   client,
@@ -149,6 +150,27 @@ test.each<[string, InstallationShape]>([
   ['run etcd 3.3.15', { container: { image: 'etcd:3.3.15' } }],
   ['has no replicas', { container: {}, replicas: 0 }],
 ])('no manifest: %s', (why, shape) => expect(() => specOf(shape)).toThrow(why));
+
+describe('the registry of the old image', () => {
+  test.each([
+    ['registry.example.com/etcd:v3.6.12', 'registry.example.com'],
+    ['registry:5000/bitnami/etcd:3.6.4', 'registry:5000'],
+    ['[fd00::1]:5000/etcd:v3.6.12', '[fd00::1]:5000'],
+    ['localhost/etcd:v3.6.12', 'localhost'],
+    ['gcr.io/company/etcd:v3.6.12', 'gcr.io'],
+    ['company/etcd:v3.6.12', 'docker.io'],
+  ])('of %s is named with the field, and not carried over', (image, registry) => {
+    const shape = { container: { image } };
+    expect(section('TO DO', shape)).toContain(`from ${quoteIfUnusual(registry)}`);
+    expect(section('TO DO', shape)).toContain('spec.image.repository');
+    expect(specOf(shape).image).toBeUndefined();
+  });
+
+  test.each(['gcr.io/etcd-development/etcd:v3.6.12', 'bitnami/etcd:3.6.4', 'quay.io/coreos/etcd:v3.6.12'])(
+    'of the public %s needs no note',
+    (image) => expect(saidOf({ container: { image } })).not.toContain('spec.image.repository'),
+  );
+});
 
 test('a StatefulSet without etcd has no container', () => {
   expect(
