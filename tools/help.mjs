@@ -164,7 +164,7 @@ A real Kubernetes on this machine. Each of the three nodes has its own network n
 containerd, kubelet and kube-proxy. \`down\` removes everything.
 
 Commands
-  up                  start the cluster, and print the path of its kubeconfig
+  up [--ipv6]         start the cluster (IPv4, or IPv6 only), and print the path of its kubeconfig
   down                stop the cluster, and delete its data
   status              print what runs
   load IMAGE...       put images on every node: archives (OCI or docker save), or images of this

@@ -1,4 +1,5 @@
 // Parses the arguments of `npm run cluster --`. Pure; cli.ts does what they ask for, tools/help.mjs explains them.
+import type { IPFamily } from './addresses.ts';
 import { defaultName, validateName } from './names.ts';
 
 /** The subcommands of `npm run cluster` that take no arguments. */
@@ -14,7 +15,12 @@ export type CommandWithArgs = (typeof argCommandNames)[number];
 export type Invocation =
   | { readonly kind: 'help' }
   | { readonly kind: 'mistake'; readonly message: string }
-  | { readonly kind: 'plain'; readonly command: CommandWithoutArgs; readonly name: string }
+  | {
+      readonly kind: 'plain';
+      readonly command: CommandWithoutArgs;
+      readonly name: string;
+      readonly ipFamily?: IPFamily;
+    }
   | {
       readonly kind: 'wordy';
       readonly command: CommandWithArgs;
@@ -22,27 +28,36 @@ export type Invocation =
       readonly args: readonly string[];
     };
 
-/** Parses the command line. `--name` and `--help` are ours up to the first argument that belongs to kubectl or to the command to run. */
+/** Parses the command line. Options are ours up to the first argument that belongs to kubectl or to the command to run. */
 export function parseArguments(argv: readonly string[]): Invocation {
   const before = takeOptions(argv);
   const [command = '', ...others] = before.rest;
-  const { help, name = before.name ?? defaultName, rest } = takeOptions(others);
+  const { help, name = defaultName, ipFamily, rest } = { ...before, ...takeOptions(others) };
   if (before.help || help) return { kind: 'help' };
   const mistake = validateName(name);
   if (mistake !== undefined) return { kind: 'mistake', message: mistake };
-  return invocationOf(command, name, rest[0] === '--' ? rest.slice(1) : rest);
+  const invocation = invocationOf(command, name, rest[0] === '--' ? rest.slice(1) : rest);
+  return ipFamily === undefined ? invocation : withIPFamily(invocation, ipFamily);
 }
 
-/** The leading `--help` and `--name` options of `npm run cluster`, and the arguments after them. */
+/** Adds the IP family to `up`. With another subcommand, it is a usage error. */
+function withIPFamily(invocation: Invocation, ipFamily: IPFamily): Invocation {
+  if (invocation.kind === 'plain' && invocation.command === 'up') return { ...invocation, ipFamily };
+  return invocation.kind === 'mistake' ? invocation : { kind: 'mistake', message: 'only up takes --ipv6' };
+}
+
+/** The leading options of `npm run cluster`, and the arguments after them. */
 interface LeadingOptions {
   readonly help: boolean;
   readonly name?: string;
+  readonly ipFamily?: IPFamily;
   readonly rest: readonly string[];
 }
 
-/** Parses leading `--help` and `--name` options, up to the first other argument. */
+/** Parses leading options, up to the first other argument. */
 function takeOptions([word = '', ...others]: readonly string[]): LeadingOptions {
   if (word === '--help' || word === '-h') return { ...takeOptions(others), help: true };
+  if (word === '--ipv6') return { ...takeOptions(others), ipFamily: 'IPv6' };
   if (word === '--name') return { name: others[0] ?? '', ...takeOptions(others.slice(1)) };
   if (word.startsWith('--name=')) return { name: word.slice('--name='.length), ...takeOptions(others) };
   return { help: false, rest: word === '' ? [] : [word, ...others] };

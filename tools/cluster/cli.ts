@@ -5,6 +5,7 @@ import { resolve } from 'node:path';
 
 import { ensureImage, imageNames } from '../build/images.ts';
 import { helpOf } from '../help.mjs';
+import type { IPFamily } from './addresses.ts';
 import { parseArguments, type CommandWithoutArgs, type CommandWithArgs } from './arguments.ts';
 import { attachCluster, startCluster, type Cluster } from './cluster.ts';
 import { endRun, isAlive, readRunRecord, sweepDeadRuns } from './runs.ts';
@@ -21,14 +22,18 @@ export async function clusterCommand(argv: readonly string[]): Promise<number> {
       console.error(invocation.message);
       return 2;
     case 'plain':
-      return commandsWithoutArgs[invocation.command](invocation.name);
+      return commandsWithoutArgs[invocation.command](invocation.name, invocation.ipFamily);
     default:
       return commandsWithArgs[invocation.command](await attachCluster(invocation.name), invocation.args);
   }
 }
 
 /** The handlers of `npm run cluster -- up`, `down` and `status`. */
-const commandsWithoutArgs: Record<CommandWithoutArgs, (name: string) => Promise<number>> = { up, down, status };
+const commandsWithoutArgs: Record<CommandWithoutArgs, (name: string, ipFamily?: IPFamily) => Promise<number>> = {
+  up,
+  down,
+  status,
+};
 
 /** The handlers of `npm run cluster -- load`, `kubectl` and `run`. */
 const commandsWithArgs: Record<CommandWithArgs, (cluster: Cluster, text: readonly string[]) => Promise<number>> = {
@@ -38,8 +43,8 @@ const commandsWithArgs: Record<CommandWithArgs, (cluster: Cluster, text: readonl
 };
 
 /** The subcommand `up`: starts the local Kubernetes cluster, and prints its KUBECONFIG. */
-async function up(name: string): Promise<number> {
-  const cluster = await startCluster({ name, report: (line) => console.log(line) });
+async function up(name: string, ipFamily?: IPFamily): Promise<number> {
+  const cluster = await startCluster({ name, ipFamily, report: (line) => console.log(line) });
   console.log(`\nexport KUBECONFIG=${cluster.kubeconfig}`);
   return 0;
 }

@@ -63,6 +63,8 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
   const { name = defaultName, report = () => undefined, ...others } = options;
   checkName(name);
   await startRun({ name, report, ...others });
+  if (options.ipFamily !== undefined && readRunConfig(runFolderOf(name)).ipFamily !== options.ipFamily)
+    throw new Error(`the cluster ${name} runs without ${options.ipFamily}: stop it first, or choose another --name`);
   return attachCluster(name);
 }
 

@@ -2,17 +2,18 @@
 import { readFileSync } from 'node:fs';
 import { request } from 'node:https';
 
-import { apiserver, pkiFolder } from './layout.ts';
+import { apiserverURL, type Addresses } from './addresses.ts';
+import { pkiFolder } from './layout.ts';
 
 /** The timeout of one request to the local cluster's API server. */
 const timeoutMs = 5000;
 
 /** Sends a GET to the local cluster's API server as admin, and resolves to the body. Throws unless the status is 200. */
-export function get(path: string): Promise<string> {
+export function get(addresses: Addresses, path: string): Promise<string> {
   return new Promise((resolve, reject) => {
     const read = (file: string): Buffer => readFileSync(`${pkiFolder}/${file}`);
     const options = { ca: read('ca.crt'), cert: read('admin.crt'), key: read('admin.key'), timeout: timeoutMs };
-    const call = request(`${apiserver.url}${path}`, options, (response) => {
+    const call = request(`${apiserverURL(addresses)}${path}`, options, (response) => {
       let body = '';
       response.setEncoding('utf8').on('data', (text: string) => (body += text));
       response.on('end', () => {

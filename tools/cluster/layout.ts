@@ -1,12 +1,12 @@
-// Names, addresses and paths of a local cluster: the same in every run, because each run has namespaces of its own.
+// Names and paths of a local cluster: the same in every run, because each run has namespaces of its own.
 // Paths are those seen inside a run, where its folder is always mounted at /run/cluster. Constants only, no I/O.
 
-/** A Kubernetes node of the local cluster: its name, zone, addresses, network namespace and paths. */
+/** A Kubernetes node of the local cluster: its name, zone, network namespace and paths. */
 export interface ClusterNode {
   readonly name: string;
   readonly zone: string;
-  readonly address: string;
-  readonly podRange: string;
+  /** Counts from 1. The addresses of the node follow from it. */
+  readonly number: number;
   /** The node's end of its cable is eth0; this is the other end, on the bridge. */
   readonly link: string;
   readonly netns: string;
@@ -21,32 +21,15 @@ export const runFolder = '/run/cluster';
 export const nodes: readonly ClusterNode[] = [1, 2, 3].map((number) => ({
   name: `node${number}`,
   zone: `zone-${number}`,
-  address: `172.30.0.${10 + number}`,
-  podRange: `10.244.${number}.0/24`,
+  number,
   link: `veth${number}`,
   netns: `/run/netns/node${number}`,
   folder: `${runFolder}/node${number}`,
   containerdSocket: `/run/containerd-node${number}.sock`,
 }));
 
-/** The Linux bridge that connects the nodes of a local cluster. */
-export const bridge = { name: 'kube0', address: '172.30.0.1', prefix: 24 };
-/** The Pod CIDR of the local cluster. */
-export const podRange = '10.244.0.0/16';
-/** The Service CIDR of the local cluster. */
-export const serviceRange = '10.96.0.0/12';
 /** The DNS domain of the local cluster. */
 export const domain = 'cluster.local';
-/** The ClusterIP of CoreDNS in the local cluster. */
-export const dnsAddress = '10.96.0.10';
-
-/** The addresses, port and URL of the API server, as seen inside the local cluster. */
-export const apiserver = {
-  address: bridge.address,
-  port: 6443,
-  serviceAddress: '10.96.0.1',
-  url: `https://${bridge.address}:6443`,
-};
 
 /** The folder with the local cluster's certificates, keys and component kubeconfigs. */
 export const pkiFolder = `${runFolder}/pki`;

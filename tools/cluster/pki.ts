@@ -4,9 +4,9 @@ import { readFileSync } from 'node:fs';
 import { generateKeyPairSync } from 'node:crypto';
 import { stringify } from 'yaml';
 
+import { apiserverURL, type Addresses } from './addresses.ts';
 import { exec } from './exec.ts';
 import {
-  apiserver,
   domain,
   hostKubeconfig,
   insideKubeconfig,
@@ -24,9 +24,9 @@ export interface Identity {
 }
 
 /** The certificates to issue: one for each Kubernetes component and node, and one for the administrator. */
-export function identities(): Identity[] {
+export function identities(addresses: Addresses): Identity[] {
   return [
-    { file: 'apiserver', subject: '/CN=kube-apiserver', names: apiserverNames() },
+    { file: 'apiserver', subject: '/CN=kube-apiserver', names: apiserverNames(addresses) },
     { file: 'apiserver-kubelet', subject: '/O=system:masters/CN=apiserver-kubelet' },
     { file: 'admin', subject: '/O=system:masters/CN=admin' },
     { file: 'controller-manager', subject: '/CN=system:kube-controller-manager' },
@@ -35,20 +35,20 @@ export function identities(): Identity[] {
     ...nodes.map((node) => ({
       file: node.name,
       subject: `/O=system:nodes/CN=${nodeUser(node)}`,
-      names: `DNS:${node.name},IP:${node.address}`,
+      names: `DNS:${node.name},IP:${addresses.ofNode(node)}`,
     })),
   ];
 }
 
 /** Makes every certificate, the key that signs service account tokens, and a kubeconfig for each client. */
-export async function makePki(relayPort: number): Promise<void> {
+export async function makePki(addresses: Addresses, relayPort: number): Promise<void> {
   const ca = ['-subj', '/CN=kubernetes', '-keyout', `${pkiFolder}/ca.key`, '-out', `${pkiFolder}/ca.crt`];
   await exec('openssl', [...newCertificateArgs, ...ca]);
-  await Promise.all([...identities().map(issueCertificate), makeServiceAccountKey()]);
-  const kubeconfigs: [string, string, string][] = identities()
+  await Promise.all([...identities(addresses).map(issueCertificate), makeServiceAccountKey()]);
+  const kubeconfigs: [string, string, string][] = identities(addresses)
     .filter(({ file }) => !file.startsWith('apiserver'))
-    .map(({ file }) => [kubeconfigOf(file), file, apiserver.url]);
-  kubeconfigs.push([insideKubeconfig, 'admin', apiserver.url]);
+    .map(({ file }) => [kubeconfigOf(file), file, apiserverURL(addresses)]);
+  kubeconfigs.push([insideKubeconfig, 'admin', apiserverURL(addresses)]);
   kubeconfigs.push([hostKubeconfig, 'admin', `https://127.0.0.1:${relayPort}`]);
   await Promise.all(kubeconfigs.map(([path, user, server]) => writeKubeconfig(path, user, server)));
 }
@@ -67,9 +67,9 @@ const newCertificateArgs = [
 ];
 
 /** The subject alternative names of the API server's certificate, in openssl's syntax. */
-function apiserverNames(): string {
+function apiserverNames({ bridge, apiserverService }: Addresses): string {
   const service = ['kubernetes', 'kubernetes.default', 'kubernetes.default.svc', `kubernetes.default.svc.${domain}`];
-  const addresses = ['127.0.0.1', apiserver.address, apiserver.serviceAddress];
+  const addresses = ['127.0.0.1', bridge, apiserverService];
   return [...[...service, 'localhost'].map((name) => `DNS:${name}`), ...addresses.map((ip) => `IP:${ip}`)].join(',');
 }
 

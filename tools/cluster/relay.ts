@@ -2,16 +2,14 @@
 // A socket stays in the network namespace it was opened in, so the listening one is opened on the host and handed in.
 import { connect, type Server, type Socket } from 'node:net';
 
-import { apiserver } from './layout.ts';
-
 /** The address and port that the TCP relay forwards to. */
 interface Target {
   readonly address: string;
   readonly port: number;
 }
 
-/** Forwards each TCP connection of a listening server to the target, by default the local cluster's API server. */
-export function relay(server: Server, target: Target = apiserver): void {
+/** Forwards each TCP connection of a listening server to the target. */
+export function relay(server: Server, target: Target): void {
   server.on('connection', (client: Socket) => {
     const upstream = connect({ host: target.address, port: target.port, noDelay: true });
     client.setNoDelay(true);

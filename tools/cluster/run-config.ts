@@ -1,4 +1,5 @@
 // The configuration and messages between the process that starts a run and the run's keeper. Types only.
+import type { IPFamily } from './addresses.ts';
 import type { Programs } from './control-plane.ts';
 import type { HostFacts, HostSettings } from './settings.ts';
 
@@ -15,6 +16,7 @@ export interface RunConfig {
   /** The run's folder as the host sees it. */
   readonly folder: string;
   readonly relayPort: number;
+  readonly ipFamily: IPFamily;
   /** Whether the run ends with the process that started it. */
   readonly endWithCaller: boolean;
   readonly found: HostFacts;

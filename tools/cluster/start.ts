@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 import type { EtcdBuild } from '../build/catalog.mjs';
+import type { IPFamily } from './addresses.ts';
 import { detectHost, validateRunFolder, prepareHost } from './host.ts';
 import type { KeeperMessage, RunConfig } from './run-config.ts';
 import {
@@ -32,6 +33,8 @@ export interface StartOptions {
   readonly endWithCaller?: boolean;
   /** Images that every node holds from the start, besides that of the default version. */
   readonly etcd?: readonly EtcdBuild[];
+  /** Default: IPv4, or that of the cluster if it is running. */
+  readonly ipFamily?: IPFamily | undefined;
 }
 
 /** How long a local cluster may take to become ready. */
@@ -57,6 +60,7 @@ export async function startRun(options: StartOptions): Promise<void> {
     name,
     folder: runFolderOf(name),
     relayPort: port,
+    ipFamily: options.ipFamily ?? 'IPv4',
     endWithCaller: options.endWithCaller ?? false,
     found,
     settings: settingsFor(found),

@@ -2,6 +2,7 @@
 // 10 s after its connection has ended, so short connections are recorded too.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NetworkPolicy, Pod } from '../../../src/kube/objects.ts';
+import { addressesIn } from '../../../tools/cluster/addresses.ts';
 import { nodes, type ClusterNode } from '../../../tools/cluster/layout.ts';
 import { isInRange } from '../network-policies.ts';
 import { collectOutput } from '../tenants/program-output.ts';
@@ -79,8 +80,8 @@ export async function recordConnections(run: ScenarioRun): Promise<() => Promise
 }
 
 /** Whether an IP address is a Kubernetes node's own, or that of its bridge, which has the first address of its Pod range. */
-const isOfNode = ({ address, podRange }: ClusterNode, from: string): boolean =>
-  from === address || from === podRange.replace(/0\/\d+$/, '1');
+const isOfNode = (node: ClusterNode, from: string): boolean =>
+  from === addressesIn.IPv4.ofNode(node) || from === addressesIn.IPv4.podRangeOf(node).replace(/0\/\d+$/, '1');
 
 /** Reads the current TCP connections to Pods from conntrack, each as the node of its destination sees it. */
 async function sampleConnections({ local }: ScenarioRun): Promise<readonly NodeConnection[]> {
@@ -89,7 +90,9 @@ async function sampleConnections({ local }: ScenarioRun): Promise<readonly NodeC
     const reading = local.run(['nsenter', `--net=${node.netns}`, 'cat', '/proc/net/nf_conntrack'], { stdio: 'pipe' });
     const table = await collectOutput(reading);
     assertInvariant((await reading.exited) === 0, `cannot read the connections of ${node.name}: ${table}`);
-    return parseConntrack(table).flatMap((entry) => (isInRange(node.podRange, entry.to) ? [{ ...entry, node }] : []));
+    return parseConntrack(table).flatMap((entry) =>
+      isInRange(addressesIn.IPv4.podRangeOf(node), entry.to) ? [{ ...entry, node }] : [],
+    );
   };
   return (await Promise.all(nodes.map(ofNode))).flat();
 }

@@ -2,7 +2,7 @@
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { bridge } from '../../../tools/cluster/layout.ts';
+import { addressesIn } from '../../../tools/cluster/addresses.ts';
 import { startLocalEnv } from '../../../tools/test-env.ts';
 import { s3Keys } from '../environments/s3.ts';
 import { storeProgram } from '../environments/store.ts';
@@ -11,7 +11,7 @@ import { createNamespace } from './namespace.ts';
 import type { ScenarioRun } from './scenario.ts';
 
 /** Host and port of the S3 server that runs outside the disposable Kubernetes cluster. */
-const outsideS3Address = `${bridge.address}:7070`;
+const outsideS3Address = `${addressesIn.IPv4.bridge}:7070`;
 
 /** The backup destination for an S3 bucket on the host, which outlasts the disposable Kubernetes cluster. */
 export const outsideDestination = {

@@ -1,7 +1,8 @@
 // The etcd that a scenario moves away from.
 import type { Kind, KubeObject } from '../../../src/kube/objects.ts';
 import { ensureBinaries } from '../../../tools/build/binaries.ts';
-import { bridge, runFolder } from '../../../tools/cluster/layout.ts';
+import { addressesIn } from '../../../tools/cluster/addresses.ts';
+import { runFolder } from '../../../tools/cluster/layout.ts';
 import { assertInvariant } from '../e2e/failures.ts';
 import { serviceKind } from '../e2e/kinds.ts';
 import type { ScenarioRun } from '../e2e/scenario.ts';
@@ -24,7 +25,7 @@ export async function startExternalEtcd(run: ScenarioRun): Promise<Source & { st
   const { api, local, namespace } = run;
   assertInvariant(local !== undefined, 'the network is not ours');
   const port = 23790;
-  const url = `http://${bridge.address}:${port}`;
+  const url = `http://${addressesIn.IPv4.bridge}:${port}`;
   const peerURL = `http://127.0.0.1:${port + 1}`;
   const program = (await ensureBinaries(['etcd-3.4'], () => undefined))('etcd-3.4', 'etcd');
   const urls = [`--listen-client-urls=${url}`, `--advertise-client-urls=${url}`, `--listen-peer-urls=${peerURL}`];
@@ -38,7 +39,7 @@ export async function startExternalEtcd(run: ScenarioRun): Promise<Source & { st
   await api.create(serviceKind, { metadata, spec: { ports: [{ name: 'client', port: 2379, targetPort: 2379 }] } });
   const addresses: object = {
     metadata,
-    subsets: [{ addresses: [{ ip: bridge.address }], ports: [{ name: 'client', port }] }],
+    subsets: [{ addresses: [{ ip: addressesIn.IPv4.bridge }], ports: [{ name: 'client', port }] }],
   };
   await api.create(endpoints, addresses);
   return { endpoint: `http://etcd.${namespace}.svc:2379`, urls: [url], client: {}, stop };

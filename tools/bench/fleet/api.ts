@@ -4,13 +4,14 @@ import { Agent, request } from 'node:https';
 import { createSecureContext } from 'node:tls';
 import type { Kind, KubeObject } from '../../../src/kube/objects.ts';
 import { ApiError, apiClientOver, type Api, type Stored } from '../../../test/support/e2e/api.ts';
-import { apiserver, pkiFolder } from '../../cluster/layout.ts';
+import { addressesIn, apiserverPort } from '../../cluster/addresses.ts';
+import { pkiFolder } from '../../cluster/layout.ts';
 
 /** Creates a Kubernetes API client that bypasses `kubectl proxy`. Each has its own connections, and its own queue of requests that wait for them. */
 export function directApi(): Api {
   const read = (file: string) => readFileSync(`${pkiFolder}/${file}`);
   const secureContext = createSecureContext({ ca: read('ca.crt'), cert: read('admin.crt'), key: read('admin.key') });
-  const server = { host: apiserver.address, port: apiserver.port, secureContext };
+  const server = { host: addressesIn.IPv4.bridge, port: apiserverPort, secureContext };
   // The timeout closes a connection that rests, before the server does so under a request.
   const agent = new Agent({ keepAlive: true, maxSockets: 32, timeout: 30_000 });
   return {

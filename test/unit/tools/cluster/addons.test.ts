@@ -4,9 +4,10 @@ import { parseAllDocuments } from 'yaml';
 
 import { addonManifests } from '../../../../tools/cluster/addons.ts';
 import { provisionerName } from '../../../../tools/cluster/volumes.ts';
-import { dnsAddress, nodes } from '../../../../tools/cluster/layout.ts';
+import { nodes } from '../../../../tools/cluster/layout.ts';
 
 const images = { coredns: 'r/coredns:1' };
+const dnsAddress = 'fd00::a';
 
 interface Manifest {
   kind: string;
@@ -18,14 +19,18 @@ interface Manifest {
 }
 
 function find(kind: string, name: string): Manifest {
-  const all: Manifest[] = parseAllDocuments(addonManifests(images)).map((document) => document.toJS());
+  const all: Manifest[] = parseAllDocuments(addonManifests({ ...images, dnsAddress })).map((document) =>
+    document.toJS(),
+  );
   const found = all.find((each) => each.kind === kind && each.metadata.name === name);
   if (found === undefined) throw new Error(`no ${kind} ${name}`);
   return found;
 }
 
 test('every image is one that the nodes hold', () => {
-  const used = [...addonManifests(images).matchAll(/image: '([^']*)'/g)].map(([, reference]) => reference);
+  const used = [...addonManifests({ ...images, dnsAddress }).matchAll(/image: '([^']*)'/g)].map(
+    ([, reference]) => reference,
+  );
   expect(new Set(used)).toEqual(new Set(Object.values(images)));
 });
 

@@ -35,6 +35,10 @@ describe('commands', () => {
     });
   });
 
+  test.each(['up --ipv6 --name six', '--ipv6 --name six up'])('%s', (line) => {
+    expect(parse(line)).toEqual({ kind: 'plain', command: 'up', name: 'six', ipFamily: 'IPv6' });
+  });
+
   test('--help', () => {
     expect(parse('--help')).toEqual({ kind: 'help' });
     expect(parse('up --help')).toEqual({ kind: 'help' });
@@ -46,6 +50,7 @@ describe('mistakes are answered with a sentence', () => {
     ['', 'a command is missing: use up, down, status, load, kubectl, run'],
     ['start', 'there is no command "start": use up, down, status, load, kubectl, run'],
     ['up now', 'up takes no further words: now'],
+    ['down --ipv6', 'only up takes --ipv6'],
     ['load', 'load of what? See --help'],
     ['up --name', '"" can\'t be a cluster\'s name: use up to 32 lower case letters, digits and dashes'],
     ['up --name ../x', '"../x" can\'t be a cluster\'s name: use up to 32 lower case letters, digits and dashes'],

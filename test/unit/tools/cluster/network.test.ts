@@ -1,11 +1,12 @@
 // The wires of a run, as lines for `ip`.
 import { describe, expect, test } from '@jest/globals';
 
+import { addressesIn } from '../../../../tools/cluster/addresses.ts';
 import { nodeNamed } from '../../../../tools/cluster/layout.ts';
 import { linkCommand, networkPlan } from '../../../../tools/cluster/network.ts';
 
 function linesOf(node?: string): readonly string[] {
-  return networkPlan().find((part) => part.node?.name === node)?.lines ?? [];
+  return networkPlan(addressesIn.IPv4).find((part) => part.node?.name === node)?.lines ?? [];
 }
 
 describe('routes', () => {
@@ -36,4 +37,10 @@ test("a node is cut off at the bridge's end of its cable, out of the node's own 
 
 test('a node that is not there is named, with those that are', () => {
   expect(() => nodeNamed('node4')).toThrow('there is no node node4; the nodes are node1, node2, node3');
+});
+
+test('in the IPv6 mode, no link or route has an IPv4 address', () => {
+  const lines = networkPlan(addressesIn.IPv6).flatMap((part) => part.lines);
+  expect(lines).toContain('route add fd00:10:244:2::/64 via fd00:172:30::12');
+  expect(lines.filter((line) => /\d\.\d/.test(line))).toEqual([]);
 });

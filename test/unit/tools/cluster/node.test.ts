@@ -1,12 +1,14 @@
 // The configuration files of a node.
 import { describe, expect, test } from '@jest/globals';
 
+import { addressesIn } from '../../../../tools/cluster/addresses.ts';
 import { nodeNamed, nodes } from '../../../../tools/cluster/layout.ts';
 import { containerdComponent, nodeComponents, nodeFiles } from '../../../../tools/cluster/node.ts';
 import { settingsFor } from '../../../../tools/cluster/settings.ts';
 
 const context = {
   run: 'one',
+  addresses: addressesIn.IPv4,
   settings: settingsFor({ cgroup: 'v1', sysResource: false }),
   programs: { kubernetes: '/cache/kubernetes', kubernetesMinor: 34, etcd: '/cache/etcd' },
   pauseImage: 'local/pause:1',
