@@ -20,6 +20,7 @@ import { drained, drainedAmidGrowth } from './drain.ts';
 import { helmUmbrella } from './helm-umbrella.ts';
 import { helmUpgrades } from './helm-upgrade.ts';
 import { hibernate, hibernateAndResize } from './hibernate.ts';
+import { ipv6 } from './ipv6.ts';
 import { manyUsers } from './many-users.ts';
 import { medium } from './medium.ts';
 import { memberStopped } from './member-stopped.ts';
@@ -214,6 +215,7 @@ export const scenarios: readonly Scenario[] = [
   historyNodes,
   wipedDisk,
   wrongData,
+  ipv6,
   disaster,
   robustnessScenario(drawSchedule(1, 3)),
 ];

@@ -44,6 +44,7 @@ export function machineCapabilities() {
     apt,
     go: isUsableGo(goVersion),
     nodes: apt || missingPackages.length === 0,
+    ipv6: existsSync('/proc/sys/net/ipv6'),
   };
 }
 

@@ -4,6 +4,7 @@ import { createThrottle } from '../../test/support/e2e/throttle.ts';
 import { calmFirst, runScenarios, disruptiveFirst, type ScenarioVerdict } from '../../test/support/e2e/runner.ts';
 import type { IsolationGroup, Scenario } from '../../test/support/e2e/scenario.ts';
 import { etcdBuilds } from '../build/catalog.mjs';
+import type { IPFamily } from '../cluster/addresses.ts';
 import { openExistingEnv, startLocalEnv } from '../test-env.ts';
 import { Refusal } from '../preflight/refusal.mjs';
 import type { TestSelection } from './selection.ts';
@@ -15,13 +16,23 @@ import { testID } from './test-list.ts';
 type Report = (line: string) => void;
 /** The end-to-end scenarios selected for a test run, and the binaries that they need. */
 type ChosenScenarios = Pick<TestSelection, 'scenarios' | 'builds'>;
+/** Scenarios that share their clusters. */
+type Batch = ChosenScenarios & { readonly ipFamily: IPFamily };
 
 /** Runs the chosen scenarios. One that could not start counts as failed. */
 export async function runE2e(options: TestOptions, choice: ChosenScenarios, log: Report): Promise<StepResult> {
   const verdicts: ScenarioVerdict[] = [];
-  const problem = await runOnClusters(options, choice, verdicts, log).catch((error: unknown) => formatError(error));
-  return e2eResult(options, choice.scenarios, verdicts, problem);
+  const problems: string[] = [];
+  for (const [ipFamily, scenarios] of byIPFamily(choice.scenarios)) {
+    const batch = { builds: choice.builds, scenarios, ipFamily };
+    await runOnClusters(options, batch, verdicts, log).catch((error: unknown) => problems.push(formatError(error)));
+  }
+  return e2eResult(options, choice.scenarios, verdicts, problems.join('\n'));
 }
+
+/** Groups scenarios by the IP family of their clusters. The groups run in turn, so that at most two clusters run. */
+export const byIPFamily = (chosen: readonly Scenario[]): ReadonlyMap<IPFamily, readonly Scenario[]> =>
+  Map.groupBy(chosen, ({ needs = [] }) => (needs.includes('ipv6') ? 'IPv6' : 'IPv4'));
 
 /** Counts the verdicts. With `--all`, a pass on a retry is a failure. `problem`: that of the test environment. */
 export function e2eResult(
@@ -49,21 +60,21 @@ export function e2eResult(
 /** Runs the scenarios on clusters side by side: one that mostly waits leaves the machine to the other. Each takes the next waiting scenario. */
 async function runOnClusters(
   options: TestOptions,
-  { scenarios: chosen, builds }: ChosenScenarios,
+  batch: Batch,
   verdicts: ScenarioVerdict[],
   log: Report,
-): Promise<undefined> {
+): Promise<void> {
   await using envs = new AsyncDisposableStack();
   const running: Promise<unknown>[] = [];
-  const waiting = [...chosen];
+  const waiting = [...batch.scenarios];
   const turn = createThrottle();
   const onVerdict = (verdict: ScenarioVerdict) => {
     verdicts.push(verdict);
     log(formatVerdict(verdict));
   };
   try {
-    for (const [index, order] of laneOrdersFor(options, chosen).entries()) {
-      const env = envs.use(await envFor(options, builds, index + 1, log));
+    for (const [index, order] of laneOrdersFor(options, batch.scenarios).entries()) {
+      const env = envs.use(await envFor(options, batch, index + 1, log));
       const attempt = scenarioAttemptOn(env, (scenario, details) => log(`       ${scenario}: ${details}`));
       running.push(runScenarios({ waiting, order, turn, attempt, onVerdict }));
     }
@@ -74,10 +85,10 @@ async function runOnClusters(
 }
 
 /** Sets up one environment for end-to-end scenarios: a new local cluster, or the existing cluster with `--existing`. */
-function envFor({ existing }: TestOptions, builds: TestSelection['builds'], number: number, log: Report) {
+function envFor({ existing }: TestOptions, { builds, ipFamily }: Batch, number: number, log: Report) {
   const etcd = etcdBuilds.filter((name) => builds.includes(name));
   return existing === undefined
-    ? startLocalEnv({ name: `test-${process.pid}-${number}`, report: log, etcd })
+    ? startLocalEnv({ name: `test-${process.pid}-${number}`, report: log, etcd, ipFamily })
     : openExistingEnv(existing, log);
 }
 

@@ -1,5 +1,6 @@
 // A cluster `etcd` with TLS, users and a history: what people do to it, what is read for a comparison, and how all of it is lost.
 import type { HistoryStateLine, HistoryState } from '../../../src/agent/protocol/record-task.ts';
+import type { Destination } from '../../../src/crd/schema/destination.ts';
 import type { BackupStatus } from '../../../src/crd/schema/history.ts';
 import type { Restore } from '../../../src/crd/schema/restore.ts';
 import { conditionOf, getCluster, untilCluster, type ClusterSpecInput } from './etcdcluster.ts';
@@ -88,10 +89,14 @@ export async function putAsAdmin(run: ScenarioRun, key: string, value: string): 
   return String(JSON.parse(await etcdctlAsAdmin(run, 'etcd', 'put', key, value, '-wjson')).header.revision);
 }
 
-/** The restore spec for a point in time in the continuous backup of the cluster `etcd`, which is on the backup volume. */
-export const pointInTime = ({ namespace }: ScenarioRun, time: number): Restore => ({
+/** The restore spec for a point in time in the continuous backup of the cluster `etcd`. */
+export const pointInTime = (
+  { namespace }: ScenarioRun,
+  time: number,
+  destination: Destination = volumeDestination,
+): Restore => ({
   source: 'Location',
-  location: { destination: volumeDestination, cluster: { namespace, name: 'etcd' } },
+  location: { destination, cluster: { namespace, name: 'etcd' } },
   target: 'Time',
   time: new Date(time).toISOString(),
 });

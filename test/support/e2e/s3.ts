@@ -1,6 +1,7 @@
 // A server with the API of S3, in a Pod of its own.
 import type { Kind, KubeObject } from '../../../src/kube/objects.ts';
 import type { Destination } from '../../../src/crd/schema/destination.ts';
+import { joinHostPort } from '../../../src/values/server-name.ts';
 import { ensureImage, imageReference } from '../../../tools/build/images.ts';
 import { podKind } from './kinds.ts';
 import type { ScenarioRun } from './scenario.ts';
@@ -67,7 +68,12 @@ export async function startS3({ api, namespace, local }: ScenarioRun, node?: str
     const isReady = status?.conditions?.some((condition) => condition.type === 'Ready' && condition.status === 'True');
     return isReady === true && status?.podIP !== undefined ? { is: status.podIP } : { seen: status?.phase ?? '' };
   });
-  const s3 = { bucket: 'backups', endpoint: `http://${ip}:7070`, pathStyle: true, credentialsSecret: 'keys' };
+  const s3 = {
+    bucket: 'backups',
+    endpoint: `http://${joinHostPort(ip, 7070)}`,
+    pathStyle: true,
+    credentialsSecret: 'keys',
+  };
   return { type: 'S3', s3 };
 }
 

@@ -29,7 +29,7 @@ export interface Scenario {
   readonly level: TestLevel;
   /** Besides the programs that every scenario needs. */
   readonly builds?: readonly BuildName[];
-  /** Of the machine, besides a local cluster. */
+  /** Of the machine, besides a local cluster. With `ipv6`, the scenario runs on an IPv6-only cluster. */
   readonly needs?: readonly Requirement[];
   /** For a scenario that can take longer than the default. */
   readonly timeoutSeconds?: number;

@@ -16,6 +16,6 @@ test.each(['docs/versions.md', 'docs/move-in.md'])('%s says that etcd 3.4 needs 
   expect(read(page)).toContain('3.4 runs only on amd64');
 });
 
-test('the limits in the README say that IPv6 is not tested', () => {
-  expect(read('README.md').split('\n## Limits\n')[1]?.split('\n## ')[0]).toContain('IPv6');
+test('the limits in the README say how far IPv6 is tested', () => {
+  expect(read('README.md').split('\n## Limits\n')[1]?.split('\n## ')[0]).toMatch(/dual-stack.*IPv6 in one scenario/);
 });

@@ -137,6 +137,7 @@ describe('npm test', () => {
       'release-files',
       'operator-replicas',
       'network-policy',
+      'ipv6',
       'node-cut',
       'drain-amid-growth',
       'drain',
@@ -183,7 +184,7 @@ describe('a contract test', () => {
 });
 
 describe('a machine that lacks something', () => {
-  const all = { linux: true, root: true, go: true, apt: true, nodes: true, micromamba: true, compiled: [] };
+  const all = { linux: true, root: true, go: true, apt: true, nodes: true, micromamba: true, ipv6: true, compiled: [] };
   const tests: readonly ContractTest[] = [
     { file: 'plain', level: 'core', builds: [] },
     { file: 'compiled', level: 'core', builds: ['helm'] },

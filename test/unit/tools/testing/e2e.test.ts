@@ -6,7 +6,9 @@ import { DeadlineMissed } from '../../../support/e2e/failures.ts';
 import { createThrottle } from '../../../support/e2e/throttle.ts';
 import { rollbackError } from '../../../support/move-in/steps.ts';
 import type { Scenario } from '../../../support/e2e/scenario.ts';
-import { e2eResult, laneOrdersFor } from '../../../../tools/testing/e2e.ts';
+import { byIPFamily, e2eResult, laneOrdersFor } from '../../../../tools/testing/e2e.ts';
+import { parseTestOptions } from '../../../../tools/testing/options.ts';
+import { selectTests } from '../../../../tools/testing/selection.ts';
 
 const existing = { operator: 'r/o:1', writer: 'r/w:1' };
 
@@ -24,6 +26,14 @@ describe('clusters', () => {
         scenarios.filter((one) => !isCalm(one)),
       ),
     ).toEqual([calmFirst]);
+  });
+
+  test('only the scenario ipv6 gets an IPv6-only one: with --all, and in exactly one shard', () => {
+    const onIPv6 = (...args: string[]) =>
+      (byIPFamily(selectTests(parseTestOptions(args), []).scenarios).get('IPv6') ?? []).map(({ name }) => name);
+    expect(onIPv6('--extended')).toEqual([]);
+    expect(onIPv6('--all')).toEqual(['ipv6']);
+    expect([1, 2, 3, 4, 5, 6, 7, 8].flatMap((index) => onIPv6('--all', `--shard=${index}/8`))).toEqual(['ipv6']);
   });
 
   test('one that is not ours has to do for all', () => {
