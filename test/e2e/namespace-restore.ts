@@ -1,5 +1,5 @@
 // A namespace with TLS, EtcdUsers and continuous backup is restored: beside the original, and twice in its place.
-import { getCluster, untilCluster, waitForPlan, waitUntilSettled } from '../support/e2e/etcdcluster.ts';
+import { applyCluster, getCluster, untilCluster, waitForPlan, waitUntilSettled } from '../support/e2e/etcdcluster.ts';
 import { assertInvariant } from '../support/e2e/failures.ts';
 import { adminUserFlag, secureSpec, waitUntilRecorded } from '../support/e2e/histories.ts';
 import { etcdClusters, etcdSnapshots, podKind } from '../support/e2e/kinds.ts';
@@ -14,9 +14,8 @@ import { removeNamespace } from '../support/e2e/namespace.ts';
 import { createS3Credentials, createSecret, startS3 } from '../support/e2e/s3.ts';
 import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
 import { expectAllWrites } from '../support/e2e/snapshots.ts';
-import { createClusterWithWriter } from '../support/e2e/under-writer.ts';
 import { until } from '../support/e2e/wait.ts';
-import type { TimedWrite } from '../support/e2e/writer.ts';
+import { startWriter, type TimedWrite } from '../support/e2e/writer.ts';
 import {
   applyUser,
   etcdctlWith,
@@ -38,11 +37,14 @@ export const namespaceRestore: Scenario = {
     await createS3Credentials(run);
     await createSecret(run, 'login', { password: 'the-password' });
     const spec = { ...secureSpec, size: 3, backup: { destination: await startS3(store), history: {} } };
-    const { writer } = await createClusterWithWriter(run, 'etcd', spec, { rate: 5 });
+    await applyCluster(run, 'etcd', spec);
+    await waitUntilSettled(run, 'etcd');
+    const writer = await startWriter(run, 'etcd', { rate: 5 });
     const users = await Promise.all(['Certificate', 'Password'].map((login) => createUser(run, login)));
     await waitUntilRecorded(run);
     const saved = { users, writes: await writer.acknowledged() };
     const backup = await backUpNamespace(run);
+    run.logProgress(`saved ${backup.objects.length} objects, and the volumes`);
 
     await writer.waitForWrites(25);
     const failedBefore = (await writer.progress()).maybe;
