@@ -241,6 +241,8 @@ export interface ReplicationState {
   readonly completeTime?: string;
   /** When all members last had the data of the source. */
   readonly compared?: HashComparison;
+  /** While a comparison by pages runs: the size of the keys and values that were equal so far. */
+  readonly equalBytes?: number;
   /** The base, and the process of a large source's only member, that `compared` holds for. Else empty. Absent in earlier releases. */
   readonly leaderCheck?: string;
   /** The members have the users, roles and passwords that the source had at the last poll. */

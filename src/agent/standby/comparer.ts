@@ -75,6 +75,11 @@ export class StandbyComparer {
     return this.#open !== undefined;
   }
 
+  /** How far the open comparison by pages is. */
+  get equalBytes(): number | undefined {
+    return this.#open?.pages.equalBytes;
+  }
+
   /**
    * The comparison before the first entry: members of different snapshots can have equal logs, and a source can have
    * got another history. The pages can wait if the members have the hash of the base.

@@ -17,6 +17,8 @@ export type PageVerdict =
 
 /** Compares a standby with its source, one page for each call. After an error, it goes on where it was. */
 export class PageComparison implements Disposable {
+  /** The size of the pages that were equal. */
+  equalBytes = 0;
   readonly #members: StandbyMembers;
   readonly #source: SourceClient;
   readonly #mutex: Mutex;
@@ -46,6 +48,7 @@ export class PageComparison implements Disposable {
     if (equalIDs.length === 0) return { kind: 'StandbyDiffers' };
     if (memberIDs.length > 0) return { kind: 'MembersDiffer', memberIDs, equalIDs };
     this.#cursor.advance(page);
+    this.equalBytes += page.encoded.length;
     return { kind: 'Equal' };
   }
 

@@ -89,6 +89,10 @@ export class Replicator {
     return this.#comparer.compared;
   }
 
+  get equalBytes(): number | undefined {
+    return this.#comparer.equalBytes;
+  }
+
   get sourceDifference(): SwitchObstacle | undefined {
     return this.#comparer.sourceDifference;
   }

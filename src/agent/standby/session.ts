@@ -67,6 +67,7 @@ export class StandbySession implements Disposable {
       revision: revision?.toString(),
       completeTime: completeTime === undefined ? undefined : new Date(completeTime).toISOString(),
       compared,
+      equalBytes: this.replicator?.equalBytes,
       leaderCheck: this.#lastComparison.leaderCheck,
       hasUsers,
       defragmentationFailure,

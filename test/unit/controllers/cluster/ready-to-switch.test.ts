@@ -250,3 +250,10 @@ test('writes of the members, behind the Service that has moved, are no writes of
     statusIn(readyStandby(takenOver(), withSourceState({ clusterID: 'c1', revision: '73' }))).switch?.lateRevision,
   ).toBeUndefined();
 });
+
+test('a long comparison shows its progress, in steps', () => {
+  const comparing = withReplicationState((copy) =>
+    withoutUndefined<ReplicationState>({ ...copy, compared: undefined, equalBytes: 600 * 2 ** 20 }),
+  );
+  expect(conditionOf(readyStandby(comparing))?.message).toContain('the first 512Mi are equal');
+});

@@ -34,6 +34,7 @@ import {
 } from './source-objects.ts';
 import { raiseQuotaAdvice } from './source.ts';
 import { strandedClientNotes } from './stranded-clients.ts';
+import { formatBytes } from '../../../../values/quantity.ts';
 
 /** All that prevents the cutover to a standby now. What the user must change comes first, and what ends by itself last. */
 export function switchObstaclesOf(o: Observed): readonly ReadyToSwitchObstacle[] {
@@ -211,10 +212,21 @@ function unverifiedPasswordNotes(o: Observed): readonly string[] {
  */
 const maxSwitchLagMs = 3_000;
 
+/** The progress of a comparison is shown in such steps, because each new message is a write of the status. */
+const comparisonStepBytes = 256 * 2 ** 20;
+
+/** Says how far the first comparison with the source is. */
+function describeComparison(equalBytes = 0): string {
+  const shown = equalBytes - (equalBytes % comparisonStepBytes);
+  return shown === 0
+    ? 'The data was not compared with that of the source yet.'
+    : `The comparison with the source is not complete yet: the first ${formatBytes(shown)} are equal.`;
+}
+
 /** The obstacles to a cutover in the standby's members: they lag behind the source, their data was not compared with it, or they are unready or outdated. */
 function replicationObstacles(o: Observed, state: FeederState | undefined): readonly ReadyToSwitchObstacle[] {
   const wait = 'Wait: status.plan says what the operator does.';
-  const { compared, hasUsers } = replicationStateOf(o) ?? {};
+  const { compared, equalBytes, hasUsers } = replicationStateOf(o) ?? {};
   if (o.standby?.phase !== 'Following' || !areAllReplicating(o))
     return obstacleIf(true, 'NotFollowing', 'The members do not follow the source yet.', wait);
   return [
@@ -233,7 +245,7 @@ function replicationObstacles(o: Observed, state: FeederState | undefined): read
     ...obstacleIf(
       compared === undefined,
       'NotCompared',
-      'The data was not compared with that of the source yet.',
+      describeComparison(equalBytes),
       'Wait: gigabytes take minutes. If this stays, let the source compact less often.',
     ),
     ...obstacleIf(hasUsers !== true, 'UsersDiffer', 'The members lack the last changes of users and roles.', 'Wait.'),
