@@ -32,6 +32,9 @@ interface WalPosition {
 /** The type numbers of the WAL records that matter here. */
 const recordTypes = { member: 1, entry: 2, state: 3, checksum: 4, snapshot: 5 } as const;
 
+/** How far the database can be ahead of the WAL. The entries that fill this gap must fit into the agent's memory. */
+export const maxMissingEntries = 100_000;
+
 /** The position before the first record of a WAL. */
 const walStart: WalPosition = { path: '', at: 0, checksum: 0 };
 
@@ -47,9 +50,16 @@ export async function readWal(folder: string): Promise<WalSummary> {
 /**
  * Marks all entries of the WAL as committed, as a leader would. Etcd drops the others when it starts alone, but clients have possibly got their answer. The
  * member also becomes a voter: etcd does not start alone as a learner. Only for a clone: with the original, other members could return and disagree.
+ * `applied`: the raft index of the database. If a file system backup has read that later than the WAL, empty entries
+ * fill the gap, which etcd skips.
  */
-export async function commitAllEntries(folder: string): Promise<LastRaftEntry> {
-  const { member, last, state, end } = await readWal(folder);
+export async function commitAllEntries(folder: string, applied = 0): Promise<LastRaftEntry> {
+  const { member, last: logged, state, end } = await readWal(folder);
+  if (applied > logged.index + maxMissingEntries) throw damagedLogError('it ends long before its database');
+  const last = { ...logged, index: Math.max(logged.index, applied) };
+  const gap = Array.from({ length: last.index - logged.index }, (_, n) =>
+    encodeProtoFields({ 1: 0n, 2: BigInt(last.term), 3: BigInt(logged.index + 1 + n) }),
+  );
   const index = BigInt(last.index + 1);
   const committed = encodeProtoFields({ 1: 0n, 2: 0n, ...state, 3: index });
   const promoted = encodeProtoFields({
@@ -58,7 +68,7 @@ export async function commitAllEntries(folder: string): Promise<LastRaftEntry> {
     3: index,
     4: encodePromotion(member),
   });
-  await appendCommitted(end, recordTypes.entry, promoted, committed);
+  await appendCommitted(end, recordTypes.entry, [...gap, promoted], committed);
   return last;
 }
 
@@ -68,18 +78,24 @@ export async function setWalSnapshotIndex(folder: string, index: bigint): Promis
   await appendCommitted(
     end,
     recordTypes.snapshot,
-    encodeProtoFields({ ...snapshot, 1: index }),
+    [encodeProtoFields({ ...snapshot, 1: index })],
     encodeProtoFields({ ...state, 3: index }),
   );
 }
 
-/** Appends a record and the hard state that commits it to a WAL, and syncs the file. */
-async function appendCommitted(end: WalPosition, type: number, record: Uint8Array, state: Uint8Array): Promise<void> {
-  const before = updateCrc32c(end.checksum, record);
-  const frames = Buffer.concat([
-    encodeFrame(type, before, record),
-    encodeFrame(recordTypes.state, updateCrc32c(before, state), state),
-  ]);
+/** Appends records and the hard state that commits them to a WAL, and syncs the file. */
+async function appendCommitted(
+  end: WalPosition,
+  type: number,
+  records: readonly Uint8Array[],
+  state: Uint8Array,
+): Promise<void> {
+  let { checksum } = end;
+  const frameOf = (recordType: number, data: Uint8Array): Buffer => {
+    checksum = updateCrc32c(checksum, data);
+    return encodeFrame(recordType, checksum, data);
+  };
+  const frames = Buffer.concat([...records.map((record) => frameOf(type, record)), frameOf(recordTypes.state, state)]);
   await using file = await open(end.path, 'r+');
   await file.write(frames, 0, frames.length, end.at);
   // Behind the last record, a write that was cut short has possibly left something.

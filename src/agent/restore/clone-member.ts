@@ -1,15 +1,14 @@
 // Copies the data of an old member whose cluster has lost its quorum. The old volume is mounted read-only, so that another attempt finds the same.
 // Danger avoided: etcd drops acknowledged writes if it starts alone on data whose last entries are not marked as committed.
-import { cp, mkdir, open, rm, stat, writeFile } from 'node:fs/promises';
+import { cp, mkdir, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isolatedServerName, restorePaths } from '../../etcd/restore.ts';
 import { snapshotOpener } from '../../etcd/snapshot.ts';
-import { leafEntries, readBucket } from '../formats/bbolt.ts';
-import { readBuckets, readLeafPages, readNewestMeta } from '../formats/database-file.ts';
 import { VerifyingSnapshotStream } from '../formats/check-stream.ts';
-import { AgentError, errorClause } from '../failure.ts';
+import { AgentError } from '../failure.ts';
 import { writeTemporaryIdentity, readClientIdentity } from '../identity.ts';
 import { startFileReports, type ProgressTools } from '../progress.ts';
+import { readAppliedIndex, readCopiedMember } from './copied-member.ts';
 import { retryUntilEtcdStarts, type StartupWait } from './wait-for-etcd.ts';
 import { commitAllEntries, readWal } from '../formats/raft-log.ts';
 import { writeRestoreSource, answerIfAlreadyRestored, failIfDiskFull } from '../formats/restored-volume.ts';
@@ -26,7 +25,9 @@ export async function cloneMemberData(task: CloneMemberTask): Promise<AgentAnswe
   // Fails if the volume is not mounted.
   for (const own of [folder, copy]) await mkdir(own, { mode: 0o700 });
   await failIfDiskFull(cp(join(from, memberDir), join(copy, memberDir), { recursive: true }), 'a copy of the old data');
-  const lastEntry = await commitAllEntries(join(copy, walDir));
+  // etcd reports a database that cannot be read, or replaces it by one that it has received.
+  const applied = await readAppliedIndex(join(copy, memberDir)).catch(() => 0);
+  const lastEntry = await commitAllEntries(join(copy, walDir), applied);
   await writeTemporaryIdentity(copy, isolatedServerName);
   await writeRestoreSource(task, { lastEntry });
   return { ok: true, lastEntry };
@@ -34,38 +35,14 @@ export async function cloneMemberData(task: CloneMemberTask): Promise<AgentAnswe
 
 /** Runs the task ReadLog: reports the term and index of the last entry in an old member's WAL. */
 export async function readLastLogEntry({ from, isCopy }: ReadLogTask): Promise<AgentAnswer> {
-  const { last } = await (isCopy === true ? readCopyOfVoter(from).catch(rethrowAsDamage) : readWal(join(from, walDir)));
+  const { last } = await (isCopy === true ? readCopiedMember(join(from, memberDir)) : readWal(join(from, walDir)));
   return { ok: true, lastEntry: last };
-}
-
-/** Reads the WAL of a restored volume. Throws if its database lists the member as a learner, which can lack any data. */
-async function readCopyOfVoter(from: string): ReturnType<typeof readWal> {
-  const wal = await readWal(join(from, walDir));
-  await using file = await open(join(from, databaseFile));
-  const meta = await readNewestMeta(file);
-  const bucket = (await readBuckets(file, meta)).get('members');
-  if (bucket === undefined || (await file.stat()).size < meta.pages * meta.pageSize)
-    throw new Error('its database is incomplete');
-  const { root, entries } = readBucket(bucket);
-  const members =
-    root === 0 ? entries : (await readLeafPages(file, meta, root)).flatMap(({ bytes }) => leafEntries(bytes));
-  const [, own = '{}'] = members.find(([id]) => String(id) === wal.member.toString(16)) ?? [];
-  if (JSON.parse(String(own)).isLearner === true) throw new Error('its member was a learner');
-  return wal;
-}
-
-/** Rethrows an error about a copy's content as DataDamaged. A failed system call, such as for a permission, can pass. */
-function rethrowAsDamage(error: NodeJS.ErrnoException): never {
-  if (error.syscall !== undefined && error.code !== 'ENOENT') throw error;
-  throw new AgentError('DataDamaged', `The copy cannot be used: ${errorClause(error)}.`);
 }
 
 /** The subfolder of etcd's data directory that has the WAL and the database. */
 const memberDir = 'member';
 /** The folder of etcd's write-ahead log, relative to the data directory. */
 const walDir = `${memberDir}/wal`;
-/** etcd's database, relative to the data directory. */
-const databaseFile = `${memberDir}/snap/db`;
 
 /** The address and timeouts for taking a snapshot of a temporary etcd in the same Pod. */
 export interface SaveCloneTools extends StartupWait {
@@ -82,7 +59,7 @@ export async function saveCloneSnapshot(
 ): Promise<AgentAnswer> {
   const { host, silenceMs } = tools;
   const openSnapshot = snapshotOpener(readClientIdentity);
-  const { size } = await stat(join(copy, databaseFile));
+  const { size } = await stat(join(copy, memberDir, 'snap/db'));
   // Etcd answers the read before the stream only when it has applied the whole log.
   const stream = await retryUntilEtcdStarts(
     () => openSnapshot({ host, serverName: isolatedServerName, tls: copy }),

@@ -4,10 +4,12 @@
  * @level full
  * @builds etcd-3.4, etcd-3.5, etcd-3.6, etcd-3.7
  */
-import { truncate } from 'node:fs/promises';
+import { cp, truncate } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, expect, test } from '@jest/globals';
 import { readLastLogEntry } from '../../../src/agent/restore/clone-member.ts';
+import { toVoidedTicket } from '../../../src/etcd/ticket.ts';
+import { recoverAsPod } from '../../support/environments/recovered.ts';
 import { realEtcd, type RealTestEnv } from '../../support/environments/etcd.ts';
 
 let env: RealTestEnv;
@@ -26,7 +28,9 @@ async function until(works: () => Promise<unknown>): Promise<void> {
     await env.tick();
 }
 
-test.each(['3.4', '3.5', '3.6', '3.7'] as const)('only the whole copy of a voter of etcd %s counts', async (minor) => {
+const minors = ['3.4', '3.5', '3.6', '3.7'] as const;
+
+test.each(minors)('only the whole copy of a voter of etcd %s counts', async (minor) => {
   env = await realEtcd(minor);
   const [voter, learner] = [env.place('voter'), env.place('learner')];
   env.start(voter, { state: 'new', members: [voter], token: 't' });
@@ -49,4 +53,30 @@ test.each(['3.4', '3.5', '3.6', '3.7'] as const)('only the whole copy of a voter
     expect(await read(name)).toMatchObject({ lastEntry: { index: expect.any(Number) } });
   await truncate(join(env.folder, 'voter/member/snap/db'), 3 * 4096);
   await expect(read('voter')).rejects.toMatchObject({ reason: 'DataDamaged' });
+});
+
+test.each(minors)('a database of etcd %s can be newer than its WAL, but not older than its snapshot', async (minor) => {
+  env = await realEtcd(minor);
+  const member = env.place('member');
+  const copy = (from: string, to: string, part = '') =>
+    cp(join(env.folder, from, part), join(env.folder, to, part), { recursive: true });
+  for (const name of ['early', 'late']) {
+    env.start(member, { state: 'new', members: [member], token: 't' }, { snapshotCount: 10 });
+    for (let n = 0; n < 30; n += 1) await until(() => env.write(member, name));
+    await env.quit(member);
+    await copy('member', name);
+    expect(await read(name)).toMatchObject({ ok: true });
+  }
+  await copy('early', 'late', 'member/snap/db');
+  await copy('member', 'early', 'member/snap/db');
+  await expect(read('late')).rejects.toMatchObject(damaged('different times'));
+  expect(await read('early')).toMatchObject({ ok: true });
+  const recovered = await recoverAsPod(env, minor, join(env.folder, 'early'));
+  env.start(recovered, toVoidedTicket(recovered, { token: 'new' }));
+  await until(() => env.write(recovered, 'another'));
+  const answer = await fetch(`http://${recovered.host}:2379/v3/kv/range`, {
+    method: 'POST',
+    body: JSON.stringify({ key: btoa('late') }),
+  });
+  expect(await answer.json()).toMatchObject({ count: '1' });
 });
