@@ -11,8 +11,14 @@ spec:
       etcdoperator.dev/cluster: shop
   policyTypes: [Ingress]
   ingress:
+    # The cluster's own Pods, so that this policy alone never separates the members.
     - from:
-        # Your applications. Add tenants and Prometheus, if they are in the mesh.
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/managed-by: etcd-operator
+              etcdoperator.dev/cluster: shop
+    - from:
+        # Your applications. Add tenants, Prometheus and the feeder of a migration from here, if they are in the mesh.
         - podSelector:
             matchLabels:
               app: shop
