@@ -596,7 +596,7 @@ spec:
                   properties:
                     backendQuota:
                       x-kubernetes-int-or-string: true
-                      description: "Size of the database at which etcd accepts no more writes. At least 16Mi and smaller than storage.size. Default: computed from storage.size."
+                      description: "Size of the database at which etcd accepts no more writes. At least 16Mi and smaller than storage.size, best well below half of it. Default: computed from storage.size."
                       maxLength: 32
                     autoCompaction:
                       description: "When etcd deletes old revisions of keys. Default: after 5m."

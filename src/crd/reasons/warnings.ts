@@ -108,7 +108,7 @@ export const warningReasons = {
   ),
   LeftoverObjects: warning(
     'A backup tool has restored PVCs, Pods or Services of old members, which this cluster does not use.',
-    'Check that the cluster has the data that you need, and then run the command in the status.',
+    'Check that the cluster has the data that you need, and then run the command in the status. If it has started without it, follow the page on disaster recovery: an edit no longer helps.',
   ),
   BackupVolumeCanBeEmpty: warning(
     'After a disaster, the PVC with the backups can come back empty. With the policy IfPresent, the cluster would then start empty.',

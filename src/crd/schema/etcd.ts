@@ -98,7 +98,7 @@ export const etcdSettingsSchema = object(
   {
     backendQuota: Type.Optional(
       quantity(
-        'Size of the database at which etcd accepts no more writes. At least 16Mi and smaller than storage.size. Default: computed from storage.size.',
+        'Size of the database at which etcd accepts no more writes. At least 16Mi and smaller than storage.size, best well below half of it. Default: computed from storage.size.',
         { maxLength: 32 },
       ),
     ),

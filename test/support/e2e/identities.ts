@@ -39,8 +39,8 @@ export class IdentityTracker {
 async function watch(run: ScenarioRun, identities: IdentityTracker, signal: AbortSignal): Promise<void> {
   await Promise.all([
     watchEachObject(run, claimKind, signal, ({ metadata }) => {
-      // Only a PVC that a member may start on counts. A restore that begins again creates its PVC again, under the same name.
-      if (metadata.annotations?.[annotations.claimUID] !== undefined)
+      // Only a PVC that a member may start on counts, and no copy. A restore that begins again creates its PVC again, under the same name.
+      if (metadata.annotations?.[annotations.claimUID] === metadata.uid)
         identities.record(`claim ${metadata.name}`, `UID ${metadata.uid}`);
     }),
     watchEachObject(run, etcdClusters, signal, ({ metadata, status }) => {

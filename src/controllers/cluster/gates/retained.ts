@@ -11,6 +11,7 @@ import {
   whyNoMember,
   whyUnusableCopy,
 } from '../assess/retained.ts';
+import { noLogEntry } from '../assess/survivor.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { RetainedObject } from '../observed/retained.ts';
 import { kubectl } from './commands.ts';
@@ -26,7 +27,7 @@ export function stallForChoice(o: Observed): RuleVerdict {
   const copies = recoverableClaims(o);
   if (copies.length === 0) return stallOnUnusable(o);
   return stallOnRetained(
-    `the PVCs of an old cluster are copies, as from a backup, and lack later writes: ${formatMemberNames(copies)}`,
+    `the PVCs of an old cluster are copies, which lack later writes and cannot be adopted: ${formatMemberNames(copies)}`,
     `To continue with the copies, ${editsFor(o, 'Recover')}. To ${otherStart(o)}${bootstrapRestoreOf(o.cluster) === undefined ? '' : ', which can be newer'}, set it to Ignore.`,
   );
 }
@@ -57,20 +58,27 @@ export function stallOnUnusable(o: Observed): RuleVerdict {
   const first = pods.length === 0 ? '' : `run ${kubectl(o, `delete ${pods.join(' ')}`)}, and `;
   return stallOnRetained(
     `the operator cannot take over what the old cluster left: ${formatNotAdopted(o, o.retained)}`,
-    `${otherDataAdvice(o)}To ${otherStart(o)}, ${first}set spec.bootstrap.retainedClaims to Ignore.`,
+    `${otherDataAdvice(o)}To ${otherStart(o)}, ${first}set spec.bootstrap.retainedClaims to Ignore.${storeAdvice(o)}`,
   );
 }
 
-/** A sentence on how to get data all the same: from superseded PVCs, or from the cluster's own backups. */
+/** A sentence on how to get data all the same: from superseded PVCs, or from copies whose files came late. */
 function otherDataAdvice(o: Observed): string {
-  const old = o.retained.filter((r) => r.latch.removed === 'Superseded' && !r.deleting && !isCopy(o, r));
-  if (old.length > 0)
-    return `To continue with the old data, run ${kubectl(o, `annotate pvc ${old.map(({ name }) => name).join(' ')} ${annotations.removed}-`)}. `;
+  const removeNote = (pvcs: readonly RetainedObject[], note: string): string =>
+    kubectl(o, `annotate pvc ${pvcs.map(({ name }) => name).join(' ')} ${note}-`);
+  const old = o.retained.filter((r) => r.latch.removed === 'Superseded' && !r.deleting);
+  if (old.length > 0) return `To continue with the old data, run ${removeNote(old, annotations.removed)}. `;
+  const unread = o.retained.filter((r) => r.latch.lastEntry === noLogEntry && whyNoMember(r) === undefined);
+  return unread.length === 0 ? '' : `To read the copies again, run ${removeNote(unread, annotations.lastEntry)}. `;
+}
+
+/** A sentence on the cluster's own backups, if `Ignore` alone would start without them. */
+function storeAdvice(o: Observed): string {
   const { backup, standby, storage } = o.cluster.spec;
   const hasOtherSource = (standby ?? bootstrapRestoreOf(o.cluster)) !== undefined;
   return backup?.destination === undefined || hasOtherSource || storage.medium === 'Memory'
     ? ''
-    : 'To start from the store, set both spec.bootstrap.fromBackup.policy to Required and retainedClaims to Ignore. ';
+    : ' For the data in the store, first set fromBackup.policy there to Required.';
 }
 
 const stallOnRetained = (why: string, action: string): RuleVerdict =>

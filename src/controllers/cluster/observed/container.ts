@@ -211,6 +211,13 @@ export interface TerminatedState {
   readonly finishedAt?: string | null | undefined;
 }
 
+/** When this container last crashed, if it has done so three times and does not run now. */
+export function repeatedCrashTimeOf(pod: Pod, name: string): number | undefined {
+  const { state = {}, lastState, restartCount = 0 } = { ...containerStatuses(pod).find((c) => c.name === name) };
+  const { code = 0, at } = containerEndOf({ ...lastState?.terminated });
+  return restartCount >= 2 && code !== 0 && state.running === undefined ? at : undefined;
+}
+
 /** The exit code and time of a terminated container, and the cause that its log or its kubelet shows. */
 export const containerEndOf = ({ exitCode, message, reason, finishedAt }: TerminatedState): ContainerEnd =>
   withoutUndefined<ContainerEnd>({

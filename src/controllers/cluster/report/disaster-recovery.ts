@@ -4,10 +4,11 @@ import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
 import { labels } from '../../../crd/labels.ts';
 import { formatShortList } from '../../../values/sentence.ts';
 import { clusterName } from '../assess/identity.ts';
-import { isCopy } from '../assess/retained.ts';
+import { isCopy, recoverableClaims } from '../assess/retained.ts';
 import { kubectl } from '../gates/commands.ts';
 import { hasNoOwner } from '../observed/metadata.ts';
 import type { Observed } from '../observed/observed.ts';
+import { recoveriesOf } from './quorum-loss.ts';
 import type { Warning } from './warning.ts';
 
 /**
@@ -32,14 +33,22 @@ export function leftoverWarning(o: Observed): Warning | undefined {
   const originals = [...o.members, ...o.retained.filter((r) => !isCopy(o, r))].map(({ name }) => name);
   const names = [...new Set([...copies, ...services])].filter((name) => !originals.includes(name));
   if (names.length === 0 || !o.membership.known) return undefined;
-  const { survivor = '' } = { ...o.cluster.status?.recoveries?.at(-1) };
-  const loss = copies.includes(survivor) ? ' The data is from one of these copies, and lacks later writes.' : '';
   const selector = `${labels.member} in (${names.join()})`;
   return {
     reason: 'LeftoverObjects',
-    message: `Restored objects of old members are left: ${formatShortList(names)}.${loss}`,
+    message: `Restored objects of old members are left: ${formatShortList(names)}.${describeOwnData(o, copies)}`,
     action: `If the cluster has the data that you need, run ${kubectl(o, `delete pods,services,configmaps,pvc -l '${selector}'`)}.`,
   };
+}
+
+/** A sentence on what the cluster has of the data on these copies. */
+function describeOwnData(o: Observed, copies: readonly string[]): string {
+  const { survivor = '' } = { ...recoveriesOf(o)?.at(-1) };
+  if (copies.includes(survivor)) return ' The data is from one of these copies, and lacks later writes.';
+  const hasStartedEmpty = o.cluster.status?.bootstrap !== undefined && !hasRestoredData(o.cluster);
+  return hasStartedEmpty && recoverableClaims(o).length > 0
+    ? ' The cluster started without their data. Only a new EtcdCluster can recover it.'
+    : '';
 }
 
 /** Warns that the cluster can start empty after a disaster: its backups are on a PVC, and the `fromBackup` policy IfPresent accepts an empty one. */

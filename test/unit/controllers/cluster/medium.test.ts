@@ -191,7 +191,7 @@ describe('a Pod is created for the medium', () => {
     const steps = verdict?.kind === 'act' ? verdict.steps : [];
     return steps.flatMap((step) =>
       step.kind === 'CreatePod'
-        ? (step.pod.spec?.volumes ?? []).map((v) => (v.emptyDir ? 'Memory' : 'Disk'))
+        ? (step.pod.spec?.volumes ?? []).filter((v) => v.name === 'data').map((v) => (v.emptyDir ? 'Memory' : 'Disk'))
         : [step.kind],
     );
   };

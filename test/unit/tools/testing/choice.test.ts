@@ -90,6 +90,7 @@ describe('npm test', () => {
       'member-stopped',
       'move-in-bitnami',
       'move-in-tls',
+      'namespace-restore',
       'move-in-outside',
       'move-in-apiserver',
       'move-in-rollback',

@@ -36,7 +36,13 @@ import {
   restoreContainerNames,
   type SnapshotLocation,
 } from '../../desired/restore-pod.ts';
-import { hasEnded, lacksImage, containerStateByName, oneShotContainerProblem } from '../container.ts';
+import {
+  hasEnded,
+  lacksImage,
+  containerStateByName,
+  oneShotContainerProblem,
+  repeatedCrashTimeOf,
+} from '../container.ts';
 import { restoreToNewestPoint, repeatInitialRestore } from './last-recovery-target.ts';
 import type { OpenOperationTask } from '../operation.ts';
 import { snapshotProblemOf, type SnapshotProblem } from '../snapshots.ts';
@@ -306,6 +312,7 @@ export function restorePodFacts(pod: Pod): RestorePodFacts {
     reason: failure?.reason,
     databaseBytes: failure?.databaseBytes,
     endedAt: hasFailed ? finishedAtOf(pod) : undefined,
+    ...cloneCrashOf(pod),
     ...memoryFailureOf(pod, failure),
   });
 }
@@ -318,6 +325,12 @@ function exitFacts(pod: Pod): Pick<RestorePodFacts, 'exited'> {
       restartPolicy === undefined && containerStateByName(pod, name).terminated !== undefined,
   );
   return haveExited && containers.length > 0 ? { exited: true } : {};
+}
+
+/** The failure of a recovery whose etcd keeps crashing on the old data. Its agent would wait for minutes. */
+function cloneCrashOf(pod: Pod): Partial<RestorePodFacts> {
+  const endedAt = runningRestoreStep(pod) === 'save' ? repeatedCrashTimeOf(pod, sidecarEtcdName) : undefined;
+  return endedAt === undefined ? {} : { state: 'failed', endedAt };
 }
 
 /** The failure of a Pod in which a container ran out of memory. Also while its agent still waits for an etcd in a crash loop. */

@@ -110,11 +110,22 @@ function decideOnOldCluster(o: Observed): RuleVerdict {
   // Deleted with cascade=orphan and created again: the members never stopped, so the user need not ask for them.
   if (running.length > 0) return adoptIfUnambiguous(o, clusterIDsOfPods(o, running));
   const deleted = o.retained.filter((r) => r.deleting || (r.kind === 'Pod' && !r.orphaned));
-  if (deleted.length > 0) return waitForOldCluster(o, deleted.map(retainedResourceRef), 'everything');
+  if (deleted.length > 0) return waitForDeletion(o, deleted);
   const { retainedClaims: choice, restore } = { ...o.cluster.spec.bootstrap };
   if (choice === 'Recover' && restore === undefined) return adoptOrRecover(o);
   const ids = latchedClusterIDs(adoptableClaims(o));
   return choice === 'Adopt' && ids.length > 0 ? adoptIfUnambiguous(o, ids) : stallForChoice(o);
+}
+
+/** Waits until these objects are gone. Copied Pods are no sign of a deleted cluster. */
+function waitForDeletion(o: Observed, objects: readonly RetainedObject[]): RuleVerdict {
+  const waiting = waitForOldCluster(o, objects.map(retainedResourceRef), 'everything');
+  return objects.every((r) => r.kind === 'Pod' && isCopy(o, r))
+    ? {
+        ...waiting,
+        message: `The Pods that a backup tool has restored are terminating: ${formatMemberNames(objects)}.`,
+      }
+    : waiting;
 }
 
 /** Follows `Recover`. Originals go before copies of the same etcd cluster, because they have the later writes. */

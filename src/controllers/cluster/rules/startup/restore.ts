@@ -6,7 +6,7 @@ import { rfc3339 } from '../../../../values/time.ts';
 import { isRecovering, latchedClusterID } from '../../assess/identity.ts';
 import { isReadyToStart } from '../../assess/members.ts';
 import { hasOtherClaim, isNewMemberOverdue } from '../../assess/new-members.ts';
-import { areAllSurvivorsUsable, survivorOf, usableSurvivors } from '../../assess/survivor.ts';
+import { areAllSurvivorsUsable, noLogEntry, survivorOf, usableSurvivors } from '../../assess/survivor.ts';
 import { memberProblem } from '../../assess/member-problems.ts';
 import { canGrow } from '../../assess/volumes.ts';
 import { isHibernated } from '../../assess/wanted.ts';
@@ -99,11 +99,13 @@ function growVolume(o: Observed, record: Bootstrap, m: ObservedMember): RuleVerd
 function failedRecoveryAdvice(o: Observed, record: Bootstrap): string {
   const chosen = survivorOf(o, record) ?? '';
   const note = `annotate pvc ${chosen} --overwrite ${annotations.lastEntry}=0/0`;
-  const other =
-    usableSurvivors(o, record).length > 1
-      ? `use the data of another member, which can lack writes: run ${kubectl(o, note)}`
-      : `go back to a snapshot, which loses all later writes: abandon the recovery with ${kubectl(o, `label pvc ${chosen} ${labels.cluster}-`)}, which keeps the PVC, and run the restore that the status then names`;
-  return `Correct a wrong setting of the Pod in the spec, for example in \`backup.agent\` or \`pod\`. Only if nothing helps, ${other}.`;
+  // The new volume can be bound to the node of the first source.
+  const anew = `delete pvc ${record.members.join(' ')} --wait=false`;
+  const unusable = o.retained.filter(({ latch }) => latch.lastEntry === noLogEntry).map(({ name }) => name);
+  const other = usableSurvivors(o, record).some((name) => name !== chosen && !unusable.includes(name))
+    ? `use other data, which can lack writes: run ${kubectl(o, note)} and ${kubectl(o, anew)}`
+    : `go back to a snapshot, which loses all later writes: abandon the recovery with ${kubectl(o, `label pvc ${chosen} ${labels.cluster}-`)}, which keeps the PVC, and run the restore that the status then names`;
+  return `Correct a wrong setting, as in \`backup.agent\` or \`pod\`. Only if nothing helps, ${other}.`;
 }
 
 /** The bootstrap record and status texts for the restore to the first member of a new etcd cluster. */

@@ -94,11 +94,36 @@ test('a backup of the recovered namespace brings the newer data back, not the fi
   expect((await twice.cluster()).status?.recoveries).toMatchObject([{ clusterID }]);
 });
 
+test('if etcd crashes on the best copy, the advice leads to the next one, on a new volume', async () => {
+  const env = await restoreAll(original.env);
+  await choose(env, 'Recover');
+  await reconcileUntil(env, new TestOperator(env), async () => (await env.cluster()).status?.recoveries !== undefined);
+  const container = { image: '', imageID: '', ready: false, restartCount: 2 };
+  const terminated = { exitCode: 2, finishedAt: new Date(env.now).toISOString() };
+  env.kubelet.brokenRestore = {
+    initContainerStatuses: [
+      { ...container, name: 'etcd', state: { waiting: { reason: 'CrashLoopBackOff' } }, lastState: { terminated } },
+      { ...container, name: 'save', state: { running: {} } },
+    ],
+  };
+  const [source = '', target = ''] = commandsIn(await finalPlan(env)).map((command) => /pvc (\S+)/.exec(command)?.[1]);
+  env.kubelet.brokenRestore = undefined;
+  const metadata = { annotations: { [annotations.lastEntry]: '0/0' } };
+  await env.others.patch(claimKind, { ...at, name: source }, { metadata });
+  env.others.deleteBy(claimKind, { ...at, name: target }, 'Background');
+  await untilSettled(env, new TestOperator(env));
+  const [{ survivor } = {}] = (await env.cluster()).status?.recoveries ?? [];
+  expect(original.names.filter((name) => name !== source)).toContain(survivor);
+});
+
 test('empty volumes stall a recovery, and the advice leads to the store', async () => {
   const env = await restoreAll(original.env, { isEmpty: true });
   await editSpec(env, { backup, bootstrap: { retainedClaims: 'Recover' } });
   const { message, action } = { ...(await finalPlan(env)) };
-  expect([message, action]).toEqual([expect.stringContaining('empty'), expect.stringContaining('fromBackup')]);
+  expect([message, action]).toEqual([
+    expect.stringContaining('empty'),
+    expect.stringMatching(/last-entry-.*fromBackup/),
+  ]);
   await editSpec(env, { bootstrap: { retainedClaims: 'Ignore', fromBackup: { policy: 'Required' } } });
   expect(await finalPlan(env)).toMatchObject({ kind: 'Settled', also: [{ reason: 'LeftoverObjects' }] });
   expect((await env.cluster()).status?.bootstrap?.restore).toBeDefined();
@@ -113,6 +138,12 @@ test('copies go before fromBackup, and a wrong choice can be corrected until a m
   await choose(env, 'Recover');
   await untilSettled(env, new TestOperator(env));
   expect((await env.cluster()).status?.recoveries).toMatchObject([{ clusterID: original.clusterID }]);
+});
+
+test('after Ignore, the warning says that the cluster lacks the data of the copies', async () => {
+  const env = await restoreAll(original.env);
+  await choose(env, 'Ignore');
+  expect((await finalPlan(env))?.also).toMatchObject([{ message: expect.stringContaining('without their data') }]);
 });
 
 test('Recover does not override a restore in the spec', async () => {
