@@ -3,10 +3,10 @@
 import type { V1EnvVar, V1ObjectMeta } from '@kubernetes/client-node';
 import { veleroRestoreLabel } from '../../crd/helpers/origin.ts';
 
-/** The variable with the namespace in which a Pod runs. Not with the prefix ETCD_, which etcd takes for its flags. */
-export const namespaceVariable = 'RUNS_IN_NAMESPACE';
+/** The variable with the namespace in which a Pod runs. Its prefix is reserved, so no `pod.env` has it. */
+export const namespaceVariable = 'ETCD_OPERATOR_POD_NAMESPACE';
 /** The variable with Velero's label. It shows a copy in another Kubernetes cluster, where the namespace is the same. */
-const restoreVariable = 'RESTORED_BY';
+const restoreVariable = 'ETCD_OPERATOR_RESTORED_BY';
 /** The variable with the values of both, as the operator has created the Pod. */
 const originVariable = 'ETCD_OPERATOR_ORIGIN';
 

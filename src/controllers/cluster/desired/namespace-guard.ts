@@ -7,6 +7,8 @@ import { etcdCommand } from './container.ts';
 
 /** The name of the guard's volume, and of the folder that has its mount. It shows in the error of a copy. */
 const guardName = 'created-in-namespace';
+/** Below a path that `pod.volumeMounts` cannot use. */
+const guardFolder = `/etc/etcd/${guardName}`;
 
 /**
  * Lets the path to etcd lead through a folder with the name of the Pod's namespace, which exists only for the original
@@ -19,9 +21,9 @@ export function withNamespaceGuard(spec: Raw<V1PodSpec>, namespace: string): Raw
     volumes: [...(spec.volumes ?? []), { name: guardName, downwardAPI: { items: [{ path: 'namespace', fieldRef }] } }],
     containers: spec.containers.map(({ env = [], volumeMounts = [], ...container }) => ({
       ...container,
-      command: [`/${guardName}/$(${namespaceVariable})/../..${etcdCommand}`],
+      command: [`${guardFolder}/$(${namespaceVariable})/../../../..${etcdCommand}`],
       env: [...env, { name: namespaceVariable, valueFrom: { fieldRef } }],
-      volumeMounts: [...volumeMounts, { name: guardName, mountPath: `/${guardName}/${namespace}`, readOnly: true }],
+      volumeMounts: [...volumeMounts, { name: guardName, mountPath: `${guardFolder}/${namespace}`, readOnly: true }],
     })),
   };
 }

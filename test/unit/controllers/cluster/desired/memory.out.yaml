@@ -29,7 +29,7 @@ spec:
       image: gcr.io/etcd-development/etcd:v3.7.3
       imagePullPolicy: IfNotPresent
       command:
-        - /created-in-namespace/$(RUNS_IN_NAMESPACE)/../../usr/local/bin/etcd
+        - /etc/etcd/created-in-namespace/$(ETCD_OPERATOR_POD_NAMESPACE)/../../../../usr/local/bin/etcd
       args:
         - --name=shop-abcde
         - --data-dir=/var/lib/etcd/data
@@ -111,7 +111,7 @@ spec:
               divisor: 1Mi
         - name: GOMEMLIMIT
           value: '966367641'
-        - name: RUNS_IN_NAMESPACE
+        - name: ETCD_OPERATOR_POD_NAMESPACE
           valueFrom:
             fieldRef:
               fieldPath: metadata.namespace
@@ -119,7 +119,7 @@ spec:
         - name: data
           mountPath: /var/lib/etcd
         - name: created-in-namespace
-          mountPath: /created-in-namespace/prod
+          mountPath: /etc/etcd/created-in-namespace/prod
           readOnly: true
   volumes:
     - name: data

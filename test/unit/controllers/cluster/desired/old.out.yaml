@@ -50,7 +50,7 @@ spec:
       image: gcr.io/etcd-development/etcd:v3.4.31
       imagePullPolicy: IfNotPresent
       command:
-        - /created-in-namespace/$(RUNS_IN_NAMESPACE)/../../usr/local/bin/etcd
+        - /etc/etcd/created-in-namespace/$(ETCD_OPERATOR_POD_NAMESPACE)/../../../../usr/local/bin/etcd
       args:
         - --name=shop-abcde
         - --data-dir=/var/lib/etcd/data
@@ -130,7 +130,7 @@ spec:
               divisor: 1Mi
         - name: GOMEMLIMIT
           value: $(MEMORY_LIMIT_MIB)000000
-        - name: RUNS_IN_NAMESPACE
+        - name: ETCD_OPERATOR_POD_NAMESPACE
           valueFrom:
             fieldRef:
               fieldPath: metadata.namespace
@@ -138,7 +138,7 @@ spec:
         - name: data
           mountPath: /var/lib/etcd
         - name: created-in-namespace
-          mountPath: /created-in-namespace/prod
+          mountPath: /etc/etcd/created-in-namespace/prod
           readOnly: true
   volumes:
     - name: data
