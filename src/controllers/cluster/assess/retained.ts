@@ -15,9 +15,16 @@ export const mayStartAnew = (o: Observed): boolean =>
 export const isCopiedClaim = ({ kind, uid, latch }: RetainedObject): boolean =>
   kind === 'Claim' && latch.claimUID !== undefined && latch.claimUID !== uid;
 
-/** Whether this is a copied PVC, the Pod on one, or the copy of a Pod with data in memory. */
-export const isCopy = (o: Observed, r: RetainedObject): boolean =>
-  r.emptyCopy === true || o.retained.some((other) => other.name === r.name && isCopiedClaim(other));
+/**
+ * Whether this is a copied PVC, the Pod on one, or the copy of a Pod with data in memory. Beside copies, so is a Pod
+ * without known data: its PVC was not restored, or its member had not started.
+ */
+export function isCopy(o: Observed, r: RetainedObject): boolean {
+  const ofMember = o.retained.filter(({ name }) => name === r.name);
+  if (r.emptyCopy === true || ofMember.some(isCopiedClaim)) return true;
+  const hasData = latchedClusterIDs(ofMember).length > 0 || o.members.some(({ name }) => name === r.name);
+  return r.kind === 'Pod' && !hasData && o.retained.some(isCopiedClaim);
+}
 
 /** The Pods that a deletion with cascade=orphan has left running. */
 export const orphanedPods = (o: Observed): readonly RetainedObject[] =>

@@ -146,6 +146,14 @@ test('after Ignore, the warning says that the cluster lacks the data of the copi
   expect((await finalPlan(env))?.also).toMatchObject([{ message: expect.stringContaining('without their data') }]);
 });
 
+test('a restored Pod without its PVC does not hold up the recovery from the others', async () => {
+  const env = await restoreAll(original.env);
+  env.others.remove(claimKind, { ...at, name: original.names[0] ?? '' });
+  await choose(env, 'Recover');
+  expect((await finalPlan(env))?.kind).toBe('Settled');
+  expect((await env.cluster()).status?.recoveries).toMatchObject([{ clusterID: original.clusterID }]);
+});
+
 test('Recover does not override a restore in the spec', async () => {
   const env = await restoreAll(original.env);
   await editSpec(env, { bootstrap: { retainedClaims: 'Recover', restore: { source: 'Snapshot', snapshotName: 'a' } } });
