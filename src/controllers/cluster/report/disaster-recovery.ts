@@ -33,7 +33,8 @@ export function leftoverWarning(o: Observed): Warning | undefined {
   const originals = [...o.members, ...o.retained.filter((r) => !isCopy(o, r))].map(({ name }) => name);
   const names = [...new Set([...copies, ...services])].filter((name) => !originals.includes(name));
   if (names.length === 0 || !o.membership.known) return undefined;
-  const selector = `${labels.member} in (${names.join()})`;
+  // Users remove the cluster's label from a PVC that they want to keep.
+  const selector = `${labels.cluster},${labels.member} in (${names.join()})`;
   return {
     reason: 'LeftoverObjects',
     message: `Restored objects of old members are left: ${formatShortList(names)}.${describeOwnData(o, copies)}`,

@@ -67,7 +67,7 @@ test('Recover takes the longest log, keeps the copies, and says what is lost and
   await expectRecovered({ ...original, env }, second);
   expect(warning).toMatchObject({ reason: 'LeftoverObjects', message: expect.stringContaining('lacks later writes') });
   expect(commandsIn(warning)).toEqual([
-    `kubectl -n prod delete pods,services,configmaps,pvc -l 'etcdoperator.dev/member in (${original.names.join()})'`,
+    `kubectl -n prod delete pods,services,configmaps,pvc -l 'etcdoperator.dev/cluster,etcdoperator.dev/member in (${original.names.join()})'`,
   ]);
 });
 
