@@ -5,6 +5,7 @@ import {
   elementOffset,
   leafEntries,
   metaBytes,
+  readBucket,
   readPageHeader,
   readMeta,
   type BoltMeta,
@@ -31,6 +32,16 @@ export const readRootBucketPages = (file: FileHandle, meta: BoltMeta): Promise<r
 export async function readBuckets(file: FileHandle, meta: BoltMeta): Promise<ReadonlyMap<string, Buffer>> {
   const lists = await readRootBucketPages(file, meta);
   return new Map(lists.flatMap(({ bytes }) => leafEntries(bytes)).map(([name, value]) => [String(name), value]));
+}
+
+/** Reads all keys and values of a bucket into memory. `bucket`: as `readBuckets` returns it. */
+export async function readBucketEntries(
+  file: FileHandle,
+  meta: BoltMeta,
+  bucket: Buffer,
+): Promise<ReturnType<typeof leafEntries>> {
+  const { root, entries } = readBucket(bucket);
+  return root === 0 ? entries : (await readLeafPages(file, meta, root)).flatMap(({ bytes }) => leafEntries(bytes));
 }
 
 /** Reads all bbolt leaf pages in the subtree under this page, in the order of their keys. */

@@ -6,8 +6,8 @@ import type { AuthEntry } from '../../etcd/auth.ts';
 import { varintTag } from '../../etcd/byte-writer.ts';
 import { StoredRoleSchema, StoredUserSchema } from '../../etcd/gen/stream_pb.ts';
 import { readerOf, readInt64, seekField } from '../../etcd/txn-bytes.ts';
-import { leafEntries, readBucket } from '../formats/bbolt.ts';
-import { readLeafPages, readRootBucketPages, readNewestMeta } from '../formats/database-file.ts';
+import { leafEntries } from '../formats/bbolt.ts';
+import { readBucketEntries, readRootBucketPages, readNewestMeta } from '../formats/database-file.ts';
 import type { LeasesAndAuth } from './requests.ts';
 
 /** The leases, users and roles in an etcd database file, with password hashes and the auth revision. */
@@ -34,8 +34,7 @@ export async function readStoredLeasesAndAuth(path: string): Promise<StoredLease
   const read = async (name: string): Promise<ReturnType<typeof leafEntries>> => {
     const [, value] = buckets.find(([key]) => key.toString() === name) ?? [];
     if (value === undefined) return [];
-    const { root, entries } = readBucket(value);
-    return root === 0 ? entries : (await readLeafPages(file, meta, root)).flatMap(({ bytes }) => leafEntries(bytes));
+    return readBucketEntries(file, meta, value);
   };
   const settings = new Map((await read('auth')).map(([key, value]) => [key.toString(), value]));
   const isOn = settings.get('authEnabled')?.[0] === 1;

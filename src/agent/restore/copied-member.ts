@@ -2,8 +2,7 @@
 import { open, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { AgentError, errorClause } from '../failure.ts';
-import { leafEntries, readBucket } from '../formats/bbolt.ts';
-import { readBuckets, readLeafPages, readNewestMeta } from '../formats/database-file.ts';
+import { readBucketEntries, readBuckets, readNewestMeta } from '../formats/database-file.ts';
 import { maxMissingEntries, readWal } from '../formats/raft-log.ts';
 
 /** Reads the WAL in this folder `member`. Throws DataDamaged unless it is the whole copy of a voter. */
@@ -33,9 +32,7 @@ async function readValue(database: string, bucketName: string, key: string): Pro
   if ((await file.stat()).size < meta.pages * meta.pageSize) throw new Error('its database is incomplete');
   const bucket = (await readBuckets(file, meta)).get(bucketName);
   if (bucket === undefined) throw new Error(`its database lacks the bucket ${bucketName}`);
-  const { root, entries } = readBucket(bucket);
-  const all = root === 0 ? entries : (await readLeafPages(file, meta, root)).flatMap(({ bytes }) => leafEntries(bytes));
-  return all.find(([each]) => String(each) === key)?.[1];
+  return (await readBucketEntries(file, meta, bucket)).find(([each]) => String(each) === key)?.[1];
 }
 
 /** The highest raft index in the names of the files TERM-INDEX.snap. */
