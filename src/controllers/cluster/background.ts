@@ -36,20 +36,3 @@ export async function runBackgroundAct(
   }
   return { done, isWhole: true };
 }
-
-/** How long a refused step is remembered. A step that is still wanted is refused again before this time has passed. */
-const refusalTtlMs = 60_000;
-
-/** The background steps that Kubernetes or etcd has refused in the last minute. */
-export const recentRefusals = (all: readonly RefusedStep[], now: number): readonly RefusedStep[] =>
-  all.filter(({ at }) => at <= now && now - at < refusalTtlMs);
-
-/** The refused steps after this outcome: drops those that have expired or succeeded, and adds the new one. */
-export const updateRefusedSteps = (
-  all: readonly RefusedStep[],
-  { done, refused }: BackgroundOutcome,
-  now: number,
-): readonly RefusedStep[] => [
-  ...recentRefusals(all, now).filter(({ target }) => !done.includes(target) && target !== refused?.target),
-  ...(refused === undefined ? [] : [{ ...refused, at: now }]),
-];

@@ -83,12 +83,13 @@ async function fullReconcile(ports: Ports, key: string): Promise<void> {
         await executeBackgroundAct(ports, key, reported, backgroundAct);
         throw error;
       });
-    const asideMs =
+    const backgroundMs =
       decided.kind === 'act' ? settledRequeueMs : await executeBackgroundAct(ports, key, reported, backgroundAct);
     ports.memory.recordSuccess(key, observation, decided);
     if (reported === observation) ports.memory.setIdleUntil(key, idleUntil(observation));
-    ports.later(key, Math.min(asideMs, requeueDelayMs(observation, decided)));
+    ports.later(key, Math.min(backgroundMs, requeueDelayMs(observation, decided)));
   } catch (error) {
+    ports.memory.noteChange(key, undefined);
     if (error instanceof PasswordRefusedError) skipRefusedPassword(ports, key, error);
     else handleFailure(ports, key, decided, error);
   }
@@ -104,9 +105,9 @@ async function executePlan(
   { observed }: Observation,
   { steps, message }: Plan & Act,
 ): Promise<void> {
-  ports.memory.recordLeadershipMove(key, observed, steps);
+  ports.memory.attemptsOf(key).recordLeadershipMove(observed, steps);
   await executeSteps(ports.actors, observed, steps);
-  const { inARow, lately } = ports.memory.recordExecutedSteps(key, observed.now, steps);
+  const { inARow, lately } = ports.memory.attemptsOf(key).recordExecutedSteps(observed.now, steps);
   if (inARow <= maxConsecutiveRepeats && lately <= maxRepeatsPerMinute) return;
   throw new KubeError('Undone', `${message} Something else undoes this change each time`);
 }
@@ -120,7 +121,8 @@ async function executeBackgroundAct(
 ): Promise<number> {
   if (backgroundAct === undefined) return settledRequeueMs;
   const outcome = await runBackgroundAct(backgroundAct, (step) => executeSteps(ports.actors, observed, [step]));
-  ports.memory.recordBackgroundOutcome(key, observed.now, outcome);
+  ports.memory.noteChange(key, undefined);
+  ports.memory.attemptsOf(key).recordBackgroundOutcome(observed.now, outcome);
   const { reason, message, steps } = backgroundAct;
   if (outcome.isWhole && steps[0].kind === 'ChangeAccount')
     ports.onDecision(
@@ -245,11 +247,11 @@ async function reportCluster(
   key: string,
   observation: Observation,
   decided: Plan,
-  actsAside: boolean,
+  hasBackgroundAct: boolean,
 ): Promise<Observation> {
   const { cluster } = observation.observed;
-  const status = clusterStatusOf(observation.observed, decided, ports.memory.lastFailure(key, decided));
-  const written = await publishStatus(ports, key, { cluster, status, decided, actsAside });
+  const status = clusterStatusOf(observation.observed, decided, ports.memory.attemptsOf(key).failureOf(decided));
+  const written = await publishStatus(ports, key, { cluster, status, decided, hasBackgroundAct });
   if (written === undefined) return observation;
   ports.memory.recordStatusWrite(key, observation.reads, written);
   return { ...observation, observed: { ...observation.observed, cluster: { ...cluster, metadata: written.metadata } } };
@@ -260,7 +262,7 @@ interface StatusReport {
   readonly cluster: EtcdCluster;
   readonly status: EtcdClusterStatus;
   readonly decided: Plan;
-  readonly actsAside?: boolean;
+  readonly hasBackgroundAct?: boolean;
 }
 
 /**
@@ -270,7 +272,7 @@ interface StatusReport {
 async function publishStatus(ports: Ports, key: string, report: StatusReport): Promise<EtcdCluster | undefined> {
   const { cluster, status, decided } = report;
   ports.onObservation(key, status);
-  if (decided.kind !== 'act' && report.actsAside !== true && deepEqual(status, cluster.status)) {
+  if (decided.kind !== 'act' && report.hasBackgroundAct !== true && deepEqual(status, cluster.status)) {
     ports.onAccess(key, undefined);
     return undefined;
   }
@@ -311,12 +313,11 @@ function handleFailure(ports: Ports, key: string, decided: Plan, error: unknown)
   const message = errorMessage(error);
   const degrades = next === 'retrySlowly' || next === 'bug';
   const refusal = { plan: decided.reason, reason, message, degrades, isRefused: isKubeRejection(error) };
-  const failingMs = ports.memory.recordFailure(
-    key,
-    ports.sources.now(),
-    next === 'observeAgain' ? staleViewGraceMs : 0,
-    refusal,
-  );
+  const patienceMs = next === 'observeAgain' ? staleViewGraceMs : 0;
+  const cluster = ports.memory.observed(key)?.cluster;
+  const failingMs = ports.memory
+    .attemptsOf(key)
+    .recordFailure(ports.sources.now(), patienceMs, { ...refusal, generation: cluster?.metadata?.generation });
   if (next === 'observeAgain' || (next === 'retry' && error instanceof EtcdError))
     return ports.later(key, Math.min(settledRequeueMs, Math.max(observeAgainMs, failingMs / 20)));
   throw error;
@@ -324,7 +325,7 @@ function handleFailure(ports: Ports, key: string, decided: Plan, error: unknown)
 
 /** Records a refused password and requeues. The next plan leaves this password out, so other users get theirs. */
 function skipRefusedPassword(ports: Ports, key: string, error: PasswordRefusedError): void {
-  ports.memory.recordRefusedPassword(key, ports.sources.now(), error);
+  ports.memory.attemptsOf(key).recordRefusedPassword(ports.sources.now(), error);
   ports.later(key, observeAgainMs);
 }
 

@@ -1,5 +1,6 @@
 // One observation of a cluster: everything that a decision can use. It is frozen, and it can be saved as JSON.
 import type { EtcdCluster } from '../../../crd/schema/etcdcluster.ts';
+import type { Reason } from '../../../crd/reasons.ts';
 import type { HistoryNote } from '../../../crd/helpers/history-note.ts';
 import type { DisruptionBudgetObject, Service } from '../../../kube/objects.ts';
 import type { OperatorSettings } from '../../../process/settings.ts';
@@ -112,7 +113,7 @@ export interface Observed {
   /** Absent at the first observation. */
   readonly earlier?: EarlierObservation;
   /** `plan`: the reason of the plan whose act was refused last. `message`: that of Kubernetes or etcd. Absent after the act succeeds. */
-  readonly refused?: { readonly plan: string; readonly message: string };
+  readonly refused?: { readonly plan: Reason; readonly message: string };
 }
 
 /** What the previous observation of a cluster passes on to the next: learner lag, raft snapshot counts, timers and recent refusals. */

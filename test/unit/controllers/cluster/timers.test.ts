@@ -125,7 +125,7 @@ describe('the operator remembers', () => {
   ])('moves of leadership %s', (_, later, times) => {
     const memory = new ClusterMemory(() => true);
     const step = { kind: 'MoveLeader', member: 'b', memberID: 'b1', via: 'a' } as const;
-    for (const at of [now - 1000, now]) memory.recordLeadershipMove(key, { ...observed(), now: at }, [step]);
+    for (const at of [now - 1000, now]) memory.attemptsOf(key).recordLeadershipMove({ ...observed(), now: at }, [step]);
     memory.recordObservation(key, { observed: { ...observed(), now: now + later }, reads, asked: [] });
     expect(memory.beginObservation(key, now + later).earlier?.moved?.times).toBe(times);
   });
@@ -135,8 +135,8 @@ describe('the operator remembers', () => {
     ['then has a new chance', 300_000, undefined],
   ])('a refused Pod that checks images %s', (_, later, message) => {
     const memory = new ClusterMemory(() => true);
-    const refusal = { plan: 'PullingImages', reason: 'Forbidden', message: 'exceeded quota', degrades: true };
-    memory.recordFailure(key, now, 0, { ...refusal, isRefused: true });
+    const refusal = { plan: 'PullingImages', reason: 'Forbidden', message: 'exceeded quota', degrades: true } as const;
+    memory.attemptsOf(key).recordFailure(now, 0, { ...refusal, isRefused: true });
     memory.recordObservation(key, { observed: { ...observed(), now: now + later }, reads, asked: [] });
     expect(memory.beginObservation(key, now + later).earlier?.imagePodsRefused?.message).toBe(message);
   });

@@ -1,7 +1,6 @@
 // Authentication in etcd, the passwords that Secrets have, and what the operator has noted about both. Pure.
 // Passwords never get in here: only which Secret has one, in which version, and what is odd about it.
 import type { EtcdClusterSpec } from '../../../../crd/schema/etcdcluster.ts';
-import type { PasswordRefusedError } from '../../../../errors.ts';
 import type { AuthEntry } from '../../../../etcd/auth.ts';
 import type { ConfigMap, Secret } from '../../../../kube/objects.ts';
 import { decodePassword, type PasswordFlaw } from '../../../../values/password.ts';
@@ -56,16 +55,6 @@ export interface RefusedPassword {
   readonly words: string;
   readonly since: number;
   readonly at: number;
-}
-
-/** Replaces the entry of this user. Keeps `since` if the same version was refused before. */
-export function withRefusedPassword(
-  all: readonly RefusedPassword[],
-  { user, version, message }: PasswordRefusedError,
-  at: number,
-): readonly RefusedPassword[] {
-  const since = all.find((each) => each.user === user && each.version === version)?.since ?? at;
-  return [...all.filter((each) => each.user !== user), { user, version, words: message, since, at }];
 }
 
 /** The version of the Secret whose password was last set for this user. Own properties only: a user can have the name `constructor`. */

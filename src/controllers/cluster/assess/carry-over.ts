@@ -1,0 +1,38 @@
+// What one observation passes on to the next. Pure.
+import type { EarlierObservation, Observed, Timers } from '../observed/observed.ts';
+import { learnerLagOf } from './down.ts';
+import { runningTimers } from './running-timers.ts';
+import { sizeUpdateIntervalMs } from './space.ts';
+import { raftSnapshotBaselines } from './upgrade-path.ts';
+
+/** The longest gap between two observations of a cluster over which its timers keep running. After a longer one, every timer restarts. */
+const maxObservationGapMs = 60_000;
+
+/** Timers restart if the clock goes back by this much. Time synchronization sets clocks back by less. */
+const maxClockSetbackMs = 1_000;
+
+/** Whether timers keep running until now. If the clock was set back by an hour, each would need an hour more. */
+export const isContinuous = (earlier: EarlierObservation, now: number): boolean =>
+  now - earlier.now < maxObservationGapMs && earlier.now - now < maxClockSetbackMs;
+
+/** Extracts what the next observation needs from this one: learner lag, raft snapshot counts and timers. */
+export function toEarlierObservation(o: Observed): EarlierObservation {
+  const learners: Record<string, number> = {};
+  for (const m of o.members) {
+    const lag = m.listed?.isLearner === true ? learnerLagOf(o, m) : undefined;
+    if (m.listed !== undefined && lag !== undefined) learners[m.listed.id] = lag;
+  }
+  const raftSnapshots = raftSnapshotBaselines(o);
+  return { now: o.now, learners, raftSnapshots, numbersAt: o.earlier?.numbersAt ?? 0, since: timerStarts(o) };
+}
+
+/** Sets `numbersAt`, the time of the last update of database sizes in the status, after a status write in which they were due. */
+export const withSizesWritten = (observation: EarlierObservation): EarlierObservation =>
+  observation.now - observation.numbersAt >= sizeUpdateIntervalMs
+    ? { ...observation, numbersAt: observation.now }
+    : observation;
+
+/** When each timer of this observation began. A timer that this observation does not see ends. */
+function timerStarts(o: Observed): Timers {
+  return Object.fromEntries(runningTimers(o).map((timer) => [timer, o.earlier?.since[timer] ?? o.now]));
+}
