@@ -49,6 +49,7 @@ export const annotations = {
   raftSnapshot: `${group}/raft-snapshot`,
   removed: `${group}/removed`,
   defragmented: `${group}/defragmented`,
+  degraded: `${group}/degraded`,
   data: `${group}/data`,
   /** On the PVC and on the Pod: how the member uses TLS with its peers, and with clients. Absent: not at all. */
   peerTLS: `${group}/peer-tls`,

@@ -201,9 +201,9 @@ class EtcdClient implements Etcd {
     });
   }
 
-  metrics(at: Endpoint) {
+  metrics(at: Endpoint, only?: 'withoutVersion') {
     return this.#withMetrics('metrics', at, async () =>
-      fetchMemberMetrics(at, await identityFor(this.#findIdentity, at), this.#deadlines.read),
+      fetchMemberMetrics(at, await identityFor(this.#findIdentity, at), this.#deadlines.read, only),
     );
   }
 

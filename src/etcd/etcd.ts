@@ -87,6 +87,22 @@ export interface MemberMetrics {
   readonly peakMemory?: number;
   /** No entry is committed, not even the membership. Normal only for a new member that has not heard from its leader yet. */
   readonly hasEmptyLog?: true;
+  readonly raft?: RaftMetrics;
+}
+
+/** The progress of one etcd process. Its metrics answer even while its disk hangs. */
+export interface RaftMetrics {
+  /** The number of WAL fsyncs, and their total duration. */
+  readonly fsyncs: number;
+  readonly fsyncSeconds: number;
+  /** The last committed entry in its WAL, and the last one that it has applied. */
+  readonly committed: number;
+  readonly applied: number;
+  readonly hasLeader: boolean;
+  /** It defragments, or receives a raft snapshot. */
+  readonly isBusy?: true;
+  /** To a client or to a peer. */
+  readonly isSendingSnapshot?: true;
 }
 
 /** The compactions of one etcd process. */
@@ -176,8 +192,8 @@ export interface Etcd {
   progress(at: Endpoint): Promise<JoinProgress | undefined>;
   /** Ends exactly this alarm. An alarm without a member is another one. */
   disarm(at: Endpoint, alarm: Alarm): Promise<void>;
-  /** From the metrics listener and /version. */
-  metrics(at: Endpoint): Promise<MemberMetrics>;
+  /** From the metrics listener and /version, which can hang with the disk. */
+  metrics(at: Endpoint, only?: 'withoutVersion'): Promise<MemberMetrics>;
   /**
    * Validates and enables a downgrade to X.Y, one minor below. Needs 3.6: on 3.5 the call times out, and the downgrade starts anyway.
    * If etcd refuses the downgrade, the error has its reason.

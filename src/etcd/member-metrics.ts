@@ -9,7 +9,7 @@ import { readBoundedText } from './bounded-text.ts';
 import { withoutUndefined } from '../values/without-undefined.ts';
 import { clientPort, metricsPort } from './arguments.ts';
 import { secureContextOf, type ClientIdentity } from './credentials.ts';
-import type { Endpoint, MemberMetrics, JoinProgress, UnresponsiveCause } from './etcd.ts';
+import type { Endpoint, MemberMetrics, RaftMetrics, JoinProgress, UnresponsiveCause } from './etcd.ts';
 
 /** A dedicated HTTP agent for requests to members, so that no proxy of the environment is used. */
 const httpAgent = new Agent({ keepAlive: false });
@@ -20,9 +20,10 @@ export async function fetchMemberMetrics(
   at: Endpoint,
   identity: ClientIdentity | undefined,
   milliseconds: number,
+  only?: 'withoutVersion',
 ): Promise<MemberMetrics> {
   const wanted = { at, port: at.port ?? clientPort, path: '/version', identity };
-  const version = fetchPage(wanted, milliseconds).then(parseClusterVersion, () => undefined);
+  const version = only === 'withoutVersion' ? undefined : fetchPage(wanted, milliseconds).then(parseClusterVersion, () => undefined);
   const page = await fetchPage({ at, port: at.metricsPort ?? metricsPort, path: '/metrics' }, milliseconds);
   const { local, ...metrics } = parseMemberMetrics(page);
   if (at.memberID !== undefined && local !== undefined && local !== at.memberID) {
@@ -50,10 +51,14 @@ export async function fetchUnresponsiveCause(
  */
 function isDefragmenting(metrics: string): boolean {
   const inflight = metricValue(metrics, 'etcd_disk_defrag_inflight');
-  if (inflight !== undefined) return inflight === 1;
+  return inflight === undefined ? isCallRunning(metrics, 'Defragment') : inflight === 1;
+}
+
+/** Whether the member works on a gRPC call of this method. */
+function isCallRunning(metrics: string, method: string): boolean {
   const calls = (state: string): number =>
     metricSamples(metrics, `grpc_server_${state}_total`)
-      .filter(({ labels }) => labels['grpc_method'] === 'Defragment')
+      .filter(({ labels }) => labels['grpc_method'] === method)
       .reduce((sum, { value }) => sum + value, 0);
   return calls('started') > calls('handled');
 }
@@ -117,9 +122,27 @@ export function parseMemberMetrics(metrics: string): ParsedMemberMetrics {
       compactRevision: metricValue(metrics, 'etcd_debugging_mvcc_compact_revision'),
       compactions: parseCompactionCounts(metrics),
       peakMemory: metricValue(metrics, 'go_memstats_sys_bytes'),
+      raft: parseRaftMetrics(metrics),
     }),
     ...(metricValue(metrics, 'etcd_server_proposals_committed_total') === 0 ? { hasEmptyLog: true } : {}),
     ...(first === undefined ? {} : { local: first.local }),
+  };
+}
+
+function parseRaftMetrics(metrics: string): RaftMetrics | undefined {
+  const fsyncs = metricValue(metrics, 'etcd_disk_wal_fsync_duration_seconds_count');
+  if (fsyncs === undefined) return undefined;
+  const { applied, isCopying } = parseJoinProgress(metrics);
+  const isSending =
+    isCallRunning(metrics, 'Snapshot') || hasPositiveSample(metrics, 'etcd_network_snapshot_send_inflights_total');
+  return {
+    fsyncs,
+    fsyncSeconds: metricValue(metrics, 'etcd_disk_wal_fsync_duration_seconds_sum') ?? 0,
+    committed: metricValue(metrics, 'etcd_server_proposals_committed_total') ?? 0,
+    applied,
+    hasLeader: hasPositiveSample(metrics, 'etcd_server_has_leader'),
+    ...((isCopying || isDefragmenting(metrics)) && { isBusy: true }),
+    ...(isSending && { isSendingSnapshot: true }),
   };
 }
 

@@ -91,6 +91,13 @@ const clusterMetrics: readonly ClusterMetric[] = [
     of: membersByRole,
   },
   {
+    name: 'degraded_member',
+    help: 'Always 1. A member that serves worse than its peers. The cause is SlowDisk, SlowAnswers, Stuck or Partitioned.',
+    labels: ['member', 'node', 'cause'],
+    of: ({ members = [] }) =>
+      members.flatMap(({ name, node = '', degraded: cause }) => (cause ? [[{ member: name, node, cause }, 1] as const] : [])),
+  },
+  {
     name: 'wanted_members',
     help: 'Number of voters that the spec asks for. 0 while the cluster is hibernated.',
     labels: [],

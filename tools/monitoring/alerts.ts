@@ -114,7 +114,20 @@ const memberAlerts: readonly Alert[] = [
     impact: 'The cluster works, but can lose fewer members.',
     diagnosis: `${describeCommand} says in \`status.members\` what is wrong with the member.`,
     mitigation:
-      'Mostly nothing: a new member replaces it after `recovery.replaceAfter`. If that is Never, fix or replace the member.',
+      '`status.plan.next` says when the operator replaces the member, or why it does not. In that case, fix or replace the member yourself.',
+  },
+  {
+    name: 'EtcdMemberDegraded',
+    severity: 'warning',
+    // The range bridges a short recovery, which would reset `for`.
+    expr: 'max by (namespace, name, member) (max_over_time(etcd_operator_cluster_degraded_member[2m]))',
+    for: '5m',
+    summary: `Member {{ $labels.member }} of etcd cluster ${clusterLabel} is slow, stuck or partitioned`,
+    meaning: 'A member runs, but serves much worse than its peers.',
+    impact: 'Clients that are connected to it are slow or fail. If another member fails, all clients depend on it.',
+    diagnosis: `${describeCommand} names the node, the cause and the figures in \`status.plan.also\`.`,
+    mitigation:
+      'Repair the disk, CPU or network of that node, or replace the member. The operator [routes around it](high-availability.md#degraded-members), but never replaces a member that is only slow.',
   },
 ];
 

@@ -2,7 +2,7 @@
 import type { Reason } from '../../crd/reasons.ts';
 import type { PasswordRefusedError } from '../../errors.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
-import { leaderOf } from './assess/members.ts';
+import { reachableLeaderOf } from './assess/members.ts';
 import type { BackgroundOutcome } from './background.ts';
 import type { RefusedPassword } from './observed/auth/auth.ts';
 import type { RefusedStep } from './observed/auth/grants.ts';
@@ -127,7 +127,7 @@ export class Attempts {
   /** Counts a planned leadership transfer. Called before the steps, because some transfers never succeed. */
   recordLeadershipMove(o: Observed, planned: readonly Step[]): void {
     if (!planned.some(({ kind }) => kind === 'MoveLeader')) return;
-    const from = leaderOf(o)?.listed?.id ?? '';
+    const from = reachableLeaderOf(o)?.listed?.id ?? '';
     const before = this.recent(o.now).moved;
     this.#moved = { from, times: before?.from === from ? before.times + 1 : 1, at: o.now };
   }

@@ -51,6 +51,7 @@ import { alignToTick } from './scheduling/idle.ts';
 import { stepTargetOf } from './steps/step.ts';
 import { CreationLimiter } from './scheduling/creation-limiter.ts';
 import { observeWithoutReconciling } from './observe-read-only.ts';
+import { RestartLimiter } from './scheduling/restart-limiter.ts';
 
 export interface ClusterControllerOptions extends ControllerOptions {
   readonly etcd: Etcd;
@@ -207,6 +208,7 @@ function createPorts(
   inaccessible: InaccessibleClusters,
 ): Ports {
   const { kube, writer, etcd, settings, agents, metrics, log, events, mayWrite, namespaces, budgets } = options;
+  const restarts = new RestartLimiter();
   return {
     sources: {
       kube,
@@ -218,6 +220,8 @@ function createPorts(
       sizes: budgets.sizes,
       operations: memory.operations,
       nodes: memory.nodes,
+      tryAcquireRestart: (key) => restarts.tryAcquire(key, Date.now()),
+      waitedMs: () => performance.nodeTiming.idleTime,
       now: () => Date.now(),
     },
     actors: {

@@ -10,6 +10,9 @@ import { grantsRule } from './rules/aside/grants.ts';
 import { startsRule } from './rules/aside/starts.ts';
 import { tenantNamespacesRule } from './rules/aside/tenant-namespaces.ts';
 import { stages } from './stages.ts';
+import { incidentsRule } from './rules/aside/incidents.ts';
+import { degradedVoters } from './assess/degraded/incidents.ts';
+import { formatMemberNames } from './assess/members.ts';
 
 /** A rule with its own preconditions, and those of its stage. */
 export interface StagedRule extends Rule {
@@ -76,6 +79,7 @@ export const backgroundRules: readonly BackgroundRule[] = [
     concerns: (o) => o.grants !== undefined,
   },
   { ...startsRule, needs: ['own data', 'no switch'], concerns: (o) => o.cluster.spec.integrity.checkAtBoot },
+  { ...incidentsRule, needs: ['own data', 'no switch'], concerns: (o) => o.earlier?.samples !== undefined },
 ];
 
 /** Chooses the background act. Only for a reconcile whose plan has no act, or an act that is refused again. */
@@ -145,9 +149,13 @@ function planWithoutAct(o: Observed, held: readonly Held[]): Plan {
 }
 
 /** Builds the plan of a cluster that needs no change. `wanted`: a state that the spec asks for, such as hibernation. */
-function settledPlan({ cluster: { spec } }: Observed, wanted: Held | undefined): Settled {
+function settledPlan(o: Observed, wanted: Held | undefined): Settled {
   if (wanted !== undefined) return { kind: 'settled', reason: wanted.reason, message: wanted.message };
+  const { spec } = o.cluster;
   const size = String(spec.size);
+  const degraded = formatMemberNames(degradedVoters(o));
+  if (degraded !== '')
+    return { kind: 'settled', reason: 'Settled', message: `${size} of ${size} members vote. Degraded: ${degraded}.` };
   const message = spec.size === 1 ? 'The only member is healthy.' : `${size} of ${size} members are healthy voters.`;
   return { kind: 'settled', reason: 'Settled', message };
 }

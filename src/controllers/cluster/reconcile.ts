@@ -61,7 +61,7 @@ export interface Ports {
 /** Probes an idle cluster, and runs a full reconcile if it is not idle or has changed. `key` is `namespace/name`. A throw makes the queue back off. */
 export async function reconcileCluster(ports: Ports, key: string): Promise<void> {
   const probe = ports.memory.beginHealthProbe(key, ports.sources.now());
-  if (probe !== undefined && (await probeIsUnchanged(ports.sources.etcd, probe)))
+  if (probe !== undefined && (await probeIsUnchanged(ports.sources, probe)))
     return ports.later(key, healthProbeIntervalMs(ports.memory.size()));
   return fullReconcile(ports, key);
 }

@@ -30,6 +30,7 @@ import { membershipRule } from './rules/members/membership.ts';
 import { peerURLsRule } from './rules/members/peer-urls.ts';
 import { rolesRule } from './rules/members/roles.ts';
 import { scaleRule } from './rules/members/scale.ts';
+import { stuckMemberRule } from './rules/members/stuck-member.ts';
 import { unstartedLearnerRule } from './rules/members/unstarted-learner.ts';
 import { addressesRule } from './rules/objects/addresses.ts';
 import { clusterDeletionRule } from './rules/objects/deletion.ts';
@@ -205,6 +206,7 @@ export const stages: readonly Stage[] = [
       },
       { rule: leadershipRule, needs: ['one membership list'] },
       { rule: rolesRule, needs: ['quorum'], repairs: true },
+      { rule: stuckMemberRule, needs: ['certificates', 'quorum', 'same data', 'right data', 'one membership list'], repairs: true },
       { rule: unstartedLearnerRule, needs: [...needsToChangeMembers, 'own data'] },
       { rule: budgetRule, needs: ['names', 'quorum'], repairs: true },
       { rule: downgradeRule, needs: [] },

@@ -34,6 +34,14 @@ export const warningReasons = {
     'etcd is in a crash loop on a member. Or in the last hour it was OOM-killed, or has crashed after a restart.',
     'After an OOM kill, raise the memory in `spec.resources`. Otherwise read the log of the previous container.',
   ),
+  MemberDegraded: warning(
+    'One member runs, but is slow, stuck or partitioned. By default, the operator moves clients away from it.',
+    'Check the disk, CPU or network of the node that the message names, or replace the member.',
+  ),
+  ClusterSlow: warning(
+    'Several members are slow, so no other member would serve better. The operator changes nothing.',
+    'Check the load of clients, the disks, and CPU and network of the leader.',
+  ),
   MemoryTooSmall: warning(
     'The database is larger than the memory of a member. Requests can stall, and etcd can run out of memory.',
     'Raise the memory in `spec.resources` to 1.5 times the database file. If much of the file is unused, defragment the members.',

@@ -120,7 +120,8 @@ export const workReasons = {
   ReconnectingMember: work(
     'Two members take each other for disconnected. The operator restarts one, so that etcd adds and removes members again.',
   ),
-  MovingLeader: work('Leadership moves to another member before the leader restarts or leaves. No write fails.'),
+  RestartingStuckMember: work('A member fails the reads that a quorum answers. It restarts, so its clients reconnect.'),
+  MovingLeader: work('Leadership moves to another member, because the leader restarts, leaves or serves badly.'),
   KeepingMembers: work('A member that was to be removed stays.'),
   RemovingSpareMembers: work(
     'The operator deletes prepared members that are not needed, or that can never start.',

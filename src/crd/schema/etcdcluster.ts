@@ -183,6 +183,12 @@ const clusterSpecSchema = object(
           // The restart of a container can take 10s.
           { default: '5m', least: '10s', off: 'Never' },
         ),
+        onDegradedMember: Type.Optional(
+          choice(
+            'What the operator does about a member that runs, but is slow, stuck or partitioned. Mitigate: moves the leader and new clients away. If the member fails reads, restarts it once, and replaces it after replaceAfter. Report: only reports it. Default: Mitigate.',
+            ['Mitigate', 'Report'],
+          ),
+        ),
         quorumLoss: Type.Optional(quorumLossSpecSchema),
       },
       { default: { replaceAfter: '5m' } },

@@ -33,6 +33,7 @@ const memberStatusSchema = object('A member of the cluster, or one that is being
   ),
   leader: Type.Optional(flag('True for the leader.')),
   healthy: flag('The member answers, and is connected to a quorum.'),
+  degraded: Type.Optional(text('Why the member serves worse than its peers: SlowDisk, SlowAnswers, Stuck or Partitioned.', { maxLength: 32 })),
   version: Type.Optional(text('The etcd version that the member reports.')),
   dbSize: Type.Optional(size('Size of the database file of the member.')),
   dbSizeInUse: Type.Optional(size('The part of the file that holds data. Defragmentation frees the rest.')),
@@ -44,7 +45,7 @@ const memberStatusSchema = object('A member of the cluster, or one that is being
     text('The PersistentVolume with the data. While it exists, the data can come back, also without its PVC.'),
   ),
   sinceTime: Type.Optional(time('When role, leader, healthy, version or message changed last.')),
-  message: Type.Optional(text('Why the member is not healthy.', { maxLength: 4096 })),
+  message: Type.Optional(text('Why the member is degraded or not healthy.', { maxLength: 4096 })),
 });
 
 /** The length limit of the texts in `status.plan`. */

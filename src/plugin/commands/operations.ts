@@ -153,7 +153,7 @@ function requireMember(cluster: EtcdCluster, name: string): string {
 /** The name of a healthy voter that is not the leader. Throws a CliError if there is none. */
 function requireFollower(cluster: EtcdCluster): string {
   const found = cluster.status?.members?.find(
-    ({ role, healthy, leader }) => role === 'voter' && healthy && leader !== true,
+    ({ role, healthy, leader, degraded }) => role === 'voter' && healthy && leader !== true && degraded === undefined,
   );
   if (found !== undefined) return found.name;
   throw new CliError(`${clusterDisplayKey(cluster)} has no other healthy voter.`);

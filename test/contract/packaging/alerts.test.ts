@@ -133,6 +133,13 @@ test('fire in the situations that need somebody, and in no other', async () => {
   expect(found).toBe('');
 }, 600_000);
 
+test('a degraded member alerts after five minutes', async () => {
+  const members = [{ name: 'main-a', role: 'voter', healthy: true, node: 'node1', degraded: 'SlowDisk' } as const];
+  const series = await seriesOf({ main: { observedGeneration: 1, members } }, 10);
+  const checks = [firing('4m', []), firing('6m', ['alertname="EtcdMemberDegraded", name="main"'])];
+  expect(await mistakes('1m', [{ interval: '1m', input_series: series, promql_expr_test: checks }])).toBe('');
+}, 600_000);
+
 const down: EtcdClusterStatus = {
   observedGeneration: 1,
   phase: 'Degraded',

@@ -4,6 +4,7 @@ import { learnerLagOf } from './down.ts';
 import { runningTimers } from './running-timers.ts';
 import { sizeUpdateIntervalMs } from './space.ts';
 import { raftSnapshotBaselines } from './upgrade-path.ts';
+import { samplesToKeep } from './degraded/samples.ts';
 
 /** The longest gap between two observations of a cluster over which its timers keep running. After a longer one, every timer restarts. */
 const maxObservationGapMs = 60_000;
@@ -15,7 +16,7 @@ const maxClockSetbackMs = 1_000;
 export const isContinuous = (earlier: EarlierObservation, now: number): boolean =>
   now - earlier.now < maxObservationGapMs && earlier.now - now < maxClockSetbackMs;
 
-/** Extracts what the next observation needs from this one: learner lag, raft snapshot counts and timers. */
+/** Extracts what the next observation needs from this one: learner lag, raft snapshot counts, timers and samples. */
 export function toEarlierObservation(o: Observed): EarlierObservation {
   const learners: Record<string, number> = {};
   for (const m of o.members) {
@@ -23,7 +24,8 @@ export function toEarlierObservation(o: Observed): EarlierObservation {
     if (m.listed !== undefined && lag !== undefined) learners[m.listed.id] = lag;
   }
   const raftSnapshots = raftSnapshotBaselines(o);
-  return { now: o.now, learners, raftSnapshots, numbersAt: o.earlier?.numbersAt ?? 0, since: timerStarts(o) };
+  const samples = samplesToKeep(o);
+  return { now: o.now, learners, raftSnapshots, numbersAt: o.earlier?.numbersAt ?? 0, since: timerStarts(o), ...(samples && { samples }) };
 }
 
 /** Sets `numbersAt`, the time of the last update of database sizes in the status, after a status write in which they were due. */

@@ -69,7 +69,7 @@ const isStartingCleanly = (pod: PodFacts): boolean =>
   !pod.deleting && !pod.containersReady && (pod.container.end === undefined || exitedCleanly(pod));
 
 /** How many passes over its database etcd makes when it starts: a defragmentation reads and writes it, and the index and the corruption check read it. */
-const passesAtStart = 4;
+export const passesAtStart = 4;
 
 /** Whether Kubernetes shows the member as down: its Pod is missing, terminating or not ready, or its node is dead. */
 export function isVisiblyDown(o: Observed, m: ObservedMember): boolean {

@@ -81,8 +81,14 @@ export const healthyVoters = (o: Observed): readonly ObservedMember[] =>
 
 /** The leader, as healthy voters report it. Undefined also where the operator cannot reach the leader. */
 export function leaderOf(o: Observed): ObservedMember | undefined {
+  const leader = reachableLeaderOf(o);
+  return leader !== undefined && isHealthy(leader) ? leader : undefined;
+}
+
+/** The leader, even if it is too slow for linearizable reads. It can still hand over. */
+export function reachableLeaderOf(o: Observed): ObservedMember | undefined {
   const leader = healthyVoters(o).map(reachableAnswerOf)[0]?.leader;
-  return leader === undefined ? undefined : o.members.find((m) => m.listed?.id === leader && isHealthy(m));
+  return leader === undefined ? undefined : o.members.find((m) => m.listed?.id === leader && reachableAnswerOf(m));
 }
 
 /** How often in a row the operator tries to move leadership away from one member. */
@@ -116,8 +122,7 @@ export function raftIndexOf(o: Observed): number {
 /**
  * Raft log entries that the leader has and the member has not applied yet. Undefined where one of them does not answer.
  */
-export function lagOf(o: Observed, m: ObservedMember): number | undefined {
-  const leader = leaderOf(o);
+export function lagOf(o: Observed, m: ObservedMember, leader = leaderOf(o)): number | undefined {
   const ahead = leader === undefined ? undefined : reachableAnswerOf(leader);
   const own = reachableAnswerOf(m);
   return ahead === undefined || own === undefined ? undefined : Math.max(0, ahead.raftIndex - own.raftAppliedIndex);

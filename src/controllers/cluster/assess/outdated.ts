@@ -12,6 +12,7 @@ import { isRestartDue } from './restart.ts';
 import { nextTLS, podTLS } from './tls.ts';
 import { isDowngrading, nextVersionOf } from './upgrade-path.ts';
 import { awaitsNewPod, canGrow, specForMember } from './volumes.ts';
+import { windowClosedNow } from './wanted.ts';
 
 /** The fields of an observation that decide whether a member needs an update or a restart. */
 type OutdatedInputs = Pick<
@@ -134,3 +135,14 @@ export const hasSameSpec = (a: ObservedMember, b: ObservedMember): boolean =>
 /** Members that have to change, or that are about to restart for a change. */
 export const membersToUpdate = (o: OutdatedInputs): readonly ObservedMember[] =>
   o.members.filter((m) => isOutdated(o, m) || m.pod?.changing === true);
+
+/**
+ * Whether a rollout is under way. Outside maintenance windows the operator still finishes a replacement. Then the cluster has more members than the spec
+ * asks for.
+ */
+export function isRolling(o: Parameters<typeof membersToUpdate>[0] & Pick<Observed, 'now'>): boolean {
+  const { rollout, size } = o.cluster.spec;
+  if (rollout.paused || membersToUpdate(o).length === 0) return false;
+  return windowClosedNow(o) === undefined || o.members.length > size;
+}
+

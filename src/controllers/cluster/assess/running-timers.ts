@@ -24,6 +24,7 @@ import {
 import { volumeTimers } from './volumes.ts';
 import { isPaused } from './wanted.ts';
 import { isStartAwaited, uncomparedVoters } from './starts.ts';
+import { incidentTimers } from './degraded/incidents.ts';
 
 /**
  * The timers that run in this observation, each for a state such as a voter being down.
@@ -47,6 +48,7 @@ export function runningTimers(o: Observed): readonly Timer[] {
       .filter((m) => isStartAwaited(o, m))
       .map(uncomparedTimer),
     ...connectionTimers(o),
+    ...incidentTimers(o),
     ...(o.membership.disagreeing === undefined ? [] : [divergedTimer]),
   ];
 }

@@ -25,6 +25,13 @@ export const divergedTimer: Timer = 'diverged';
 export const downTimer = (m: ObservedMember): Timer => `down ${listedMemberID(m)}`;
 /** The key of the timer that runs while a voter answers, but serves no clients. */
 export const unhealthyTimer = (m: ObservedMember): Timer => `unwell ${listedMemberID(m)}`;
+/** The key of the timer that runs while a voter fails reads, and applies no entry. Restarts with each new index. */
+export const unappliedTimer = (m: ObservedMember): Timer =>
+  `unapplied ${listedMemberID(m)} ${String(m.answer.raft?.applied)}`;
+/** The key of the timer that runs while a voter is stuck or partitioned. */
+export const failingTimer = (m: ObservedMember): Timer => `failing ${listedMemberID(m)}`;
+/** The key of the timer that runs while a degraded voter works well. */
+export const recoveringTimer = (m: ObservedMember): Timer => `recovering ${listedMemberID(m)}`;
 /** The key of the timer that runs while no quorum answers, and connections to a ready container are refused. */
 export const refusingTimer = (m: ObservedMember): Timer => `refusing ${m.name}`;
 /** The key of the timer that runs while a learner does not catch up with the leader. */

@@ -7,18 +7,20 @@ import { moveLeaderTo } from '../steps/etcd.ts';
 import { stayingVoters } from './leaving.ts';
 import { act, type Act } from './rule.ts';
 import { isWithoutAnyCheck } from '../assess/starts.ts';
+import { isFitToLead } from '../assess/degraded/mitigation.ts';
 
 /**
  * The members that can become leader, best first: healthy, checked voters that are not to be removed and have caught up.
- * Those on uncordoned nodes come first, then those with the smallest lag.
+ * Degraded members come last. Those on uncordoned nodes come first, then those with the smallest lag.
  */
 export function leaderCandidates(o: Observed, leader: ObservedMember): readonly ObservedMember[] {
-  const lag = (m: ObservedMember): number => lagOf(o, m) ?? Infinity;
+  const lag = (m: ObservedMember): number => lagOf(o, m, leader) ?? Infinity;
   const cordoned = (m: ObservedMember): number => Number(isOnCordonedNode(o, m));
+  const unfit = (m: ObservedMember): number => Number(!isFitToLead(o, m));
   return stayingVoters(o)
     .filter((m) => m !== leader && m.latch.removed === undefined && isHealthy(m) && lag(m) <= caughtUpLagEntries)
     .filter((m) => !isWithoutAnyCheck(o, m))
-    .sort((a, b) => cordoned(a) - cordoned(b) || lag(a) - lag(b));
+    .sort((a, b) => unfit(a) - unfit(b) || cordoned(a) - cordoned(b) || lag(a) - lag(b));
 }
 
 /** Moves leadership away from `m` before it is disrupted. Undefined if `m` is not the leader, or no other member can lead. */

@@ -37,6 +37,8 @@ import type { Observed } from '../observed/observed.ts';
 import { isLearnerDataSuspect, replacementOperationOf, corruptionCause } from './corrupt.ts';
 import { imageGate } from './images.ts';
 import { isVersionHeld, versionAllowedNow } from './version-gate.ts';
+import { openIncidentOf } from '../assess/degraded/incidents.ts';
+import { isBeyondRepair } from '../assess/degraded/mitigation.ts';
 
 /** Why a member must be removed from the membership. */
 export interface Departure {
@@ -91,6 +93,8 @@ function departureRegardlessOfSpec(o: Observed, m: ObservedMember): Departure | 
   if (corrupt !== undefined) return { kind: 'Corrupt', why: corrupt };
   if (isDead(o, m))
     return { kind: 'Dead', why: `it has been down for longer than ${o.cluster.spec.recovery.replaceAfter}` };
+  if (isBeyondRepair(o, m))
+    return { kind: 'Dead', why: `it has failed reads for longer than ${o.cluster.spec.recovery.replaceAfter}` };
   const losing = imminentDataLossCause(o, m);
   if (losing !== undefined) return { kind: 'LosesData', why: losing };
   if (isOnCordonedNode(o, m) && isSingleVoterCluster(o))
@@ -235,13 +239,14 @@ function votersToScaleAway(o: Observed, staying: readonly ObservedMember[], want
 }
 
 /**
- * Sort key for scaling down; the smallest is removed first: unhealthy voters before healthy ones, the leader last. A member that was chosen before is
+ * Sort key for scaling down; the smallest is removed first: unhealthy and degraded voters before others, the leader last. A member that was chosen before is
  * chosen again.
  */
 function removalRank(o: Observed, staying: readonly ObservedMember[], m: ObservedMember): readonly (number | string)[] {
   return [
     m.latch.removed === undefined ? 1 : 0,
     isHealthy(m) ? 1 : 0,
+    openIncidentOf(o, m) === undefined ? 1 : 0,
     isOnCordonedNode(o, m) ? 0 : 1,
     -countColocated(staying, m, (each) => zoneOf(o, each)),
     -countColocated(staying, m, (each) => each.pod?.node),

@@ -24,10 +24,11 @@ import type { Observed } from '../observed/observed.ts';
 import { secretCacheTtlMs } from './auth/login.ts';
 import type { EtcdReads } from './etcd-reads.ts';
 import type { ObservationContext, Sources } from './sources.ts';
+import { lateCallMs, type Latency } from '../observed/degraded.ts';
 
 /** Queries all running members in parallel for their status, and derives the membership list that most voters have. */
-export async function observeEtcd(etcd: Etcd, asked: readonly MemberTarget[]): Promise<EtcdReads> {
-  const replies = withLeader(await Promise.all(asked.map((a) => queryMember(etcd, a))));
+export async function observeEtcd(etcd: Etcd, asked: readonly MemberTarget[], waitedMs = () => 0): Promise<EtcdReads> {
+  const replies = withLeader(await Promise.all(asked.map((a) => queryMember(etcd, a, waitedMs))));
   const why = asked.length === 0 ? 'no member runs' : 'no member answers a linearizable read';
   return {
     answers: Object.fromEntries(replies.map(({ name, answer }) => [name, answer])),
@@ -48,7 +49,7 @@ export async function withMetrics(etcd: Etcd, asked: readonly MemberTarget[], re
       const answer = reads.answers[a.name];
       if (answer === undefined || (answer.reachable && answer.isLearner)) return {};
       const more = answer.reachable
-        ? await fetchMetrics(etcd, toEtcdEndpoint(a))
+        ? await fetchMetrics(etcd, toEtcdEndpoint(a), answer.slow && reads.membership.known ? 'withoutVersion' : undefined)
         : await fetchSilenceCause(etcd, a, answer);
       return { [a.name]: { ...answer, ...more } };
     }),
@@ -57,7 +58,7 @@ export async function withMetrics(etcd: Etcd, asked: readonly MemberTarget[], re
 }
 
 /** Why a running member answers no client: it is defragmenting, has no leader, or is slow. */
-type SilenceCause = Pick<Extract<MemberAnswer, { reachable: false }>, 'defragmenting' | 'leaderless' | 'slow'>;
+type SilenceCause = Pick<Extract<MemberAnswer, { reachable: false }>, 'defragmenting' | 'leaderless' | 'slow' | 'raft'>;
 
 /** Finds out whether a member that answers no client is defragmenting, has no leader, or is slow. */
 async function fetchSilenceCause(etcd: Etcd, asked: MemberTarget, answer: UnreachableAnswer): Promise<SilenceCause> {
@@ -68,8 +69,10 @@ async function fetchSilenceCause(etcd: Etcd, asked: MemberTarget, answer: Unreac
     etcd.whySilent(at),
     isExplained ? Promise.resolve(false) : etcd.isPortOpen(at),
   ]);
-  if (silence === undefined) return isSlow ? { slow: true } : {};
-  return silence === 'NoLeader' ? { leaderless: true } : { defragmenting: true };
+  if (silence === 'Defragmenting') return { defragmenting: true };
+  const { raft } = isSlow && asked.lacksQuorum !== true && asked.deadline === undefined ? await fetchMetrics(etcd, at, 'withoutVersion') : {};
+  if (silence === 'NoLeader') return { leaderless: true, ...withoutUndefined({ raft }) };
+  return isSlow ? { slow: true, ...withoutUndefined({ raft }) } : {};
 }
 
 /**
@@ -89,10 +92,10 @@ export async function withEmptyLogs(etcd: Etcd, asked: readonly MemberTarget[], 
 }
 
 /** Reads peer connections, revisions and more from the metrics endpoint of a member. Empty if that fails. */
-async function fetchMetrics(etcd: Etcd, at: Endpoint): Promise<AnswerMetrics> {
+async function fetchMetrics(etcd: Etcd, at: Endpoint, only?: 'withoutVersion'): Promise<AnswerMetrics> {
   try {
-    const { active, probes, clusterVersion, raftSnapshots, revision, compactRevision, compactions, peakMemory } =
-      await etcd.metrics(at);
+    const { active, probes, clusterVersion, raftSnapshots, revision, compactRevision, compactions, peakMemory, raft } =
+      await etcd.metrics(at, only);
     const counts = probes.flatMap(({ peer, count }) => (count > 0 ? [[toHex(peer), count] as const] : []));
     return withoutUndefined<AnswerMetrics>({
       activePeers: active.map(toHex),
@@ -103,6 +106,7 @@ async function fetchMetrics(etcd: Etcd, at: Endpoint): Promise<AnswerMetrics> {
       compactRevision,
       compactions,
       peakMemory,
+      raft,
     });
   } catch {
     return {};
@@ -128,10 +132,27 @@ function withLeader(replies: readonly MemberReply[]): readonly MemberReply[] {
 }
 
 /** Asks one etcd member for its status and membership list. Retries without credentials if etcd demands a user. */
-async function queryMember(etcd: Etcd, asked: MemberTarget): Promise<MemberReply> {
-  const reply = await (asked.isLearner === true ? queryLearner(etcd, asked) : queryAsUser(etcd, asked, asked.deadline));
+async function queryMember(etcd: Etcd, asked: MemberTarget, waitedMs: () => number): Promise<MemberReply> {
+  const reply = await (asked.isLearner === true ? queryLearner(etcd, asked) : queryVoter(etcd, asked, waitedMs));
   return reply.answer.asksForUser === true ? queryWithoutUser(etcd, asked, reply) : reply;
 }
+
+/** Queries a voter, and adds the times of its two calls if one is slow. */
+async function queryVoter(etcd: Etcd, asked: MemberTarget, waitedMs: () => number): Promise<MemberReply> {
+  const latency = { statusMs: 0, readMs: 0 };
+  const timed = <T>(call: keyof Latency, answer: Promise<T>): Promise<T> => {
+    const start = waitedMs();
+    return answer.finally(() => (latency[call] = Math.round(waitedMs() - start)));
+  };
+  const calls: VoterCalls = {
+    status: (at, ms) => timed('statusMs', etcd.status(at, ms)),
+    members: (at, ms) => timed('readMs', etcd.members(at, ms)),
+  };
+  const reply = await queryAsUser(calls, asked, asked.deadline);
+  return Math.max(latency.statusMs, latency.readMs) < lateCallMs ? reply : { ...reply, answer: { ...reply.answer, latency } };
+}
+
+type VoterCalls = Pick<Etcd, 'status' | 'members'>;
 
 /** Queries the state of a learner, by its metrics first: its client port is open before it serves clients, and a call would wait there. */
 async function queryLearner(etcd: Etcd, asked: MemberTarget): Promise<MemberReply> {
@@ -178,7 +199,7 @@ async function queryWithoutUser(etcd: Etcd, asked: MemberTarget, refused: Member
 }
 
 /** Calls Status and, on a voter, reads the membership list. */
-async function queryAsUser(etcd: Etcd, asked: MemberTarget, milliseconds?: number): Promise<MemberReply> {
+async function queryAsUser(etcd: VoterCalls, asked: MemberTarget, milliseconds?: number): Promise<MemberReply> {
   const { name } = asked;
   const at = toEtcdEndpoint(asked);
   try {
@@ -202,7 +223,7 @@ const noQuorumTimeoutMs = 500;
 
 /** Reads etcd's membership list from one member. The read is linearizable, so an answer proves that the member is connected to a quorum. */
 async function fetchMemberList(
-  etcd: Etcd,
+  etcd: VoterCalls,
   at: Endpoint,
   milliseconds: number | undefined,
 ): Promise<{ members: readonly ListedMember[] } | ReturnType<typeof failedReadFields>> {

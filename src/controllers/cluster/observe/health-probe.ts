@@ -1,12 +1,14 @@
 // The health probe of an idle cluster: one call to each member, and whether the answers match the last observation.
 // In rotation, one member reports its status: leader, alarms and sizes. The others answer a linearizable read of the membership list.
 import { toEtcdEndpoint, type MemberTarget } from '../../../etcd/endpoint.ts';
-import type { Etcd, MemberListEntry, EtcdStatus } from '../../../etcd/etcd.ts';
+import type { MemberListEntry, EtcdStatus } from '../../../etcd/etcd.ts';
 import { deepEqual } from '../../../values/same.ts';
 import { reachableAnswerOf, listedMembers, type ReachableMemberAnswer } from '../assess/members.ts';
 import { isWithinFivePercent } from '../assess/space.ts';
 import { answerOfStatus, toListedMember } from '../observed/answer.ts';
 import type { Observed } from '../observed/observed.ts';
+import { lateCallMs } from '../observed/degraded.ts';
+import type { Sources } from './sources.ts';
 
 /** The input of the cheap health check of an idle cluster: its last observation, the members to ask, and a counter of probes. */
 export interface HealthProbe {
@@ -20,8 +22,8 @@ export interface HealthProbe {
 /** The timeout of the health probe of an idle cluster. Short, because a full observation follows a failure, and gives the member the normal timeout. */
 const probeTimeoutMs = 1_000;
 
-/** Probes the members: true if all answers match the last observation. Resolves to false at the first answer that differs or fails. */
-export function probeIsUnchanged(etcd: Etcd, { observed: o, asked, turn }: HealthProbe): Promise<boolean> {
+/** Probes the members: true if all answers match the last observation. Resolves to false at the first answer that differs, fails or is late. */
+export function probeIsUnchanged({ etcd, waitedMs = () => 0 }: Sources, { observed: o, asked, turn }: HealthProbe): Promise<boolean> {
   const calls = asked.flatMap((a, index) => {
     const at = toEtcdEndpoint(a);
     const status = () => etcd.status(at, probeTimeoutMs).then((found) => isSameStatus(o, a, found));
@@ -29,8 +31,13 @@ export function probeIsUnchanged(etcd: Etcd, { observed: o, asked, turn }: Healt
     if (asked.length === 1) return [status(), list()];
     return index === turn % asked.length ? status() : list();
   });
+  let firstAt: number | undefined;
+  const isInTime = (): boolean => {
+    firstAt ??= waitedMs();
+    return waitedMs() - firstAt < lateCallMs;
+  };
   return new Promise((resolve) => {
-    const ends = calls.map(async (call) => (await call.catch(() => false)) || resolve(false));
+    const ends = calls.map(async (call) => ((await call.catch(() => false)) && isInTime()) || resolve(false));
     void Promise.all(ends).then(() => resolve(true));
   });
 }
@@ -50,7 +57,7 @@ function isSameStatus({ members }: Observed, { name }: MemberTarget, found: Etcd
   return hasSameSize && deepEqual(withoutCounters(before), withoutCounters(now));
 }
 
-/** Zeroes the raft indexes, revision and sizes, which each write of a client changes. */
+/** Zeroes the raft indexes, revision and sizes, which each write of a client changes, and the latency. */
 const withoutCounters = (answer: ReachableMemberAnswer): ReachableMemberAnswer => ({
   ...answer,
   raftIndex: 0,
@@ -58,4 +65,5 @@ const withoutCounters = (answer: ReachableMemberAnswer): ReachableMemberAnswer =
   headerRevision: 0,
   dbSize: 0,
   dbSizeInUse: 0,
+  latency: { statusMs: 0, readMs: 0 },
 });

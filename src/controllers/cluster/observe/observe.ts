@@ -65,6 +65,8 @@ import { claimFacts } from '../observed/claim.ts';
 import { grownSizeOf } from '../observed/grown-size.ts';
 import { latchOf } from '../observed/latch.ts';
 import { retainedClaim } from '../observed/retained.ts';
+import { observeRestartSlot } from './restart-slot.ts';
+import { needsRaftMetrics } from '../assess/degraded/samples.ts';
 
 /** The result of observing a cluster, with the raw reads that it was made from. */
 export interface Observation {
@@ -102,7 +104,7 @@ export async function observeCluster(
     const progress = await observeRestoreProgress(sources, labelled.restorePods, remembered.last);
     const observed = { ...compared, ...(grants && { grants }), ...collectorCA, ...policy, ...left, ...progress };
     const agents = await observeSnapshotAgents(sources.kube, observed);
-    return { ...observation, observed: deepFreeze({ ...observed, ...agents }) };
+    return { ...observation, observed: deepFreeze({ ...observed, ...agents, ...observeRestartSlot(sources, observed) }) };
   } catch (error) {
     if (outdated.aborted) return 'outdated';
     return deniedOrThrow(labelled.cluster, error);
@@ -133,7 +135,7 @@ async function observeAll(sources: Sources, labelled: LabelledObjects, remembere
   const asked = membersToQuery(cluster, labelled, now());
   const [around, first, saved, restore, ending, login, standby] = await Promise.all([
     remembered.reads ?? readRelated(sources, cluster, labelled, remembered),
-    observeEtcd(etcd, asked),
+    observeEtcd(etcd, asked, sources.waitedMs),
     observeVersionSnapshot(kube, labelled.cluster),
     observeRestore(kube, agents, labelled.cluster, now()),
     observeNamespace(kube, labelled.cluster, [...labelled.pods, ...labelled.claims], remembered.refused !== undefined),
@@ -182,10 +184,10 @@ function withNeededMetrics(
   asked: readonly MemberTarget[],
   answers: EtcdReads,
   cluster: EtcdCluster,
-  soFar: Parameters<typeof needsPeerConnections>[0],
+  soFar: Parameters<typeof needsPeerConnections>[0] & Pick<Observed, 'membership'>,
 ): EtcdReads | Promise<EtcdReads> {
   if (isBootstrapSlow(cluster, now())) return withEmptyLogs(etcd, asked, answers);
-  return needsPeerConnections(soFar) ? withMetrics(etcd, asked, answers) : answers;
+  return needsPeerConnections(soFar) || needsRaftMetrics(soFar) ? withMetrics(etcd, asked, answers) : answers;
 }
 
 /** Reads the objects that a cluster depends on and that lack its labels: volumes, nodes, StorageClasses, admission policy and schedules. */

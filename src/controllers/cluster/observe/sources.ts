@@ -23,6 +23,10 @@ export interface Sources extends UserScopes {
   readonly nodes?: NodeCache;
   /** Asks for a creation slot for a new cluster (`namespace/name`). False: it has to wait. Default: no cluster waits. */
   readonly tryAcquireSlot?: (key: string) => boolean;
+  /** Asks for a slot to restart a stuck member of this cluster. Default: no restart waits. */
+  readonly tryAcquireRestart?: (key: string) => boolean;
+  /** The clock that times calls to etcd. It stands still while the operator computes. Default: no call is late. */
+  readonly waitedMs?: () => number;
   /** Milliseconds since the epoch. */
   readonly now: () => number;
   /** Returns this many random bytes, for names and tokens. Default: from the system. */

@@ -8,10 +8,10 @@ import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { isAlarmRaised } from '../assess/alarms.ts';
 import { isComparisonComplete, reasonsToCompare } from '../assess/comparison.ts';
 import { healthyVoters, voterCount } from '../assess/members.ts';
-import { membersToUpdate } from '../assess/outdated.ts';
+import { isRolling } from '../assess/outdated.ts';
 import { hasTimerOfKind } from '../assess/timers.ts';
 import { isVolumeTooSmall, nodeLabelsInSpec } from '../assess/volumes.ts';
-import { acceptedTasks, windowClosedNow } from '../assess/wanted.ts';
+import { acceptedTasks } from '../assess/wanted.ts';
 import { etcdContainerName } from '../desired/container.ts';
 import { memberHost, type ClusterName } from '../desired/names.ts';
 import { operatorTLSIdentity } from '../desired/tls.ts';
@@ -253,16 +253,6 @@ export const isBootstrapSlow = ({ status }: EtcdCluster, now: number): boolean =
   status?.clusterID === undefined &&
   status?.bootstrap?.startTime !== undefined &&
   now - parseTimeMs(status.bootstrap.startTime) >= 30_000;
-
-/**
- * Whether a rollout is under way. Outside maintenance windows the operator still finishes a replacement. Then the cluster has more members than the spec
- * asks for.
- */
-function isRolling(o: Parameters<typeof membersToUpdate>[0] & Pick<Observed, 'now'>): boolean {
-  const { rollout, size } = o.cluster.spec;
-  if (rollout.paused || membersToUpdate(o).length === 0) return false;
-  return windowClosedNow(o) === undefined || o.members.length > size;
-}
 
 /** Whether a voter does not serve, its PVC is being deleted, or its node is cordoned. */
 function mayBeDownOrLeaving({ nodes }: Pick<Observed, 'nodes'>, { answer, pod, claim }: ObservedMember): boolean {

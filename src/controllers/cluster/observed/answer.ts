@@ -1,7 +1,8 @@
 // What etcd has answered: the state of a member, the membership list, and hashes of the data. Pure.
 import { EtcdError, type EtcdCode, errorMessage } from '../../../errors.ts';
 import { toHex } from '../../../etcd/endpoint.ts';
-import type { Alarm, CompactionCounts, MemberListEntry as EtcdMember, EtcdStatus } from '../../../etcd/etcd.ts';
+import type { Alarm, CompactionCounts, RaftMetrics, MemberListEntry as EtcdMember, EtcdStatus } from '../../../etcd/etcd.ts';
+import type { Latency } from './degraded.ts';
 
 /** An alarm that etcd has raised: its type, and the member that it names. */
 export interface AlarmFacts {
@@ -40,6 +41,9 @@ export type MemberAnswer =
       readonly receivedBytes?: number;
       /** With `announcing`: the last raft log entry that the learner has applied. */
       readonly raftAppliedIndex?: number;
+      readonly latency?: Latency;
+      /** Read with `slow` or `leaderless`. */
+      readonly raft?: RaftMetrics;
     }
   | {
       readonly reachable: true;
@@ -89,6 +93,10 @@ export type MemberAnswer =
       readonly compactions?: CompactionCounts;
       /** The most bytes that Go has needed in this process. Read with `activePeers`. */
       readonly peakMemory?: number;
+      /** Read with `activePeers`. */
+      readonly raft?: RaftMetrics;
+      /** Absent if both calls were quick. */
+      readonly latency?: Latency;
     };
 
 /** Whether the member is unreachable without refusing the connection. A host that refuses it works: its etcd starts or stops. */
@@ -109,6 +117,7 @@ export type AnswerMetrics = Pick<
   | 'compactRevision'
   | 'compactions'
   | 'peakMemory'
+  | 'raft'
 >;
 /** The fields of a member's answer that say whether a linearizable read has succeeded. */
 type LinearizableReadFields = Pick<ReachableAnswer, 'linearizable' | 'linearizableError' | 'slow' | 'asksForUser'>;

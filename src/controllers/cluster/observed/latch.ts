@@ -30,6 +30,8 @@ export interface Latch {
   readonly checkedContainer?: string;
   /** RFC 3339: when the operator last defragmented the database while the member ran. */
   readonly defragmented?: string;
+  /** JSON: the current or last time that the member was slow, stuck or partitioned. See degraded.ts. */
+  readonly degraded?: string;
   /** After an adoption: the UID of the first EtcdCluster with this data. Its continuous backup goes on under that. */
   readonly originalUID?: string;
   /** The size that `storage.maxSize` has let the volumes of the cluster grow to. */
@@ -92,6 +94,7 @@ const latchKeys = [
   'data',
   'checkedContainer',
   'defragmented',
+  'degraded',
   'originalUID',
   'grownSize',
   'restored',

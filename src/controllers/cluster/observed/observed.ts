@@ -26,6 +26,7 @@ import type { RestoreProgress, RestoreRequest, RestoreSource } from './restore/r
 import type { ScheduleFacts, SnapshotAgent, VersionSnapshot } from './snapshots.ts';
 import type { StandbyFacts } from './standby/standby.ts';
 import type { RetainedObject } from './retained.ts';
+import type { Sample } from './degraded.ts';
 
 /** One observation of a cluster: the only input of every decision. */
 export interface Observed {
@@ -80,6 +81,8 @@ export interface Observed {
   readonly isNamespaceEnding?: true;
   /** The cluster is new, and waits for a creation slot. */
   readonly waitsForTurn?: true;
+  /** The restart of a stuck member is due, and waits for those of other clusters. */
+  readonly waitsForRestartSlot?: true;
   /** The EtcdSnapshotSchedules of the cluster, by name. Absent if there are none. */
   readonly schedules?: readonly ScheduleFacts[];
   /** Only while an online defragmentation is possible. Absent if there are none. */
@@ -127,6 +130,8 @@ export interface EarlierObservation {
   readonly raftSnapshots?: Readonly<Record<string, number>>;
   /** By timer (assess/timers.ts): since when every observation has seen it; milliseconds since the epoch. */
   readonly since: Timers;
+  /** The newest first. Absent while no voter is late or fails. */
+  readonly samples?: readonly Sample[];
   /** The member (hex ID) that leadership moved away from in the last ten minutes, and how often in a row. */
   readonly moved?: { readonly from: string; readonly times: number };
   /** The last refusal for each user. */
@@ -153,6 +158,9 @@ export type Timer = keyof Timers;
 export type TimerKind =
   | 'down' // A voter is down.
   | 'unwell' // A voter answers, but serves no clients.
+  | 'unapplied' // A voter fails reads, and applies no entry.
+  | 'failing' // A voter is stuck or partitioned.
+  | 'recovering' // A degraded voter works well.
   | 'refusing' // No quorum answers, and connections to a ready container are refused.
   | 'stuck' // A learner gets no nearer to the leader.
   | 'silent' // A learner has joined, and serves no clients.

@@ -38,6 +38,7 @@ import {
 import { readyToSwitchCondition } from './standby/switch.ts';
 import { standbyConditions } from './standby/standby.ts';
 import { warningsOf } from './warnings.ts';
+import { slownessOf } from './degraded.ts';
 
 /** All of `status.conditions` of an EtcdCluster. */
 export function clusterConditions(o: Observed, plan: Plan, failure?: ReportedFailure): Condition[] {
@@ -291,11 +292,14 @@ function degradedCondition(o: Observed, failure: ReportedFailure | undefined): C
   return alarmCondition(o, 'True') ?? healthyVotersCondition(o);
 }
 
-/** Degraded while all voters are healthy: True if they are only two. With a large database, the third member needs minutes to copy it. */
-const healthyVotersCondition = (o: Observed): ConditionState =>
-  voterCount(o) === 2
+/** Degraded while all voters answer: True if they are slow, or only two. With a large database, a third needs minutes to copy it. */
+function healthyVotersCondition(o: Observed): ConditionState {
+  const slow = slownessOf(o);
+  if (slow !== undefined) return { status: 'True', reason: slow.reason, message: slow.message };
+  return voterCount(o) === 2
     ? { status: 'True', reason: 'TwoVoters', message: 'Writes stop if any voter fails: the cluster has only two.' }
     : { status: 'False', reason: 'AllHealthy', message: allHealthyMessage(o) };
+}
 
 /** The message of Degraded=False. Of voters that another tool added, the operator knows only the entry in the membership list. */
 const allHealthyMessage = (o: Observed): string =>

@@ -11,6 +11,8 @@ import { throttledSize } from '../assess/space.ts';
 import { detailedMemberProblem } from '../assess/member-problems.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
+import { openIncidentOf } from '../assess/degraded/incidents.ts';
+import { describeIncident } from '../gates/degraded.ts';
 
 /** `status.members`: one entry for each member that has not left. */
 export const memberStatuses = (o: Observed): MemberStatus[] =>
@@ -47,12 +49,15 @@ const volumeNameOf = ({ claim, latch }: ObservedMember, before: MemberStatus | u
 function memberStateOf(o: Observed, m: ObservedMember) {
   const role = memberRoleOf(o, m);
   const healthy = role !== 'removed' && isHealthy(m);
+  const incident = describeIncident(o, m);
+  const problems = [incident && `it ${incident}`, healthy ? undefined : unhealthyMessage(o, m, role)].filter(Boolean);
   return {
     name: m.name,
     role,
     leader: leaderOf(o) === m ? true : undefined,
     healthy,
-    message: healthy ? undefined : truncate(unhealthyMessage(o, m, role), 4096),
+    degraded: openIncidentOf(o, m)?.cause,
+    message: problems.length === 0 ? undefined : truncate(problems.join('; '), 4096),
   };
 }
 

@@ -19,6 +19,7 @@ import type { Observed } from '../observed/observed.ts';
 import type { Plan } from '../plan.ts';
 import { isRefusedForLong, type ReportedFailure } from './plan.ts';
 import { standbyStatusOf, stoppedMembers } from './standby/standby.ts';
+import { slownessOf } from './degraded.ts';
 
 /** `status.phase`: the first phase whose predicate applies. */
 export const clusterPhaseOf = (o: Observed, plan: Plan, failure?: ReportedFailure): Phase =>
@@ -40,6 +41,7 @@ const phasePredicates: PhasePredicates = {
   Degraded: (o, _, failure) =>
     failure?.degrades === true ||
     isRecovering(o) ||
+    slownessOf(o) !== undefined ||
     isAlarmRaised(o, 'NOSPACE') ||
     isAlarmRaised(o, 'CORRUPT') ||
     presumedVoters(o).some((m) => !isHealthy(m) && !isDefragmenting(m) && m.name !== rolloutStatus(o)?.member),

@@ -173,13 +173,13 @@ export function planHistory(o: ReportContext, plan: Plan): PastPlan[] {
 
 // A plan as an Event.
 
-/** Reasons of waits that need attention, so their Event is a Warning. */
-const warningReasons = new Set(['MemberDown']);
+/** Reasons of plans that need attention, so their Event is a Warning. */
+const warningReasons = new Set(['MemberDown', 'RestartingStuckMember']);
 
-/** The reason of Degraded=True, such as why Kubernetes or etcd refuses an act. Undefined for unhealthy or missing voters, a recovery, and where a failure ends by itself. */
+/** The reason of Degraded=True, such as why Kubernetes or etcd refuses an act. Undefined for unhealthy, slow or missing voters, a recovery, and where a failure ends by itself. */
 const degradedReasonOf = (status: EtcdClusterStatus | undefined): string | undefined => {
   const degraded = status?.conditions?.find(({ type, status }) => type === 'Degraded' && status === 'True');
-  return ['MembersUnhealthy', 'TwoVoters', 'Recovering'].includes(degraded?.reason ?? '')
+  return ['MembersUnhealthy', 'MemberDegraded', 'ClusterSlow', 'TwoVoters', 'Recovering'].includes(degraded?.reason ?? '')
     ? undefined
     : degraded?.reason;
 };

@@ -30,12 +30,15 @@ import {
 } from './disaster-recovery.ts';
 import { growthWarning, quotaWarning } from './growth.ts';
 import { isStartAwaited, uncomparedVoters } from '../assess/starts.ts';
+import { degradedMemberWarnings, slowClusterWarning } from './degraded.ts';
 
 /** The checks that produce warnings, in the order in which the status lists them. */
 const warningChecks: readonly ((o: Observed) => Warning | readonly Warning[] | undefined)[] = [
   lateSourceWritesWarning,
   noClientServiceWarning,
   startedEmptyWarning,
+  degradedMemberWarnings,
+  slowClusterWarning,
   uncheckedMemberWarning,
   crashWarning,
   caRotationWarning,

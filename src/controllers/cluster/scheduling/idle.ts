@@ -15,6 +15,7 @@ import type { Observation } from '../observe/observe.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import { clusterStatusOf } from '../report/status.ts';
+import { samplesToKeep } from '../assess/degraded/samples.ts';
 
 /** When the next full reconcile is due, in milliseconds since the epoch. Undefined: the cluster is not idle. */
 export function idleUntil(observation: Observation): number | undefined {
@@ -72,11 +73,11 @@ const isFullyWatched = ({ observed: o, reads }: Observation): boolean =>
   o.services.length === reads.services.length &&
   Object.values(reads.foundPods).every((pod) => pod === 'gone');
 
-/** Whether all members with a Pod are healthy voters, the state of authentication is known where it matters, and no timer runs. */
+/** Whether all members with a Pod are healthy voters, the state of authentication is known where it matters, and nothing is timed or sampled. */
 function isSteadilyHealthy({ observed: o, asked }: Observation): boolean {
   const running = o.members.filter(({ pod }) => pod !== undefined);
   const lacksAuth = o.auth === undefined && asked.some(({ tls }) => tls !== undefined || hasUsers(o));
-  return running.every(isProbeableVoter) && !lacksAuth && runningTimers(o).length === 0;
+  return running.every(isProbeableVoter) && !lacksAuth && runningTimers(o).length === 0 && samplesToKeep(o) === undefined;
 }
 
 /**

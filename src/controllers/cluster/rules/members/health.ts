@@ -29,6 +29,8 @@ import { wait, waitUntil, type Held, type Rule } from '../../gates/rule.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { slowMemberAdvice } from '../../gates/slow-members.ts';
+import { isFailing } from '../../assess/degraded/incidents.ts';
+import { describeNextMitigation } from '../../gates/degraded.ts';
 
 /** The rule that reports unhealthy voters, the remaining fault tolerance, and when they are replaced. It changes nothing. */
 export const healthRule: Rule = {
@@ -90,6 +92,7 @@ const unhealthyMemberCases: readonly UnhealthyMemberCase[] = [
       next: `${notReplacedMessage(members)}, because a person must decide which data is right.`,
     }),
   },
+  { is: isFailing, describe: (o) => ({ next: describeNextMitigation(o) }) },
   {
     is: (_, m) => m.answer.reachable,
     describe: (_, members) => ({ next: `${notReplacedMessage(members)}, because etcd still answers.` }),
@@ -129,7 +132,7 @@ const unhealthyMemberCases: readonly UnhealthyMemberCase[] = [
   {
     is: (_, m) => isSlow(m),
     describe: (o, members) => ({
-      next: `etcd is slow or hangs. The operator replaces ${formatMemberNames(members)} only if probes and connections to other members fail.`,
+      next: `etcd is slow or hangs. The operator replaces ${formatMemberNames(members)} only if its metrics show a stall, or it loses its connections.`,
       action: slowMemberAdvice(o, members),
     }),
   },

@@ -1,59 +1,90 @@
 // Transfers leadership away from unsuitable members. A transfer takes milliseconds, and an election stops writes for about a second.
 // Why a leader that is mistaken about a voter hands over: docs/decisions/0006-when-a-member-is-connected.md
-import { unhealthyClusterMessage } from '../../../../etcd/quorum.ts';
+import { quorumSize, unhealthyClusterMessage } from '../../../../etcd/quorum.ts';
 import { isDataSuspect, votersWithRightData } from '../../assess/comparison.ts';
-import { leaderSeesAsInactive, reportsConnection } from '../../assess/connections.ts';
+import { isConnected, leaderSeesAsInactive, reportsConnection } from '../../assess/connections.ts';
 import { isInMemory } from '../../assess/medium.ts';
 import {
   canTransferLeadership,
   healthyVoters,
   isLearner,
   isOnCordonedNode,
-  leaderOf,
+  isHealthy,
+  reachableAnswerOf,
+  reachableLeaderOf,
+  voters,
   formatMemberNames,
   voterCount,
 } from '../../assess/members.ts';
 import { acceptedTasks } from '../../assess/wanted.ts';
 import { corruptVoters } from '../../gates/corrupt.ts';
 import { leaderCandidates } from '../../gates/leader-transfer.ts';
-import { act, actIfAny, withLowPriority, type Rule } from '../../gates/rule.ts';
+import { act, actIfAny, withLowPriority, type Act, type Rule } from '../../gates/rule.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { moveLeaderTo } from '../../steps/etcd.ts';
 import { deletePod, setRole } from '../../steps/pod.ts';
 import { isWithoutAnyCheck } from '../../assess/starts.ts';
+import { isFitToLead, suspectNeedingMove } from '../../assess/degraded/mitigation.ts';
+import { describeIncident, noteIncident } from '../../gates/degraded.ts';
 
 /** The rule that transfers raft leadership away from an unsuitable member, or as an EtcdOperation asks. */
 export const leadershipRule: Rule = {
   name: 'leadership',
-  does: 'Moves leadership away from wrong or unchecked data, from cordoned nodes, and from a leader that takes healthy members for disconnected. Moves it as an EtcdOperation asks.',
+  does: 'Moves leadership away from wrong or unchecked data, from cordoned nodes, slow disks and partial partitions, and from a leader that takes healthy members for disconnected. Moves it as an EtcdOperation asks.',
   avoids: 'A drain causes an election, or etcd refuses to add or remove members.',
   decide(o) {
-    const leader = leaderOf(o);
+    const leader = reachableLeaderOf(o);
     if (leader === undefined || leader.pod?.deleting === true || !canTransferLeadership(o, leader)) return undefined;
-    if (isWithoutAnyCheck(o, leader) && !isDataSuspect(o))
-      return moveLeaderIfNeeded(o, leader, `the data of ${leader.name} is not compared yet`, () => true);
     // A voter that has just started is possibly connected to this leader only.
-    return healthyVoters(o).length < voterCount(o) ? undefined : moveAmongHealthyVoters(o, leader);
+    const routine = healthyVoters(o).length < voterCount(o) ? undefined : moveAmongHealthyVoters(o, leader);
+    if (isDataSuspect(o)) return routine;
+    if (isWithoutAnyCheck(o, leader))
+      return moveLeaderIfNeeded(o, leader, `the data of ${leader.name} is not compared yet`, () => true);
+    return routine ?? moveLeaderOnRequest(o, leader, reachesQuorum) ?? moveLeaderForSuspect(o, leader);
   },
 };
 
 /** The transfers that wait until all voters are healthy, the most urgent first. */
 const moveAmongHealthyVoters = (o: Observed, leader: ObservedMember) =>
   moveLeaderIfNeeded(o, leader, corruptLeaderCause(o, leader), hasMajorityData) ??
-  moveLeaderOnRequest(o, leader) ??
-  moveLeaderIfNeeded(o, leader, cordonedLeaderCause(o, leader), isOnSchedulableNode) ??
-  moveLeaderIfNeeded(o, leader, falseDisconnectCause(o, leader), isConnectedToAll) ??
+  moveLeaderOnRequest(o, leader, () => true) ??
+  moveLeaderIfNeeded(o, leader, cordonedLeaderCause(o, leader), andFit(isOnSchedulableNode)) ??
+  moveLeaderIfNeeded(o, leader, falseDisconnectCause(o, leader), andFit(isConnectedToAll)) ??
   restartToReconnect(o, leader);
 
 /** Carries out the oldest MoveLeader operation. The operation controller completes it when the member leads. */
-function moveLeaderOnRequest(o: Observed, leader: ObservedMember) {
+function moveLeaderOnRequest(o: Observed, leader: ObservedMember, isFit: CandidateFilter) {
   const task = acceptedTasks(o, 'MoveLeader')[0];
-  const next = leaderCandidates(o, leader).find((m) => m.name === task?.spec.member && m.pod?.inQuorum === true);
-  if (task === undefined || next === undefined || !isOnSchedulableNode(o, next)) return undefined;
+  if (task === undefined) return undefined;
+  const next = leaderCandidates(o, leader).find((m) => m.name === task.spec.member && m.pod?.inQuorum === true);
+  if (next === undefined || !isOnSchedulableNode(o, next) || !isFit(o, next)) return undefined;
   const message = `The operator moves leadership from ${leader.name} to ${next.name}, as EtcdOperation ${task.operation} asks.`;
   return withLowPriority(act('MovingLeader', message, [moveLeaderTo(next, leader)]));
 }
+
+/** Moves leadership off a slow member, or to one that reaches a partitioned member. The note comes first, so the limit holds. */
+function moveLeaderForSuspect(o: Observed, leader: ObservedMember): Act | undefined {
+  const suspect = suspectNeedingMove(o, leader);
+  if (suspect === undefined) return undefined;
+  const { member: m, incident } = suspect;
+  const helps: CandidateFilter = (_, next) =>
+    isConnectedToAll(o, next) && reachesQuorum(o, next) && reportsConnection(next, m) && reportsConnection(m, next);
+  const move = moveLeaderIfNeeded(o, leader, `${m.name} ${describeIncident(o, m) ?? ''}`, andFit(helps));
+  const note = noteIncident(m, { ...incident, move: { at: o.now, term: reachableAnswerOf(leader)?.raftTerm ?? 0 } });
+  return move && withLowPriority(actIfAny(move.reason, move.message, [...note, ...move.steps]));
+}
+
+/** Narrows a filter to members that cause no degradation as the leader. Otherwise two transfers would undo each other. */
+const andFit =
+  (filter: CandidateFilter): CandidateFilter =>
+  (o, next) =>
+    filter(o, next) && isFitToLead(o, next);
+
+/** Whether a candidate is connected to enough healthy voters to win the election. A slow leader still votes. */
+const reachesQuorum: CandidateFilter = (o, next) =>
+  voters(o).filter((m) => m === next || ((isHealthy(m) || m === reachableLeaderOf(o)) && isConnected(o, next, m))).length >=
+  quorumSize(voterCount(o));
 
 /** Whether a member is suitable as the next leader. */
 type CandidateFilter = (o: Observed, next: ObservedMember) => boolean;

@@ -14,6 +14,7 @@ import { deleteService } from '../../steps/objects.ts';
 import { deletePod } from '../../steps/pod.ts';
 import type { Step } from '../../steps/step.ts';
 import { deleteTicket } from '../../steps/ticket.ts';
+import { isUnrecovered } from '../../assess/degraded/mitigation.ts';
 
 /** The rule that deletes the Kubernetes objects of removed members, and their PVCs as `storage.retention` says. */
 export const leftoversRule: Rule = {
@@ -113,7 +114,7 @@ const immediateDeletionMessages: Readonly<Partial<Record<RemovalReason, string>>
 
 /** Whether the retention policy deletes the PVC. Only ever the same PVC and volume that the member ran on. */
 function isClaimToBeDeleted(o: Observed, m: ObservedMember): boolean {
-  if (isForeignClaim(m)) return false;
+  if (isForeignClaim(m) || isUnrecovered(m)) return false;
   const { whenScaled, whenReplaced } = o.cluster.spec.storage.retention;
   const { removed } = m.latch;
   if (removed === 'Scaled') return whenScaled === 'Delete';

@@ -23,6 +23,9 @@ import type { Observed } from '../../observed/observed.ts';
 import { setRole } from '../../steps/pod.ts';
 import { stepTargetOf, type Step } from '../../steps/step.ts';
 import { staysWithdrawn } from '../../assess/withdrawal.ts';
+import { updatedIncident } from '../../assess/degraded/incidents.ts';
+import { isKeptFromClients } from '../../assess/degraded/mitigation.ts';
+import { describeIncident, noteIncident } from '../../gates/degraded.ts';
 
 /** The rule that keeps the role label (voter or learner) and the readiness gate of each member Pod up to date. */
 export const rolesRule: Rule = {
@@ -68,7 +71,8 @@ function readinessGateSteps(o: Observed, m: ObservedMember): Step[] {
   const { inQuorum, reason, message } = readinessGateOf(o, m);
   if (inQuorum === m.pod.inQuorum) return [];
   const { uid } = m.pod;
-  return [{ kind: 'SetInQuorum', member: m.name, uid, inQuorum, reason, message, at: rfc3339(o.now) }];
+  const note = noteIncident(m, updatedIncident(o, m));
+  return [{ kind: 'SetInQuorum', member: m.name, uid, inQuorum, reason, message, at: rfc3339(o.now) }, ...note];
 }
 
 /** The wanted state of a Pod's readiness gate. */
@@ -94,8 +98,8 @@ const closedGate = (reason: string, message: string): ReadinessGate => ({ inQuor
  */
 function readinessGateOf(o: Observed, m: ObservedMember): ReadinessGate {
   if (m.pod?.container.state !== 'running') return closedGate('NotRunning', 'The container does not run.');
-  const unproven = gateOfUnverifiedMember(o, m);
-  if (unproven !== undefined) return unproven;
+  const closed = gateOfUnverifiedMember(o, m) ?? gateOfDegradedMember(o, m);
+  if (closed !== undefined) return closed;
   if (isHealthy(m))
     return m.pod.inQuorum || describeMissingConnections(o, m) === undefined ? openGate : notConnectedGate;
   return (
@@ -117,6 +121,10 @@ function gateOfUnverifiedMember(o: Observed, m: ObservedMember): ReadinessGate |
   const isHeld = isGateHeldForComparison(o, m) && !votersWithRightData(o).includes(m);
   return isHeld || m.latch.data === 'Differs' ? notComparedGate : undefined;
 }
+
+/** A closed readiness gate if the member is slow, stuck or partitioned, and clients are better off without it. */
+const gateOfDegradedMember = (o: Observed, m: ObservedMember): ReadinessGate | undefined =>
+  isKeptFromClients(o, m) ? closedGate('Degraded', `The member ${describeIncident(o, m) ?? ''}.`) : undefined;
 
 /** The closed readiness gate of a member until authentication is on. */
 const awaitingAuthGate = closedGate('NoAuthentication', 'Clients are let in after authentication is on.');

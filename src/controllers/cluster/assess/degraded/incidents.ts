@@ -1,0 +1,94 @@
+// When the incident of a degraded member begins and ends. Pure.
+// Danger avoided: flapping. An incident outlasts its symptom, and twice as long after each relapse.
+import { withoutUndefined } from '../../../../values/without-undefined.ts';
+import { hasOpenNote, notedIncident, type Incident, type Symptom } from '../../observed/degraded.ts';
+import type { ObservedMember } from '../../observed/member.ts';
+import type { Observed, Timer } from '../../observed/observed.ts';
+import { isConnected } from '../connections.ts';
+import { healthyVoters, isHealthy, presumedVoters, voters } from '../members.ts';
+import { failingTimer, hasTimerLasted, recoveringTimer, unappliedTimer } from '../timers.ts';
+import { isHibernated } from '../wanted.ts';
+import { describeSlowFsync, findDegradedMember } from './detect.ts';
+import { windowsOf } from './samples.ts';
+
+/** An incident within this time after the last one is a relapse. */
+const relapseWithinMs = 3_600_000;
+/** Slowness within this time after that of another member probably follows the load. */
+const followsLoadWithinMs = 600_000;
+
+/** How long the member must work well before the incident ends: from 1 to 32 minutes. */
+export const recoveryMs = ({ relapses }: Incident): number => 60_000 * 2 ** Math.min(relapses, 5);
+
+/** The member's symptom in this observation. */
+export function symptomOf(o: Observed, m: ObservedMember): Symptom | undefined {
+  const finding = findDegradedMember(o);
+  return finding?.member === m ? { cause: finding.cause, evidence: finding.evidence } : undefined;
+}
+
+/** Whether the member is stuck or partitioned in this observation. */
+export const isFailing = (o: Observed, m: ObservedMember): boolean =>
+  ['Stuck', 'Partitioned'].includes(symptomOf(o, m)?.cause ?? '');
+
+/** The noted incident, updated by this observation. Its figures change only with its cause, which saves writes. */
+export function updatedIncident(o: Observed, m: ObservedMember): Incident | undefined {
+  const noted = notedIncident(m.latch);
+  const symptom = symptomOf(o, m);
+  if (noted === undefined || noted.endedAt !== undefined) return symptom ? beginIncident(o, m, symptom, noted) : noted;
+  if (symptom === undefined)
+    return isRecovering(o, m) && hasTimerLasted(o, recoveringTimer(m), recoveryMs(noted)) ? { ...noted, endedAt: o.now } : noted;
+  if (symptom.cause === noted.cause || symptom.cause === 'SlowAnswers') return noted;
+  return withoutUndefined<Incident>({ ...noted, ...symptom, isOnlyReported: isOnlyReported(o, m, symptom) });
+}
+
+/** A relapse inherits the last leadership transfer and restart, so their limits hold. */
+function beginIncident(o: Observed, m: ObservedMember, symptom: Symptom, last: Incident | undefined): Incident {
+  const recent = o.now - (last?.endedAt ?? 0) < relapseWithinMs ? last : undefined;
+  return withoutUndefined<Incident>({
+    ...recent,
+    ...symptom,
+    since: o.now,
+    endedAt: undefined,
+    relapses: recent === undefined ? 0 : recent.relapses + 1,
+    isOnlyReported: isOnlyReported(o, m, symptom),
+  });
+}
+
+/** Slow answers can be the fault of the operator's own network. A second slow disk has got the load of the first. */
+function isOnlyReported(o: Observed, m: ObservedMember, { cause }: Symptom): true | undefined {
+  const followsAnother = presumedVoters(o).some((other) => {
+    const { cause: earlier, endedAt = o.now } = { ...notedIncident(other.latch) };
+    return other !== m && earlier === 'SlowDisk' && o.now - endedAt < followsLoadWithinMs;
+  });
+  return cause === 'SlowAnswers' || (cause === 'SlowDisk' && followsAnother) ? true : undefined;
+}
+
+/** The incident of a voter, until it ends. */
+export function openIncidentOf(o: Observed, m: ObservedMember): Incident | undefined {
+  const incident = updatedIncident(o, m);
+  if (incident === undefined || incident.endedAt !== undefined) return undefined;
+  return presumedVoters(o).includes(m) && !isHibernated(o) ? incident : undefined;
+}
+
+/** The voters with an open incident. */
+export const degradedVoters = (o: Observed): readonly ObservedMember[] =>
+  o.members.filter((m) => openIncidentOf(o, m) !== undefined);
+
+/** Whether either member has a connection to the other. One of them can be mistaken: see connections.ts. */
+export const areLinked = (o: Observed, a: ObservedMember, b: ObservedMember): boolean =>
+  a === b || isConnected(o, a, b) || isConnected(o, b, a);
+
+/** Whether the member works well now. A new leader serves a partitioned member, but its link is still down. */
+function isRecovering(o: Observed, m: ObservedMember): boolean {
+  if (!isHealthy(m) || symptomOf(o, m) !== undefined) return false;
+  if (notedIncident(m.latch)?.cause === 'Partitioned') return healthyVoters(o).every((other) => areLinked(o, m, other));
+  const [window] = windowsOf(o);
+  return window === undefined || describeSlowFsync(o, m, window, { least: 1 }) === undefined;
+}
+
+/** The timers of members that fail or recover. They run until the end of an incident is noted. */
+export const incidentTimers = (o: Observed): readonly Timer[] =>
+  voters(o).flatMap((m) => {
+    if (isHealthy(m)) return hasOpenNote(m.latch) && isRecovering(o, m) ? [recoveringTimer(m)] : [];
+    if (m.answer.raft === undefined || m.answer.raft.isBusy === true) return [];
+    return isFailing(o, m) ? [unappliedTimer(m), failingTimer(m)] : [unappliedTimer(m)];
+  });
