@@ -1088,3 +1088,8 @@ test/unit/agent/replay/choose-wrong-clock.test.ts:
   - a late completion time does not make a recorded snapshot of an earlier timeline the newest data
 test/unit/controllers/cluster/stale-alarm.test.ts:
   - the stale alarm of one member does not make a restore of the newest data drop writes
+test/unit/controllers/cluster/loop/stuck-member.test.ts:
+  - the PVC of a member that was replaced as stuck is kept
+  - restarts of stuck members are rate-limited across clusters
+test/unit/controllers/cluster/rules/stuck-member.test.ts:
+  - a stuck member whose PVC is being deleted is not restarted

@@ -78,6 +78,9 @@ export const minors: Readonly<Record<Minor, MinorFacts>> = {
  */
 export const tokensAfterSnapshotFrom = '3.4.19';
 
+/** Before this patch, a leader that returns from a stall revokes leases that are alive (etcd-io/etcd#15247). */
+export const leasesSurviveStallFrom = '3.4.31';
+
 /** Removes the leading v, which etcd's tags and releases have, and people copy. */
 export const stripVersionPrefix = (version: string): string => version.replace(/^v/, '');
 

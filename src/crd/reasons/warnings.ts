@@ -7,8 +7,8 @@ const warning = row('warning');
 /** The status reasons for lasting risks in a cluster that works. */
 export const warningReasons = {
   EarlyPatch: warning(
-    'etcd before 3.4.27 cannot skip revisions, so clients that watch keys miss changes after a restore.',
-    'Set `spec.version` to 3.4.27 or newer. Until then, restart these clients after each restore.',
+    'etcd before 3.4.31 can revoke live leases after a disk stall. Before 3.4.27, clients that watch keys also miss changes after a restore.',
+    'Set `spec.version` to 3.4.31 or newer. Until then, restart these clients after each restore.',
   ),
   NoClientService: warning(
     'The members run, but clients cannot connect, because the client Service is missing, or its selector has a wrong value.',

@@ -74,6 +74,18 @@ export function argumentsContract(name: string, prepare: () => Promise<TestEnv>)
       },
     );
 
+    test('leave the metrics that show a degraded member, which follow the raft log', async () => {
+      const place = await started(env, {});
+      const read = async () => (await env.etcd.metrics(place, 'withoutVersion')).raft;
+      const before = await read();
+      await env.etcd.writeEntries(place, 5);
+      await env.tick();
+      const after = await read();
+      for (const counter of ['fsyncs', 'fsyncSeconds', 'committed', 'applied'] as const)
+        expect(after?.[counter]).toBeGreaterThan(before?.[counter] ?? Infinity);
+      expect([after?.hasLeader, after?.isBusy, after?.isSendingSnapshot]).toEqual([true, undefined, undefined]);
+    });
+
     test('turn the same features on, whether the version has them as arguments or as gates', async () => {
       if (!isVersionAtLeast(env.version, '3.6.0')) return;
       const gated = Object.entries(argumentLifecycles).flatMap(([name, { gate }]) => (gate ? [{ name, gate }] : []));

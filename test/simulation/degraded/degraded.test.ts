@@ -47,6 +47,7 @@ describe.each([3, 5])('with %i members', (size) => {
     ['a slow follower', always({ b: slow }, soon), 'close b'],
     ['a disk that recovers', until(60, { b: slow }, 150), 'close b, open b'],
     ['a very slow follower', always({ b: { fsyncMs: 2_000 } }, soon), 'close b, restart b, replace b'],
+    ['a very slow follower that passes some reads', always({ b: { fsyncMs: 2_000 } }, { given: (o, { seconds }) => (seconds % 15 === 0 ? change('b', answering)(o) : o) }), 'close b, restart b'],
     ['a stalled follower', always({ b: stalled }, soon), 'close b, restart b, replace b'],
     ['a stalled leader', always({ a: stalled }, soon), 'close a, restart a, replace a'],
     ['a stall that blocks Status', always({ b: { ...stalled, operatorDelayMs: Infinity } }), 'close b, restart b'],

@@ -51,9 +51,13 @@ function isLedBy(m: ObservedMember, leader: ObservedMember): boolean {
 /** Whether the member has no connection to the peer, or only a reported connection whose probes fail. Undefined: the member reports no connections. */
 export function isDisconnected(o: Observed, m: ObservedMember, peer: ObservedMember): boolean | undefined {
   if (reachableAnswerOf(m)?.activePeers === undefined) return undefined;
-  if (isProvenByProbes(o, m, peer)) return false;
+  if (isProvenByProbes(o, m, peer) && !hasJustEnded(o, peer)) return false;
   return !reportsConnection(m, peer) || hasTimerLasted(o, unprovenTimer(m, peer), unprovenMs);
 }
+
+/** Whether the member's process has ended so lately that the last probe result, up to 30 s old, can be from before. */
+const hasJustEnded = ({ now }: Observed, { pod, answer }: ObservedMember): boolean =>
+  !answer.reachable && Math.abs(now - (pod?.container.end?.at ?? 0)) < unprovenMs;
 
 /** Whether a member reports a connection to a peer that etcd's probes have neither proved nor disproved yet. They decide within two minutes. */
 export const isConnectionUndecided = (o: Observed, m: ObservedMember, peer: ObservedMember): boolean =>

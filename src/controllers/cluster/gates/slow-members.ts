@@ -15,10 +15,14 @@ export function waitForSlowMembers(o: Observed, voters: readonly ObservedMember[
   const leaders = voters.flatMap((m) => reachableAnswerOf(m)?.leader ?? []);
   const isLeaderGone = leaders.some((id) => !slow.some(({ latch }) => latch.memberID === id));
   if (slow.length < needed || isLeaderGone || voters.some(awaitsLeader)) return undefined;
-  const message = `Requests wait or time out: etcd is too slow on ${formatMemberNames(slow)}. The client port accepts connections.`;
+  const leader = slow.length > 1 ? slow.find(({ latch }) => leaders.includes(latch.memberID ?? '')) : undefined;
+  const message =
+    leader === undefined
+      ? `Requests wait or time out: etcd is too slow on ${formatMemberNames(slow)}. The client port accepts connections.`
+      : `Requests wait or time out on ${formatMemberNames(slow)}. All go through the leader, ${leader.name}.`;
   return wait('MembersSlow', message, {
     next: 'A large request or a hash of the data ends by itself.',
-    action: slowMemberAdvice(o, slow),
+    action: slowMemberAdvice(o, leader === undefined ? slow : [leader]),
     lacks: ['quorum'],
   });
 }

@@ -239,7 +239,7 @@ function describeTerminationCause({ reason, message, exitCode }: TerminatedState
   if (reason === 'OOMKilled') return 'it needs more memory';
   // With another reason, such as ContainerStatusUnknown, code and message come from the kubelet.
   if (reason === 'Error' && exitCode === sigkillExitCode) return 'it was killed with SIGKILL';
-  return trimTrailingPeriods(lastLogMessage(message).replace(runtimeErrorPrefixes, '').slice(0, 500));
+  return trimTrailingPeriods(lastLogMessage(message).replace(runtimeErrorPrefixes, '').replaceAll(memberFile, '…/$1').slice(0, 500));
 }
 
 /** The exit code of a container whose process got SIGKILL. */
@@ -248,6 +248,9 @@ export const sigkillExitCode = 137;
 /** Matches the prefixes that each layer of containerd and runc adds to an error. With them, a message has no room for the cause, which is last. */
 const runtimeErrorPrefixes =
   /^((failed to create \w+ task|[\w ]+ create failed|unable to start container \w+|error during container init|error setting cgroup config for [\w ]+): )+/;
+
+/** Matches the path of a file in etcd's data folder. Whole, it would leave no room for the error behind it. */
+const memberFile = /\/\S*\/member\/((?:wal|snap)(?:\/db)?)[\w./-]*/g;
 
 /** Removes full stops and spaces from the end: our own sentence continues there. */
 const trimTrailingPeriods = (text: string): string => text.replace(/[\s.]+$/, '');
@@ -273,10 +276,13 @@ function lastLogMessage(log = ''): string {
   return [msg, error].filter((part) => part !== undefined).join(': ');
 }
 
-/** The last line of a log. Where etcd refuses a flag, the line before its usage text says which flag. */
+/** The last line of a log. Where etcd refuses a flag, the line before its usage text says which flag. A panic ends with stack frames. */
 function lastRelevantLine(lines: readonly string[]): string {
   const usage = lines.indexOf('Usage:');
-  return (usage > 0 ? lines[usage - 1] : lines.at(-1)) ?? '';
+  const last = (usage > 0 ? lines[usage - 1] : lines.at(-1)) ?? '';
+  if (!/^\s+\S+\.(go|s):\d+/.test(last)) return last;
+  // The kubelet keeps only the end of the log.
+  return lines.find((line) => /^(panic|fatal error): /.test(line)) ?? 'it has panicked';
 }
 
 /** Parses JSON, and returns the fallback if the text is invalid or no object. */

@@ -1,7 +1,7 @@
 // Risks that last, and stop nothing. They follow the waits in `status.plan.also`, and the cluster stays Ready. Pure.
 import { supportsRevisionJump } from '../../../etcd/restore.ts';
 import { supportsTracing } from '../../../etcd/tracing.ts';
-import { minors } from '../../../etcd/versions.ts';
+import { isVersionAtLeast, leasesSurviveStallFrom, minors } from '../../../etcd/versions.ts';
 import { canRefuseTokensAfterJoin } from '../assess/auth/join-bug.ts';
 import { clientService, selectsOtherPods } from '../assess/client-service.ts';
 import { clusterName } from '../assess/identity.ts';
@@ -117,23 +117,27 @@ function memoryBytesOf({ pod }: ObservedMember): number {
   return wholeQuantity({ ...requests, ...limits }['memory'] ?? '') ?? Infinity;
 }
 
-/** Warns if a voter runs an early patch release of etcd 3.4, which cannot bump the revision in a restore, so that watchers miss changes. */
+/** Warns if a voter runs an early patch release of etcd 3.4, which can revoke live leases, or cannot bump the revision in a restore. */
 function earlyPatchWarning(o: Observed): Warning | undefined {
-  const version = voterVersions(o).find((each) => !supportsRevisionJump(each));
+  const version = voterVersions(o).find((each) => !isVersionAtLeast(each, leasesSurviveStallFrom));
   if (version === undefined) return undefined;
-  const { newest, revisionJumpFrom } = minors['3.4'];
-  const isPinned = o.cluster.spec.image.digest !== undefined;
-  const recovery = isPinned
-    ? 'They also do after a loss of quorum.'
-    : `After a loss of quorum, the operator needs the image of ${newest}.`;
+  const digest = o.cluster.spec.image.digest === undefined ? '' : ' Change spec.image.digest with it.';
+  const action = `Set spec.version to ${minors['3.4'].newest}, or at least to ${leasesSurviveStallFrom}.${digest}`;
+  const leases = 'can revoke live leases after the disk of its leader has stalled.';
+  return supportsRevisionJump(version)
+    ? { reason: 'EarlyPatch', message: `etcd ${version} ${leases}`, action }
+    : { reason: 'EarlyPatch', message: describeMissingRevisionJump(o, version), action: `${action} An older etcd also ${leases}` };
+}
+
+function describeMissingRevisionJump(o: Observed, version: string): string {
+  const recovery =
+    o.cluster.spec.image.digest === undefined
+      ? `After a loss of quorum, the operator needs the image of ${minors['3.4'].newest}.`
+      : 'They also do after a loss of quorum.';
   const logins = o.members.some((m) => canRefuseTokensAfterJoin(o, m))
     ? ' A member can refuse passwords until its first restart.'
     : '';
-  return {
-    reason: 'EarlyPatch',
-    message: `etcd ${version} cannot skip revisions, so clients that watch keys miss changes after a restore. ${recovery}${logins}`,
-    action: `Set spec.version to ${newest}, or at least to ${revisionJumpFrom}.${isPinned ? ' Change spec.image.digest with it.' : ''}`,
-  };
+  return `etcd ${version} cannot skip revisions, so clients that watch keys miss changes after a restore. ${recovery}${logins}`;
 }
 
 /** Warns that etcd sends tracing spans unencrypted, because the Secret with the collector's CA is unusable. */

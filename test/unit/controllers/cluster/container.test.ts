@@ -280,3 +280,15 @@ test('the kubelet cannot create a container whose image does not exist', () => {
   expect(containerFacts(podWith(waiting('ErrImagePull', 'not found'), withImage))).toMatchObject({ blocked: true });
   expect(containerFacts(podWith(waiting('ContainerCreating', '')))).not.toHaveProperty('blocked');
 });
+
+const frames = 'goroutine 1 [running]:\nmain.open()\n\t/src/backend.go:75 +0x1a5\n';
+const wal = '/var/lib/etcd/data/member/wal/0000000000000000-0000000000000000.wal';
+
+test.each([
+  [`panic: page 2 already freed\n\n${frames}`, 'panic: page 2 already freed'],
+  [frames, 'it has panicked'],
+  [`open ${wal}: read-only file system`, 'open …/wal: read-only file system'],
+])('the message of a crash has its cause: %#', (log, cause) => {
+  const pod = podWith(waiting('CrashLoopBackOff', 'back-off', { lastState: ended(2, 'Error', log) }));
+  expect(containerFacts(pod).message).toContain(cause);
+});

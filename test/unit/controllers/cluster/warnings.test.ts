@@ -143,7 +143,7 @@ describe('authentication without TLS between members', () => {
 });
 
 describe('an early patch of 3.4', () => {
-  test.each(['3.4.14', '3.4.26'])('%s gets a warning, which leads to the field', (version) => {
+  test.each(['3.4.14', '3.4.26', '3.4.30'])('%s gets a warning, which leads to the field', (version) => {
     expect(warningsIn(observed(all(version)))).toEqual([
       {
         reason: 'EarlyPatch',
@@ -153,7 +153,7 @@ describe('an early patch of 3.4', () => {
     ]);
   });
 
-  test.each(['3.4.27', '3.5.23', '3.8.0'])('%s gets none', (version) => {
+  test.each(['3.4.31', '3.5.23', '3.8.0'])('%s gets none', (version) => {
     expect(reasonsIn(observed(all(version)))).toEqual([]);
   });
 

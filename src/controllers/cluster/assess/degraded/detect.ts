@@ -31,6 +31,8 @@ interface Finding extends Symptom {
 const outlierFactor = 5;
 /** How long reads must fail. The first failure takes another 3 s, its timeout. */
 const failingMs = 6_000;
+/** Or most reads of this time must fail, and at least so many. */
+const mostlyFailing = { withinMs: 30_000, least: 3 };
 /** A mean fsync from this on explains failing reads. */
 const stuckFsyncMs = 500;
 /** So many windows in a row must show a slow disk. */
@@ -96,13 +98,21 @@ function slowDiskOf(o: Observed, m: ObservedMember): Symptom | undefined {
   return evidence !== undefined && slow.length === slowWindows ? { cause: 'SlowDisk', evidence } : undefined;
 }
 
-/** Why the member fails the reads that a quorum answers under one leader. Undefined if its metrics show no fault. */
+/** Whether the member fails the reads that a quorum answers under one leader. A very slow disk passes some of them. */
+function failsReadsAlone(o: Observed, m: ObservedMember): boolean {
+  const [{ leader }] = samplesOf(o);
+  const fails = (sample: Sample) => sample.leader === leader && sampleOf(sample, m)?.isHealthy === false;
+  const recent = samplesOf(o).filter(({ at }) => o.now - at < mostlyFailing.withinMs);
+  const failures = recent.filter(fails).length;
+  return samplesOfLast(o, failingMs).every(fails) || (failures >= mostlyFailing.least && failures > recent.length / 2);
+}
+
+/** Why the member fails reads. Undefined if its metrics show no fault. */
 function failureOf(o: Observed, m: ObservedMember): Symptom | undefined {
   const [to] = samplesOf(o);
   const samples = samplesOfLast(o, failingMs);
   const from = samples.at(-1);
-  const failsAlone = (sample: Sample) => sample.leader === to.leader && sampleOf(sample, m)?.isHealthy === false;
-  if (from === undefined || to.leader === undefined || !samples.every(failsAlone)) return undefined;
+  if (from === undefined || to.leader === undefined || !failsReadsAlone(o, m)) return undefined;
   if (samples.every((sample) => raftMetricsIn(sample, m)?.hasLeader === false)) {
     const leader = o.members.find(({ listed }) => listed?.id === to.leader)?.name ?? to.leader;
     return { cause: 'Partitioned', evidence: `no connection to ${leader}` };

@@ -88,7 +88,7 @@ function isRecovering(o: Observed, m: ObservedMember): boolean {
 /** The timers of members that fail or recover. They run until the end of an incident is noted. */
 export const incidentTimers = (o: Observed): readonly Timer[] =>
   voters(o).flatMap((m) => {
+    if (isFailing(o, m)) return [unappliedTimer(m), failingTimer(m)];
     if (isHealthy(m)) return hasOpenNote(m.latch) && isRecovering(o, m) ? [recoveringTimer(m)] : [];
-    if (m.answer.raft === undefined || m.answer.raft.isBusy === true) return [];
-    return isFailing(o, m) ? [unappliedTimer(m), failingTimer(m)] : [unappliedTimer(m)];
+    return m.answer.raft === undefined || m.answer.raft.isBusy === true ? [] : [unappliedTimer(m)];
   });

@@ -81,7 +81,7 @@ export function isKeptFromClients(o: Observed, m: ObservedMember): boolean {
 /** The suspect, if it has been stuck or partitioned for so long, and the cluster works without it. */
 function suspectFailingFor(o: Observed, ms: number): Suspect | undefined {
   const suspect = findDegradedMember(o) && suspectOf(o);
-  if (suspect === undefined) return undefined;
+  if (suspect === undefined || isHealthy(suspect.member)) return undefined;
   const m = suspect.member;
   return isFailing(o, m) && hasTimerLasted(o, failingTimer(m), ms) && doOthersHaveQuorum(o, m) ? suspect : undefined;
 }
@@ -100,7 +100,7 @@ export function suspectNeedingRestart(o: Observed): Suspect | undefined {
 
 /** Whether the member has failed for `recovery.replaceAfter`, and a restart cannot help any more. */
 export function isBeyondRepair(o: Observed, m: ObservedMember): boolean {
-  const suspect = isHealthy(m) ? undefined : suspectFailingFor(o, replaceAfterMs(o.cluster.spec) ?? Infinity);
+  const suspect = suspectFailingFor(o, replaceAfterMs(o.cluster.spec) ?? Infinity);
   return suspect?.member === m && !isRestartLeft(o, suspect);
 }
 

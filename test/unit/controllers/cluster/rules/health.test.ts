@@ -183,6 +183,18 @@ testRuleTable(healthRule, {
     expected,
     names: ['shop-ccccc'],
   },
+  'a probe from before a crash does not delay the replacement': {
+    given: observed(
+      members(
+        member('a', voter(), probing({ c1: 9 }, 'b')),
+        pod({ container: { state: 'exited', message: '', end: { code: 1, at: observed().now - 12_000 } } })(downVoter('c')),
+        member('b', voter()),
+      ),
+      timerRunningFor('probes a1 c1 9', 10_000),
+    ),
+    expected,
+    waitsMs: 300_000,
+  },
   'where no voter reports its connections, no member is replaced': {
     given: observed(members(member('a', voter()), member('b', voter()), downVoter('c'))),
     expected,

@@ -37,6 +37,20 @@ const asked = { kind: 'act', reason: 'MovingLeader', steps: ['MoveLeader shop-cc
 
 testRuleTable(leadershipRule, {
   'an EtcdOperation names the next leader': { given: observed(asksFor('c')), expected: asked, printed: true },
+  'an EtcdOperation is obeyed while another voter is not healthy': {
+    given: observed(members(a, member('b', voter(), running({ linearizable: false })), c), asksFor('c')),
+    expected: asked,
+  },
+  'an EtcdOperation is obeyed while the leader is too slow for reads': {
+    given: observed(members(member('a', voter(), running({ linearizable: false })), b, c), asksFor('c')),
+    expected: asked,
+  },
+  'an EtcdOperation names a member that reaches no quorum': {
+    given: observed(
+      members(a, b, member('c', voter(), connectedTo('a')), member('d', voter()), downVoter('e')),
+      asksFor('c'),
+    ),
+  },
   'an EtcdOperation names the leader': { given: observed(asksFor('a')) },
   'an EtcdOperation names a member whose node is cordoned': { given: observed(asksFor('c'), ...cordoned('c')) },
   'an EtcdOperation is possibly refused': {

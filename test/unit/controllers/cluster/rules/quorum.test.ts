@@ -204,6 +204,14 @@ testRuleTable(quorumRule, {
     expected: { kind: 'wait', reason: 'MembersSlow', holds: rulesNeedingQuorum },
     commands: ['kubectl -n prod logs shop-aaaaa'],
   },
+  'of several slow members, the advice names the leader': {
+    given: observed(
+      members(...['b', 'c'].map((short) => member(short, voter(), slowRead)), member('a', voter(), slowStatus)),
+      withoutQuorum,
+    ),
+    expected: { kind: 'wait', reason: 'MembersSlow', holds: rulesNeedingQuorum },
+    commands: ['kubectl -n prod logs shop-aaaaa'],
+  },
   'a silent member with an open port is slow': {
     given: observed(members(member('a', voter(), slowStatus)), withoutQuorum),
     expected: { kind: 'wait', reason: 'MembersSlow', holds: rulesNeedingQuorum },
