@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 
 import { sendSignal } from './enter.ts';
+import { cgroupMount } from './host.ts';
 
 /** Sends a signal to each of these processes, and ignores those that have ended. */
 export function sendSignals(pids: readonly number[], signal: NodeJS.Signals): void {
@@ -11,14 +12,26 @@ export function sendSignals(pids: readonly number[], signal: NodeJS.Signals): vo
 /** The PIDs of a container's processes, as the caller's PID namespace sees them. Found by their cgroup, which is named after the container ID. */
 export function processesOf(containerId: string): number[] {
   return readdirSync('/proc')
-    .filter((entry) => /^\d+$/.test(entry) && cgroupsOf(entry).includes(containerId))
+    .filter((entry) => /^\d+$/.test(entry) && readProcessFile(entry, 'cgroup').includes(containerId))
     .map(Number);
 }
 
-/** The text of /proc/PID/cgroup. Empty if the process has ended. */
-function cgroupsOf(pid: string): string {
+/** The PIDs of the processes below a cgroup that have this argument. Finds a container before Kubernetes reports it. */
+export const processesWithArgument = (cgroup: string, argument: string): number[] =>
+  processesOf(cgroup).filter((pid) => readProcessFile(pid, 'cmdline').split('\0').includes(argument));
+
+/** The folder of the cgroup that limits the CPU of a process, with cgroup v1 or v2. */
+export function cpuCgroupOf(pid: number): string {
+  const cgroups = readProcessFile(pid, 'cgroup');
+  const [, hierarchy, path] = /^\d+:(cpu|cpu,cpuacct):(.*)/m.exec(cgroups) ?? /^0:():(.*)/m.exec(cgroups) ?? [];
+  if (path === undefined) throw new Error(`the process ${pid} has ended`);
+  return `${cgroupMount}/${hierarchy}${path}`;
+}
+
+/** The text of a file in /proc/PID. Empty if the process has ended. */
+function readProcessFile(pid: number | string, file: string): string {
   try {
-    return readFileSync(`/proc/${pid}/cgroup`, 'utf8');
+    return readFileSync(`/proc/${pid}/${file}`, 'utf8');
   } catch {
     return '';
   }

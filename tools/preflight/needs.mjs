@@ -73,6 +73,7 @@ export const debianPackages = [
   { name: 'runc', programs: ['runc'], why: 'starts the containers' },
   { name: 'containernetworking-plugins', programs: ['/usr/lib/cni/bridge'], why: 'gives Pods their addresses' },
   { name: 'nftables', programs: ['nft'], why: 'kube-proxy writes its rules with it' },
+  { name: 'strace', programs: ['strace'], why: 'delays the disk syncs of a member in tests' },
   { name: 'iproute2', programs: ['ip'], why: 'makes the network of the nodes' },
   {
     name: 'util-linux',
