@@ -31,6 +31,7 @@ check   judges record.jsonl of these clients, with claims.json, and prints the v
 --tls   a folder with tls.crt, tls.key and ca.crt, for https endpoints.
 --connect  when a client opens a connection. after-timeout (default): when an attempt got no answer. once: never again, so that only
         etcd's client does. each: for each attempt.
+--start-at  HOST:PORT,... for run: one client for each. It connects there until its first write, and later to the endpoints.
 verify  asks each endpoint by itself. Exit 0: all is there; 1: something was lost or contradicts; 2: a member could not be asked.
 `
 
@@ -59,7 +60,14 @@ func main() {
 	certificates := flags.String("tls", "", "folder with tls.crt, tls.key and ca.crt")
 	user := flags.String("user", "", "NAME:PASSWORD of a user of etcd")
 	flags.StringVar(&connects, "connect", "after-timeout", "after-timeout, once or each")
+	flags.Func("start-at", "the first address of each client, separated by commas", func(list string) error {
+		startAddresses = strings.Split(list, ",")
+		return nil
+	})
 	_ = flags.Parse(os.Args[2:])
+	if startAddresses != nil {
+		*clients = len(startAddresses)
+	}
 	username, password, _ = strings.Cut(*user, ":")
 	if *certificates != "" {
 		secure = loadTLS(*certificates)

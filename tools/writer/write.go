@@ -7,9 +7,11 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
+	"net"
 	"os"
 	"path/filepath"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"go.etcd.io/etcd/client/pkg/v3/transport"
@@ -78,6 +80,9 @@ func (w *writer) progress() progress {
 
 func (w *writer) runClient(ctx context.Context, client int, interval time.Duration) {
 	etcd := &connection{endpoints: w.endpoints}
+	if startAddresses != nil {
+		etcd.startAddress = startAddresses[client]
+	}
 	tick := time.NewTicker(interval)
 	defer tick.Stop()
 	for n := 0; ; n++ {
@@ -107,6 +112,7 @@ func (w *writer) attempt(etcd *connection, client, n int) error {
 	one.End = w.now()
 	if err == nil {
 		one.Revision = answer.Header.Revision
+		etcd.hasWritten.Store(true)
 	} else {
 		one.Maybe = err.Error()
 	}
@@ -135,11 +141,26 @@ func (w *writer) now() int64 { return int64(time.Since(w.first.Started)) }
 type connection struct {
 	endpoints []string
 	client    *clientv3.Client
+	// If set, it replaces the endpoints until a write is acknowledged.
+	startAddress string
+	hasWritten   atomic.Bool
+}
+
+// dialTCP lets a client of a Service begin on a chosen member.
+func (c *connection) dialTCP(ctx context.Context, address string) (net.Conn, error) {
+	if !c.hasWritten.Load() {
+		address = c.startAddress
+	}
+	return new(net.Dialer).DialContext(ctx, "tcp", address)
 }
 
 func (c *connection) open() (err error) {
 	if c.client == nil {
-		c.client, err = dial(c.endpoints)
+		config := clientConfig(c.endpoints)
+		if c.startAddress != "" {
+			config.DialOptions = append(config.DialOptions, grpc.WithContextDialer(c.dialTCP))
+		}
+		c.client, err = clientv3.New(config)
 	}
 	return err
 }
@@ -160,6 +181,9 @@ func (c *connection) close() {
 
 // See the usage. Without a username, nobody logs in.
 var connects, username, password string
+
+// See --start-at in the usage.
+var startAddresses []string
 
 // Absent: only http. The client reads its certificate again for each connection.
 var secure *tls.Config

@@ -43,9 +43,19 @@ export interface TimedWrite extends Write {
   readonly time: number;
 }
 
+/** A write of one client, acknowledged or not. Times are milliseconds since the epoch. */
+export interface WriteAttempt {
+  readonly client: number;
+  readonly start: number;
+  readonly end: number;
+  readonly failed: boolean;
+}
+
 /** Controls a client Pod that writes to etcd continuously, and verifies afterwards that no acknowledged write was lost. */
 export interface Writer {
   progress(): Promise<WriterProgress>;
+  /** Every write that has ended until now. */
+  attempts(): Promise<readonly WriteAttempt[]>;
   /** Every write that was acknowledged until now. */
   acknowledged(): Promise<readonly TimedWrite[]>;
   /** Ends the writing after a loss of data. Nothing is verified: the scenario judges which of these writes can be missing. */
@@ -72,6 +82,8 @@ export interface WriterOptions {
   readonly user?: string;
   /** When a client opens a connection: once, or for each attempt. Default: after an attempt without an answer. */
   readonly connect?: 'once' | 'each';
+  /** The writer's command, with further flags. Default: `run`. */
+  readonly command?: readonly string[];
   /** The URLs at which the writes must be. Default: those of the members. */
   readonly members?: () => Promise<readonly string[]>;
 }
@@ -103,7 +115,9 @@ export async function startWriter(run: ScenarioRun, cluster: string, options: Wr
       return acknowledged >= from + count ? { is: true } : { seen: `${acknowledged - from} more` };
     });
   };
-  const acknowledged = async () => parseWriteRecord(await run.api.raw('GET', `${proxy}/record`));
+  const attempts = async () => parseWriteRecord(await run.api.raw('GET', `${proxy}/record`));
+  const acknowledged = async () =>
+    (await attempts()).filter(({ failed }) => !failed).map(({ key, revision, end }) => ({ key, revision, time: end }));
   const verify = async (): Promise<WriterReport> => {
     await run.api.raw('POST', `${proxy}/stop`);
     const urls = options.members?.() ?? (secret === undefined ? memberURLs : secureMemberURLs)(run, cluster);
@@ -120,6 +134,7 @@ export async function startWriter(run: ScenarioRun, cluster: string, options: Wr
   run.logProgress(`${name}: writing`);
   return {
     progress,
+    attempts,
     acknowledged,
     waitForWrites: writes,
     stopUnverified: async () => {
@@ -140,14 +155,18 @@ export async function startWriter(run: ScenarioRun, cluster: string, options: Wr
   };
 }
 
-/** Parses the test writer's JSON Lines record into its acknowledged writes. Skips those whose outcome is unknown. */
-function parseWriteRecord(record: string): readonly TimedWrite[] {
-  const [header = '', ...lines] = record.trim().split('\n');
+/** Parses the test writer's JSON Lines record. Skips a last line that is still being written. */
+function parseWriteRecord(record: string): readonly (Write & WriteAttempt)[] {
+  const [header = '', ...lines] = record.split('\n').slice(0, -1);
   const started = Date.parse(JSON.parse(header).started);
   return lines
-    .map((line): Write & { readonly end: number; readonly maybe?: string } => JSON.parse(line))
-    .filter(({ maybe }) => maybe === undefined)
-    .map(({ key, revision, end }) => ({ key, revision, time: started + end / 1e6 }));
+    .map((line): Write & Omit<WriteAttempt, 'failed'> & { readonly maybe?: string } => JSON.parse(line))
+    .map(({ start, end, maybe, ...write }) => ({
+      ...write,
+      start: started + start / 1e6,
+      end: started + end / 1e6,
+      failed: maybe !== undefined,
+    }));
 }
 
 function expectNoLostWrites({ lost, contradictions }: WriterReport): void {
@@ -163,11 +182,10 @@ function formatReport({ acknowledged, maybe, longestGap }: WriterReport, members
   return `${summary}, ${maybe} may have happened, longest gap ${longestGap.ms} ms from ${longestGap.from}`;
 }
 
-/** The settings of the test writer's Pod, with its TLS Secret resolved and an optional command. */
+/** The settings of the test writer's Pod, with its TLS Secret resolved. */
 interface PodOptions extends Omit<WriterOptions, 'secret'> {
   /** Has the certificate of the writer. */
   readonly secret: string | undefined;
-  readonly command?: readonly string[];
 }
 
 /** The path at which the API server passes requests on to a writer. */
