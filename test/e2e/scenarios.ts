@@ -15,8 +15,10 @@ import { corrupt } from './corrupt.ts';
 import { correctedSpecs } from './corrected-specs.ts';
 import { create } from './create.ts';
 import { databaseFull, databaseTooSmall } from './database-full.ts';
+import { degraded } from './degraded.ts';
 import { deleted, namespaceDeleted } from './delete.ts';
 import { drained, drainedAmidGrowth } from './drain.ts';
+import { falseAlarms } from './false-alarms.ts';
 import { helmUmbrella } from './helm-umbrella.ts';
 import { helmUpgrades } from './helm-upgrade.ts';
 import { hibernate, hibernateAndResize } from './hibernate.ts';
@@ -110,6 +112,8 @@ export const scenarios: readonly Scenario[] = [
   tlsUpgrade,
   ...corrupt,
   ...bootCheck,
+  ...falseAlarms,
+  ...degraded,
   quorumLostAmidUpgrade,
   quorumLostWithUsers,
   quorumLost,

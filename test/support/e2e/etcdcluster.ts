@@ -19,7 +19,11 @@ export interface ClusterSpecInput {
     readonly updatePolicy?: 'InPlace' | 'Replace';
     readonly retention?: Partial<Record<'whenDeleted' | 'whenScaled' | 'whenReplaced', 'Retain' | 'Delete'>>;
   };
-  readonly recovery?: { readonly replaceAfter?: string; readonly quorumLoss?: object };
+  readonly recovery?: {
+    readonly replaceAfter?: string;
+    readonly quorumLoss?: object;
+    readonly onDegradedMember?: 'Mitigate' | 'Report';
+  };
   readonly bootstrap?: EtcdClusterSpec['bootstrap'];
   readonly standby?: { readonly endpoints: object; readonly services?: readonly string[] };
   readonly networkPolicy?: EtcdClusterSpec['networkPolicy'];

@@ -17,7 +17,7 @@ const requestTimeoutMs = 60_000;
 /** The namespace and name of the operator's Lease. */
 const operatorLeaseRef = { namespace: operatorNamespace, name: 'etcd-operator' };
 /** The namespace and label selector of the operator's Pods. */
-const operatorPods = { namespace: operatorNamespace, labels: 'app.kubernetes.io/name=etcd-operator' };
+export const operatorPods = { namespace: operatorNamespace, labels: 'app.kubernetes.io/name=etcd-operator' };
 
 /** Installs another operator on the local cluster. Without one: that of this checkout, which the other scenarios test. */
 export async function installOperatorVersion(

@@ -47,7 +47,7 @@ async function hasIdleTime(): Promise<boolean> {
 }
 
 /** The idle time and the total time of all CPUs so far, in milliseconds. */
-function processorTimes(): { idle: number; all: number } {
+export function processorTimes(): { idle: number; all: number } {
   const times = cpus().map(({ times }) => times);
   return { idle: sum(times.map(({ idle }) => idle)), all: sum(times.flatMap((one) => Object.values(one))) };
 }
