@@ -213,7 +213,7 @@ Examples
   bench: {
     summary: 'measures time, memory and CPU, and writes docs/benchmarks.md',
     text: `Usage: npm run bench [-- --only NAME[,NAME...]] [--runs N] [--minutes N] [--clusters N]
-                     [--replicas N] [--gigabytes N] [--steps STEP[,STEP...]]
+                     [--replicas N] [--gigabytes N] [--steps STEP[,STEP...]] [--rows ROW[,ROW...]]
 
 Measures on a local cluster, and prints the figures. Run it on a machine that does nothing else.
 docs/benchmarks.md holds one run on one machine, so only a run of all benchmarks writes that page.
@@ -228,6 +228,7 @@ Options
   --replicas N        how many replicas share them, after one has carried all (default: 3)
   --gigabytes N       the size of the database of lifecycle (default: 0.2)
   --steps STEP        of lifecycle: migrate,restore,grow,restart,snapshot,backlog,upgrade,defragment
+  --rows ROW          of degraded: its faults, such as slow-leader,cut-link. See docs/benchmarks.md
 
 Benchmarks
   create              three members from nothing
@@ -245,6 +246,7 @@ Benchmarks
   fleet               300 simulated clusters: creation, repairs meanwhile, idle, a killed replica
   standby             a standby follows under 500 writes a second, and takes over. Only with --only
   large               agents under mass deletes, large values and many leases. Only with --only
+  degraded            how long clients suffer from a slow, stuck or cut-off member. Only with --only
   lifecycle           time, write pauses and memory with a large database. Only with --only
 
 Benchmarks that are gone. The command measures nothing for them, and names the test of their subject
@@ -253,9 +255,7 @@ ${[...goneBenchmarks].map(([name, test]) => `  ${name.padEnd(20)}${test}`).join(
 ${localClusterNeeds}
 
 Examples
-  npm run bench
-  npm run bench -- --only create,change --runs 1
-  npm run bench -- --only drain --runs 20`,
+  npm run bench -- --only create,change --runs 1`,
   },
   plugin: {
     summary: 'builds the kubectl plugin for each platform',

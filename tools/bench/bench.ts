@@ -3,12 +3,14 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { cpus, loadavg, release, totalmem } from 'node:os';
 import { join } from 'node:path';
 import { errorMessage } from '../../src/errors.ts';
+import { rowNames } from '../../test/support/degraded/rows.ts';
 import { checkout, versions } from '../build/catalog.mjs';
 import { chosenKubernetes } from '../build/kubernetes.mjs';
 import { exec } from '../cluster/exec.ts';
 import { startLocalEnv } from '../test-env.ts';
 import { measureCheck } from './check.ts';
 import { compare } from './compare.ts';
+import { measureDegraded } from './degraded.ts';
 import { measureFleet } from './fleet.ts';
 import { measureHistory } from './history.ts';
 import { measureIdle } from './idle.ts';
@@ -42,6 +44,7 @@ export async function runBenchmarks(options: BenchOptions, report: Report): Prom
   const all: Figures[] = [];
   await measureEach(names, report, async (name) => {
     if (name === 'lifecycle') return measureLifecycle(env.get, options, report);
+    if (name === 'degraded') return measureRows(await env.get(), options, report);
     const figures =
       name === 'fleet'
         ? { amounts: await measureFleet(await env.get(), options, report) }
@@ -57,15 +60,23 @@ export async function runBenchmarks(options: BenchOptions, report: Report): Prom
   report(`written to ${pageFile}`);
 }
 
+/** Runs the rows of `degraded`. Prints the table also if some of them fail. */
+async function measureRows(env: LocalEnv, options: BenchOptions, report: Report): Promise<void> {
+  const all: Figures[] = [];
+  await measureEach(options.rows ?? rowNames, report, async (row) => {
+    all.push({ amounts: await measureDegraded(env, row, runCountOf('degraded', options), report) });
+  }).finally(() => report(`\n${formatTables(all)}\n`));
+}
+
 /** How many times a benchmark runs; for `standby`, how many minutes. */
 function runCountOf(name: Benchmark, { runs, minutes = 60 }: BenchOptions): number {
   if (name === 'standby') return minutes;
   return runs ?? (name === 'create' ? 7 : minRunsToWritePage);
 }
 
-/** Runs one benchmark by name, other than `fleet` and `lifecycle`, and resolves to its figures. */
+/** Runs one benchmark by name, other than `fleet`, `degraded` and `lifecycle`, and resolves to its figures. */
 async function runBenchmark(
-  name: Exclude<Benchmark, 'fleet' | 'lifecycle'>,
+  name: Exclude<Benchmark, 'fleet' | 'degraded' | 'lifecycle'>,
   env: GetEnv,
   times: number,
   report: Report,

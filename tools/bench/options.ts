@@ -1,5 +1,6 @@
 // The benchmarks, and the words after `npm run bench --`.
 import { parseArgs } from 'node:util';
+import { rowNames, type RowName } from '../../test/support/degraded/rows.ts';
 import { goneBenchmarks } from './gone.mjs';
 
 /**
@@ -21,7 +22,7 @@ export const defaultBenchmarks = [
 ] as const;
 
 /** The names of all benchmarks, including those that take long, and so run only if they are named. */
-const allBenchmarks = [...defaultBenchmarks, 'standby', 'large', 'lifecycle'] as const;
+const allBenchmarks = [...defaultBenchmarks, 'standby', 'large', 'degraded', 'lifecycle'] as const;
 
 /** The name of a benchmark. */
 export type Benchmark = (typeof allBenchmarks)[number];
@@ -64,6 +65,8 @@ export interface BenchOptions {
   readonly gigabytes?: number;
   /** Default: all. */
   readonly steps?: readonly LifecycleStep[];
+  /** The faults of `degraded`. Default: all. */
+  readonly rows?: readonly RowName[];
 }
 
 /** Parses the command line of `npm run bench`. Throws a sentence for the user if it does not understand an argument. */
@@ -76,6 +79,7 @@ export function parseBenchArguments(args: readonly string[]): BenchOptions {
     replicas: { type: 'string' },
     gigabytes: { type: 'string' },
     steps: { type: 'string' },
+    rows: { type: 'string' },
   } as const;
   const { values } = parseArgs({ args: [...args], options });
   const words = values.only?.flatMap((word) => word.split(',')) ?? [...defaultBenchmarks];
@@ -88,7 +92,8 @@ export function parseBenchArguments(args: readonly string[]): BenchOptions {
     names,
     gone,
     ...(values.gigabytes === undefined ? {} : { gigabytes: parseGigabytes(values.gigabytes) }),
-    ...(values.steps === undefined ? {} : { steps: parseSteps(values.steps.split(',')) }),
+    ...(values.steps === undefined ? {} : { steps: parseChoices('step', lifecycleSteps, values.steps) }),
+    ...(values.rows === undefined ? {} : { rows: parseChoices('row', rowNames, values.rows) }),
     ...Object.fromEntries(numericOptions.flatMap((option) => parseCountOption(option, values[option]))),
   };
 }
@@ -109,11 +114,12 @@ function parseGigabytes(word: string): number {
   throw new Error(`--gigabytes needs a number above 0, not "${word}"`);
 }
 
-/** Validates the names in `--steps`, and returns these lifecycle steps in run order. */
-function parseSteps(words: readonly string[]): LifecycleStep[] {
-  const unknown = words.find((word) => !lifecycleSteps.some((step) => step === word));
-  if (unknown !== undefined) throw new Error(`there is no step "${unknown}": use ${lifecycleSteps.join(', ')}`);
-  return lifecycleSteps.filter((step) => words.includes(step));
+/** Validates the names in `--steps` or `--rows`, and returns them in run order. */
+function parseChoices<T extends string>(noun: string, choices: readonly T[], list: string): T[] {
+  const words = list.split(',');
+  const unknown = words.find((word) => !choices.some((choice) => choice === word));
+  if (unknown !== undefined) throw new Error(`there is no ${noun} "${unknown}": use ${choices.join(', ')}`);
+  return choices.filter((choice) => words.includes(choice));
 }
 
 /** Resolves a name or an alias to its benchmark. Throws for an unknown one. */

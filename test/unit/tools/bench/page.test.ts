@@ -117,6 +117,7 @@ describe('npm run bench', () => {
     expect(() => parseBenchArguments(['--runs', '0'])).toThrow('"0"');
     expect(() => parseBenchArguments(['--gigabytes', '2GB'])).toThrow('"2GB"');
     expect(() => parseBenchArguments(['--steps', 'grow,shrink'])).toThrow('"shrink"');
+    expect(() => parseBenchArguments(['--rows', 'cut-link,fire'])).toThrow('no row "fire"');
   });
 
   test('knows of each what its help tells of', () => {
