@@ -1,8 +1,9 @@
 // What happens to the cluster meanwhile. Each fault ends by itself, and touches only processes and links of the local cluster.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { PodProcesses } from '../../tools/cluster/cluster.ts';
+import { cutLinks, losePackets, slowDisk, stallDisk, type Fault } from '../support/degraded/faults.ts';
 import { podKind } from '../support/e2e/kinds.ts';
-import { memberPods, namesOf } from '../support/e2e/members.ts';
+import { memberPods, namesOf, type MemberPod } from '../support/e2e/members.ts';
 import { infrastructureNode, localClusterOf, nodeNames, partitionNode } from '../support/e2e/nodes.ts';
 import { killOperator, operatorNamespace, ownerPod } from '../support/e2e/operator.ts';
 import { loseClaim, loseVolume } from '../support/e2e/volumes.ts';
@@ -54,6 +55,22 @@ const freeze = (find: FindPod): Perform =>
     return () => send('SIGCONT');
   });
 
+/** `inject` gets a member of the serving cluster, the other members, and a second pick. */
+const degrade = (inject: (subject: Subject, pod: MemberPod, others: MemberPod[], pick: number) => Promise<Fault>) =>
+  temporary(async (subject, pick) => {
+    const pods = await memberPods(subject, subject.name);
+    const pod = pickOf(pods, pick);
+    const others = pods.filter((other) => other !== pod);
+    const fault = await inject(subject, pod, others, (pick * pods.length) % 1);
+    return async () => {
+      try {
+        subject.logProgress(`${fault.description}: ${await fault.hits()} hits`);
+      } finally {
+        await fault.end();
+      }
+    };
+  });
+
 /** The variable that shifts the clock inside each Node process of an agent. */
 function skewVariable(ms: number) {
   const source = `const Real = Date;
@@ -75,6 +92,10 @@ export const faults: Readonly<Record<(typeof faultNames)[number], Perform>> = {
     const nodes = (await nodeNames(subject)).filter((name) => name !== infrastructureNode);
     return partitionNode(subject, pickOf(nodes, pick));
   }),
+  'slow-disk': degrade((subject, pod, _, pick) => slowDisk(subject, pod, pickOf([200, 2000], pick))),
+  'stall-disk': degrade(stallDisk),
+  'cut-link': degrade((subject, pod, others, pick) => cutLinks(subject, pod, [pickOf(others, pick)])),
+  'lose-packets': degrade((subject, pod) => losePackets(subject, pod, 20)),
   async 'lose-volume'(subject, { pick }) {
     await assertHasSnapshot(subject);
     await pickOf([loseClaim, loseVolume], pick)(

@@ -22,7 +22,8 @@ export const actionNames = [
   'upgrade-operator',
 ] as const;
 
-export const faultNames = [
+/** Faults that are timed to hit an action. */
+const actionFaultNames = [
   'kill-operator',
   'freeze-operator',
   'kill-agent',
@@ -35,6 +36,11 @@ export const faultNames = [
   'stop-api-server',
   'skew-clock',
 ] as const;
+
+/** Faults that leave a member running. */
+const partialFaultNames = ['slow-disk', 'stall-disk', 'cut-link', 'lose-packets'] as const;
+
+export const faultNames = [...actionFaultNames, ...partialFaultNames] as const;
 
 export const earlyPatch = versions.prebuilt.etcd;
 
@@ -114,13 +120,28 @@ export function drawSchedule(seed: number, minutes: number): Schedule {
     if (random() < 0.7)
       steps.push({
         at: at + between(0, 15),
-        do: draw(faultNames),
+        do: draw(actionFaultNames),
         pick: between(0, 99) / 100,
         seconds: draw([5, 10, 20, 30, 60]),
         ...(action === 'migrate' && { atCutover: true }),
       });
   }
+  steps.push(...drawPartialFaults(seed, minutes));
   return { seed, configuration, steps: steps.sort((a, b) => a.at - b.at) };
+}
+
+/**
+ * One at a time, and most last long enough for the operator to restart a stuck member. They have their own random
+ * numbers and spare the first minute, so that the seeds in docs/proofs.md keep their steps.
+ */
+function drawPartialFaults(seed: number, minutes: number): Step[] {
+  const random = seededRandom(seed + 1_000_000_000);
+  const steps: Step[] = [];
+  for (let at = 60; at < minutes * 60; at += pickOf([100, 130, 160], random())) {
+    const pick = Math.floor(random() * 100) / 100;
+    steps.push({ at, do: pickOf(partialFaultNames, random()), pick, seconds: pickOf([30, 60, 90], random()) });
+  }
+  return steps;
 }
 
 /** The same schedule, with the previous release from start to end. */
