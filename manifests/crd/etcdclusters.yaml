@@ -751,6 +751,12 @@ spec:
                         - rule: "(oldSelf.hasValue() && oldSelf.value() == self) || (self == 'Never' || (self.matches('^[0-9]{1,6}([.][0-9]{1,3})?[wdhms]([0-9]{1,6}([.][0-9]{1,3})?[hms])*$') && [(double(duration(self.replace('d', 'h').replace('w', 'h')).getSeconds()) + double(self.find('^[0-9.]+')) * (self.contains('w') ? 167.0 : self.contains('d') ? 23.0 : 0.0) * 3600.0)].all(s, s >= 10.0 && s <= 3599996400.0)))"
                           message: recovery.replaceAfter must be Never, or a duration of at least 10s, such as 5m. The units are s, m, h, d and w
                           optionalOldSelf: true
+                    onDegradedMember:
+                      type: string
+                      enum:
+                        - Mitigate
+                        - Report
+                      description: "What the operator does about a member that runs, but is slow, stuck or partitioned. Mitigate: moves the leader and new clients away. If the member fails reads, restarts it once, and replaces it after replaceAfter. Report: only reports it. Default: Mitigate."
                     quorumLoss:
                       description: What the operator does after the data of so many members is lost that the others are no quorum. The operator never gives up members that can come back.
                       type: object
@@ -2444,6 +2450,10 @@ spec:
                       healthy:
                         type: boolean
                         description: The member answers, and is connected to a quorum.
+                      degraded:
+                        type: string
+                        maxLength: 32
+                        description: "Why the member serves worse than its peers: SlowDisk, SlowAnswers, Stuck or Partitioned."
                       version:
                         type: string
                         maxLength: 253
@@ -2475,7 +2485,7 @@ spec:
                       message:
                         type: string
                         maxLength: 4096
-                        description: Why the member is not healthy.
+                        description: Why the member is degraded or not healthy.
                     required:
                       - name
                       - role

@@ -23,7 +23,8 @@ export async function fetchMemberMetrics(
   only?: 'withoutVersion',
 ): Promise<MemberMetrics> {
   const wanted = { at, port: at.port ?? clientPort, path: '/version', identity };
-  const version = only === 'withoutVersion' ? undefined : fetchPage(wanted, milliseconds).then(parseClusterVersion, () => undefined);
+  const version =
+    only === 'withoutVersion' ? undefined : fetchPage(wanted, milliseconds).then(parseClusterVersion, () => undefined);
   const page = await fetchPage({ at, port: at.metricsPort ?? metricsPort, path: '/metrics' }, milliseconds);
   const { local, ...metrics } = parseMemberMetrics(page);
   if (at.memberID !== undefined && local !== undefined && local !== at.memberID) {

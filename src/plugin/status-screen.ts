@@ -253,7 +253,9 @@ function memberTable({ members = [], phase }: EtcdClusterStatus, context: Screen
   const [heading = '', ...rows] = formatTable([columns, ...members.map((member) => memberRow(member, now))]);
   const noted = rows.flatMap((row, index) => {
     const { healthy, message = '' } = members[index] ?? { healthy: true };
-    return healthy && message === '' ? [row] : [paint('yellow', row), ...indented(wrapText(message, widthOf(context) - 4), 4)];
+    return healthy && message === ''
+      ? [row]
+      : [paint('yellow', row), ...indented(wrapText(message, widthOf(context) - 4), 4)];
   });
   return ['', paint('bold', heading), ...noted];
 }

@@ -95,7 +95,9 @@ const clusterMetrics: readonly ClusterMetric[] = [
     help: 'Always 1. A member that serves worse than its peers. The cause is SlowDisk, SlowAnswers, Stuck or Partitioned.',
     labels: ['member', 'node', 'cause'],
     of: ({ members = [] }) =>
-      members.flatMap(({ name, node = '', degraded: cause }) => (cause ? [[{ member: name, node, cause }, 1] as const] : [])),
+      members.flatMap(({ name, node = '', degraded: cause }) =>
+        cause ? [[{ member: name, node, cause }, 1] as const] : [],
+      ),
   },
   {
     name: 'wanted_members',

@@ -137,7 +137,9 @@ export class Attempts {
     const steps = planned.map((step) => `${step.kind} ${stepTargetOf(step)}`).join();
     const inARow = this.#lastAct?.steps === steps ? this.#lastAct.times + 1 : 1;
     this.#lastAct = { steps, times: inARow };
-    this.#acts = [...this.#acts, { steps, at: now }].filter(({ at }) => now - at < repeatWindowMs).slice(-maxRecordedActs);
+    this.#acts = [...this.#acts, { steps, at: now }]
+      .filter(({ at }) => now - at < repeatWindowMs)
+      .slice(-maxRecordedActs);
     return { inARow, lately: this.#acts.filter((each) => each.steps === steps).length };
   }
 

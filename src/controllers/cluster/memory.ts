@@ -109,7 +109,9 @@ export class ClusterMemory {
     entry.outdated = new AbortController();
     return {
       ...(reads === undefined ? {} : { reads }),
-      ...(earlier !== undefined && isContinuous(earlier, now) ? { earlier: { ...earlier, ...attempts.recent(now) } } : {}),
+      ...(earlier !== undefined && isContinuous(earlier, now)
+        ? { earlier: { ...earlier, ...attempts.recent(now) } }
+        : {}),
       ...(last === undefined ? {} : { last }),
       scheduled: this.schedules.refersTo(key),
       hasEtcdUsers: this.users.refersTo(key),

@@ -91,7 +91,7 @@ async function fullReconcile(ports: Ports, key: string): Promise<void> {
   } catch (error) {
     ports.memory.noteChange(key, undefined);
     if (error instanceof PasswordRefusedError) skipRefusedPassword(ports, key, error);
-    else handleFailure(ports, key, decided, error);
+    else handleFailure(ports, key, observation.observed, error);
   }
 }
 
@@ -307,17 +307,16 @@ function recordIfForbidden(ports: Ports, key: string, error: unknown): void {
  * Records a failure, which the next reconcile reports with the plan that caused it, and requeues or rethrows. A stale view shows in the status only if
  * observing again did not help. Refusals of etcd mostly end within seconds, so the operator retries soon instead of backing off.
  */
-function handleFailure(ports: Ports, key: string, decided: Plan, error: unknown): void {
+function handleFailure(ports: Ports, key: string, o: Observed, error: unknown): void {
   const next = dispositionOf(error);
   const reason = error instanceof KubeError || error instanceof EtcdError ? error.code : 'Bug';
   const message = errorMessage(error);
   const degrades = next === 'retrySlowly' || next === 'bug';
-  const refusal = { plan: decided.reason, reason, message, degrades, isRefused: isKubeRejection(error) };
+  const refusal = { plan: decide(o).decided.reason, reason, message, degrades, isRefused: isKubeRejection(error) };
   const patienceMs = next === 'observeAgain' ? staleViewGraceMs : 0;
-  const cluster = ports.memory.observed(key)?.cluster;
   const failingMs = ports.memory
     .attemptsOf(key)
-    .recordFailure(ports.sources.now(), patienceMs, { ...refusal, generation: cluster?.metadata?.generation });
+    .recordFailure(ports.sources.now(), patienceMs, { ...refusal, generation: o.cluster.metadata?.generation });
   if (next === 'observeAgain' || (next === 'retry' && error instanceof EtcdError))
     return ports.later(key, Math.min(settledRequeueMs, Math.max(observeAgainMs, failingMs / 20)));
   throw error;

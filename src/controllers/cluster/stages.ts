@@ -206,7 +206,11 @@ export const stages: readonly Stage[] = [
       },
       { rule: leadershipRule, needs: ['one membership list'] },
       { rule: rolesRule, needs: ['quorum'], repairs: true },
-      { rule: stuckMemberRule, needs: ['certificates', 'quorum', 'same data', 'right data', 'one membership list'], repairs: true },
+      {
+        rule: stuckMemberRule,
+        needs: ['certificates', 'quorum', 'same data', 'right data', 'one membership list'],
+        repairs: true,
+      },
       { rule: unstartedLearnerRule, needs: [...needsToChangeMembers, 'own data'] },
       { rule: budgetRule, needs: ['names', 'quorum'], repairs: true },
       { rule: downgradeRule, needs: [] },

@@ -33,7 +33,9 @@ const memberStatusSchema = object('A member of the cluster, or one that is being
   ),
   leader: Type.Optional(flag('True for the leader.')),
   healthy: flag('The member answers, and is connected to a quorum.'),
-  degraded: Type.Optional(text('Why the member serves worse than its peers: SlowDisk, SlowAnswers, Stuck or Partitioned.', { maxLength: 32 })),
+  degraded: Type.Optional(
+    text('Why the member serves worse than its peers: SlowDisk, SlowAnswers, Stuck or Partitioned.', { maxLength: 32 }),
+  ),
   version: Type.Optional(text('The etcd version that the member reports.')),
   dbSize: Type.Optional(size('Size of the database file of the member.')),
   dbSizeInUse: Type.Optional(size('The part of the file that holds data. Defragmentation frees the rest.')),

@@ -1,4 +1,5 @@
 // What the real plan does about slow, stuck and partly connected members, and what it leaves alone.
+import { describe, expect, test } from '@jest/globals';
 import type { ObservedMember } from '../../../src/controllers/cluster/observed/member.ts';
 import { planCluster } from '../../../src/controllers/cluster/plan.ts';
 import { clusterStatusOf } from '../../../src/controllers/cluster/report/status.ts';
@@ -6,10 +7,14 @@ import type { RaftMetrics } from '../../../src/etcd/etcd.ts';
 import * as build from '../../support/builders/observed.ts';
 import { run, type Story } from './run.ts';
 import type { Fault, World } from './world.ts';
+import { withoutUndefined } from '../../../src/values/without-undefined.ts';
 
 const slow = { fsyncMs: 200 };
 const stalled = { fsyncMs: Infinity };
-const always = (faults: Record<string, Fault>, more: Omit<Story, 'faults'> = {}): Story => ({ faults: () => faults, ...more });
+const always = (faults: Record<string, Fault>, more: Omit<Story, 'faults'> = {}): Story => ({
+  faults: () => faults,
+  ...more,
+});
 const until = (end: number, faults: Record<string, Fault>, seconds: number): Story => ({
   faults: (world) => (world.seconds < end ? faults : {}),
   seconds,
@@ -25,7 +30,7 @@ const raftOf = (letters: string, modify: (raft: RaftMetrics) => RaftMetrics) =>
   change(letters, (m) => (m.answer.raft ? { ...m, answer: { ...m.answer, raft: modify(m.answer.raft) } } : m));
 const quickDisks = (letters: string) => raftOf(letters, (raft) => ({ ...raft, fsyncSeconds: raft.fsyncs / 1000 }));
 const standingLog = raftOf('b', (raft) => ({ ...raft, fsyncs: 0, committed: 1 }));
-const withoutNote = ({ latch: { degraded: _, ...latch }, ...m }: ObservedMember) => ({ ...m, latch });
+const withoutNote = (m: ObservedMember) => ({ ...m, latch: { ...m.latch, degraded: '' } });
 const answering: build.MemberModifier = (m) =>
   m.answer.reachable ? { ...m, answer: { ...m.answer, linearizable: true } } : m;
 const cordon =
@@ -47,7 +52,14 @@ describe.each([3, 5])('with %i members', (size) => {
     ['a slow follower', always({ b: slow }, soon), 'close b'],
     ['a disk that recovers', until(60, { b: slow }, 150), 'close b, open b'],
     ['a very slow follower', always({ b: { fsyncMs: 2_000 } }, soon), 'close b, restart b, replace b'],
-    ['a very slow follower that passes some reads', always({ b: { fsyncMs: 2_000 } }, { given: (o, { seconds }) => (seconds % 15 === 0 ? change('b', answering)(o) : o) }), 'close b, restart b'],
+    [
+      'a very slow follower that passes some reads',
+      always(
+        { b: { fsyncMs: 2_000 } },
+        { given: (o, { seconds }) => (seconds % 15 === 0 ? change('b', answering)(o) : o) },
+      ),
+      'close b, restart b',
+    ],
     ['a stalled follower', always({ b: stalled }, soon), 'close b, restart b, replace b'],
     ['a stalled leader', always({ a: stalled }, soon), 'close a, restart a, replace a'],
     ['a stall that blocks Status', always({ b: { ...stalled, operatorDelayMs: Infinity } }), 'close b, restart b'],
@@ -73,14 +85,14 @@ const safetyRules: readonly (readonly [string, Story, string, build.Modifier, Re
   [
     'slowness that follows the leadership is only reported',
     { faults: ({ leader }) => ({ [leader]: slow }), seconds: 900 },
-    'lead b, close a, open a',
+    'lead b',
     change('abc', withoutNote),
     /lead.*lead/,
   ],
   [
     'the limit on transfers survives the operator',
     { faults: slowLeaderAgain, forgets: true },
-    'lead b, close a',
+    'lead b',
     change('a', withoutNote),
     /lead.*lead/,
   ],
@@ -90,12 +102,15 @@ const safetyRules: readonly (readonly [string, Story, string, build.Modifier, Re
     'a member that receives a snapshot is left alone',
     always({ b: { blockedBy: 'snapshot' } }),
     '',
-    raftOf('b', ({ isBusy: _, ...raft }) => raft),
+    raftOf('b', (raft) => withoutUndefined<RaftMetrics>({ ...raft, isBusy: undefined })),
     /restart b/,
   ],
   [
     'a member that starts is left alone',
-    { ...until(18, { b: stalled }, 30), given: change('b', build.pod({ resources: { asked: {}, startedAt: build.now } })) },
+    {
+      ...until(18, { b: stalled }, 30),
+      given: change('b', build.pod({ resources: { asked: {}, startedAt: build.now } })),
+    },
     '',
     change('b', build.pod({ resources: { asked: {}, startedAt: 0 } })),
     /close b/,
@@ -128,7 +143,13 @@ const safetyRules: readonly (readonly [string, Story, string, build.Modifier, Re
     change('ac', build.pod({ ready: true })),
     /^close b$/,
   ],
-  ['a slow member blocks no drain', always({ b: slow }, from(60, cordon(true))), 'close b, open b', cordon(false), /^close b$/],
+  [
+    'a slow member blocks no drain',
+    always({ b: slow }, from(60, cordon(true))),
+    'close b, open b',
+    cordon(false),
+    /^close b$/,
+  ],
   [
     'a slow member blocks no rollout',
     always({ b: slow }, from(60, change('c', build.pod({ podHash: 'old' })))),
@@ -145,7 +166,15 @@ const safetyRules: readonly (readonly [string, Story, string, build.Modifier, Re
   ],
   [
     'no restart ends data with its Pod',
-    always({ b: stalled }, { given: (o) => build.withSpec({ storage: { medium: 'Memory' }, rollout: { paused: true } })(change('abc', build.inMemory())(o)) }),
+    always(
+      { b: stalled },
+      {
+        given: (o) =>
+          build.withSpec({ storage: { medium: 'Memory' }, rollout: { paused: true } })(
+            change('abc', build.inMemory())(o),
+          ),
+      },
+    ),
     'close b',
     change('b', (m) => ({ ...build.member('b'), ...build.pod({ medium: 'Disk' })(m) })),
     /restart b/,
@@ -154,7 +183,7 @@ const safetyRules: readonly (readonly [string, Story, string, build.Modifier, Re
     'a restart waits for its slot, and a replacement for the restart',
     always({ b: stalled }, { given: (o) => ({ ...recovery('30s')(o), waitsForRestartSlot: true }) }),
     'close b',
-    ({ waitsForRestartSlot: _, ...o }) => o,
+    (o) => withoutUndefined<typeof o>({ ...o, waitsForRestartSlot: undefined }),
     /restart b/,
   ],
   [
@@ -164,7 +193,13 @@ const safetyRules: readonly (readonly [string, Story, string, build.Modifier, Re
     recovery('5m'),
     /replace b/,
   ],
-  ['Report changes nothing', always({ b: stalled }, { given: recovery('30s', 'Report') }), '', recovery('30s'), /close b/],
+  [
+    'Report changes nothing',
+    always({ b: stalled }, { given: recovery('30s', 'Report') }),
+    '',
+    recovery('30s'),
+    /close b/,
+  ],
   [
     'nothing happens while paused',
     always({ a: slow }, { given: build.withSpec({ paused: true }) }),
@@ -192,7 +227,11 @@ test('a healthy cluster costs no further call, even if the operator is far away'
 });
 
 test.each<[string, Story, string]>([
-  ['MemberDegraded', always({ b: slow }), 'shop-bbbbb on node node-b is slow: fsync 200 ms, the others 3 ms. It gets no'],
+  [
+    'MemberDegraded',
+    always({ b: slow }),
+    'shop-bbbbb on node node-b is slow: fsync 200 ms, the others 3 ms. It gets no',
+  ],
   ['MemberDegraded', until(60, { b: slow }, 105), 'shop-bbbbb on node node-b was slow'],
   ['MemberDegraded', always({ b: stalled }), 'is stuck: its raft log stands at index 1000'],
   ['MemberDegraded', always({ b: { cutFrom: 'a' } }), 'is partitioned: no connection to shop-aaaaa.'],
@@ -206,7 +245,13 @@ test.each<[string, Story, string]>([
   });
 });
 
-const faults: readonly Fault[] = [slow, stalled, { cutFrom: 'a' }, { blockedBy: 'hash' }, { operatorDelayMs: Infinity }];
+const faults: readonly Fault[] = [
+  slow,
+  stalled,
+  { cutFrom: 'a' },
+  { blockedBy: 'hash' },
+  { operatorDelayMs: Infinity },
+];
 
 test.each(faults.flatMap((first) => faults.map((second) => [first, second] as const)))(
   'two faults break no invariant, and leave nothing behind: %o and %o',

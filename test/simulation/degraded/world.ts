@@ -33,12 +33,14 @@ const writesPerTick = 60;
 
 export class World {
   readonly members: readonly Member[];
+  readonly #settled: Observed;
   now = build.now;
   leader = 'a';
   #term = 2;
   #index = 1000;
 
   constructor(size: number) {
+    this.#settled = build.observed(build.withSpec({ size }), build.budgetOf(size));
     this.members = ['a', 'b', 'c', 'd', 'e'].slice(0, size).map((short) => ({
       short,
       fault: {},
@@ -84,9 +86,8 @@ export class World {
 
   /** `withMetrics`: the operator has read the metrics too. */
   observe(withMetrics: boolean): Observed {
-    const size = this.members.length;
     const all = this.members.map((m) => this.#observeMember(m, withMetrics));
-    const o = build.observed(build.members(...all), build.withSpec({ size }), build.budgetOf(size));
+    const o = build.members(...all)(this.#settled);
     const nodes = this.members.map(({ short }) => [`node-${short}`, { gone: false, ready: true, cordoned: false }]);
     const isKnown = all.some(({ answer }) => answer.reachable && answer.linearizable);
     return { ...(isKnown ? o : build.withoutQuorum(o)), now: this.now, nodes: Object.fromEntries(nodes) };
@@ -104,7 +105,8 @@ export class World {
     const { operatorDelayMs = 0, blockedBy } = m.fault;
     const hasLeader = this.#hasLeader(m);
     const raft: RaftMetrics = { ...m.raft, hasLeader, ...(blockedBy === 'snapshot' && { isBusy: true }) };
-    if (!base.reachable || operatorDelayMs === Infinity) return { reachable: false, why: 'no answer', slow: true, raft };
+    if (!base.reachable || operatorDelayMs === Infinity)
+      return { reachable: false, why: 'no answer', slow: true, raft };
     const disks = this.members.filter((each) => each === m || each.short === this.leader).map(fsyncMsOf);
     const activePeers = this.members.filter((each) => each !== m && areLinked(m, each)).map(({ short }) => `${short}1`);
     const { leader: _, ...status } = base;
@@ -121,7 +123,9 @@ export class World {
   }
 
   #canLead(m: Member): boolean {
-    return votes(m) && this.members.filter((each) => votes(each) && areLinked(m, each)).length > this.members.length / 2;
+    return (
+      votes(m) && this.members.filter((each) => votes(each) && areLinked(m, each)).length > this.members.length / 2
+    );
   }
 
   #hasLeader(m: Member): boolean {

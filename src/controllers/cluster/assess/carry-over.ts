@@ -25,7 +25,14 @@ export function toEarlierObservation(o: Observed): EarlierObservation {
   }
   const raftSnapshots = raftSnapshotBaselines(o);
   const samples = samplesToKeep(o);
-  return { now: o.now, learners, raftSnapshots, numbersAt: o.earlier?.numbersAt ?? 0, since: timerStarts(o), ...(samples && { samples }) };
+  return {
+    now: o.now,
+    learners,
+    raftSnapshots,
+    numbersAt: o.earlier?.numbersAt ?? 0,
+    since: timerStarts(o),
+    ...(samples && { samples }),
+  };
 }
 
 /** Sets `numbersAt`, the time of the last update of database sizes in the status, after a status write in which they were due. */

@@ -145,4 +145,3 @@ export function isRolling(o: Parameters<typeof membersToUpdate>[0] & Pick<Observ
   if (rollout.paused || membersToUpdate(o).length === 0) return false;
   return windowClosedNow(o) === undefined || o.members.length > size;
 }
-

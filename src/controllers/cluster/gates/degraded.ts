@@ -50,8 +50,10 @@ export function describeNextMitigation(o: Observed): string {
   const suspect = suspectOf(o);
   if (suspect === undefined) return 'The operator only reports this, because recovery.onDegradedMember is Report.';
   const { name } = suspect.member;
-  if (o.waitsForRestartSlot === true) return `The restart of ${name} waits: members of other clusters have just restarted.`;
-  if (isRestartLeft(o, suspect)) return `If this lasts, the operator restarts ${name} once, so that its clients reconnect.`;
+  if (o.waitsForRestartSlot === true)
+    return `The restart of ${name} waits: members of other clusters have just restarted.`;
+  if (isRestartLeft(o, suspect))
+    return `If this lasts, the operator restarts ${name} once, so that its clients reconnect.`;
   return replaceAfterMs(o.cluster.spec) === undefined
     ? `The operator does not replace ${name}, because recovery.replaceAfter is Never.`
     : `If this lasts for ${o.cluster.spec.recovery.replaceAfter}, the operator replaces ${name}.`;

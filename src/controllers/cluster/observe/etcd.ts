@@ -49,7 +49,11 @@ export async function withMetrics(etcd: Etcd, asked: readonly MemberTarget[], re
       const answer = reads.answers[a.name];
       if (answer === undefined || (answer.reachable && answer.isLearner)) return {};
       const more = answer.reachable
-        ? await fetchMetrics(etcd, toEtcdEndpoint(a), answer.slow && reads.membership.known ? 'withoutVersion' : undefined)
+        ? await fetchMetrics(
+            etcd,
+            toEtcdEndpoint(a),
+            answer.slow && reads.membership.known ? 'withoutVersion' : undefined,
+          )
         : await fetchSilenceCause(etcd, a, answer);
       return { [a.name]: { ...answer, ...more } };
     }),
@@ -70,7 +74,10 @@ async function fetchSilenceCause(etcd: Etcd, asked: MemberTarget, answer: Unreac
     isExplained ? Promise.resolve(false) : etcd.isPortOpen(at),
   ]);
   if (silence === 'Defragmenting') return { defragmenting: true };
-  const { raft } = isSlow && asked.lacksQuorum !== true && asked.deadline === undefined ? await fetchMetrics(etcd, at, 'withoutVersion') : {};
+  const { raft } =
+    isSlow && asked.lacksQuorum !== true && asked.deadline === undefined
+      ? await fetchMetrics(etcd, at, 'withoutVersion')
+      : {};
   if (silence === 'NoLeader') return { leaderless: true, ...withoutUndefined({ raft }) };
   return isSlow ? { slow: true, ...withoutUndefined({ raft }) } : {};
 }
@@ -149,7 +156,9 @@ async function queryVoter(etcd: Etcd, asked: MemberTarget, waitedMs: () => numbe
     members: (at, ms) => timed('readMs', etcd.members(at, ms)),
   };
   const reply = await queryAsUser(calls, asked, asked.deadline);
-  return Math.max(latency.statusMs, latency.readMs) < lateCallMs ? reply : { ...reply, answer: { ...reply.answer, latency } };
+  return Math.max(latency.statusMs, latency.readMs) < lateCallMs
+    ? reply
+    : { ...reply, answer: { ...reply.answer, latency } };
 }
 
 type VoterCalls = Pick<Etcd, 'status' | 'members'>;

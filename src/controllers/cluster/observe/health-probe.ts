@@ -23,7 +23,10 @@ export interface HealthProbe {
 const probeTimeoutMs = 1_000;
 
 /** Probes the members: true if all answers match the last observation. Resolves to false at the first answer that differs, fails or is late. */
-export function probeIsUnchanged({ etcd, waitedMs = () => 0 }: Sources, { observed: o, asked, turn }: HealthProbe): Promise<boolean> {
+export function probeIsUnchanged(
+  { etcd, waitedMs = () => 0 }: Sources,
+  { observed: o, asked, turn }: HealthProbe,
+): Promise<boolean> {
   const calls = asked.flatMap((a, index) => {
     const at = toEtcdEndpoint(a);
     const status = () => etcd.status(at, probeTimeoutMs).then((found) => isSameStatus(o, a, found));

@@ -104,7 +104,10 @@ export async function observeCluster(
     const progress = await observeRestoreProgress(sources, labelled.restorePods, remembered.last);
     const observed = { ...compared, ...(grants && { grants }), ...collectorCA, ...policy, ...left, ...progress };
     const agents = await observeSnapshotAgents(sources.kube, observed);
-    return { ...observation, observed: deepFreeze({ ...observed, ...agents, ...observeRestartSlot(sources, observed) }) };
+    return {
+      ...observation,
+      observed: deepFreeze({ ...observed, ...agents, ...observeRestartSlot(sources, observed) }),
+    };
   } catch (error) {
     if (outdated.aborted) return 'outdated';
     return deniedOrThrow(labelled.cluster, error);

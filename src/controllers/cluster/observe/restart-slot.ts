@@ -5,7 +5,10 @@ import type { Observed } from '../observed/observed.ts';
 import type { Sources } from './sources.ts';
 
 /** Asks for a slot if a restart is due, and sets `waitsForRestartSlot` if none is free. */
-export function observeRestartSlot({ tryAcquireRestart }: Pick<Sources, 'tryAcquireRestart'>, o: Observed): Pick<Observed, 'waitsForRestartSlot'> {
+export function observeRestartSlot(
+  { tryAcquireRestart }: Pick<Sources, 'tryAcquireRestart'>,
+  o: Observed,
+): Pick<Observed, 'waitsForRestartSlot'> {
   if (suspectNeedingRestart(o) === undefined) return {};
   const { namespace, name } = clusterName(o);
   return tryAcquireRestart?.(`${namespace}/${name}`) === false ? { waitsForRestartSlot: true } : {};

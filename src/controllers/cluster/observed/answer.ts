@@ -1,7 +1,13 @@
 // What etcd has answered: the state of a member, the membership list, and hashes of the data. Pure.
 import { EtcdError, type EtcdCode, errorMessage } from '../../../errors.ts';
 import { toHex } from '../../../etcd/endpoint.ts';
-import type { Alarm, CompactionCounts, RaftMetrics, MemberListEntry as EtcdMember, EtcdStatus } from '../../../etcd/etcd.ts';
+import type {
+  Alarm,
+  CompactionCounts,
+  RaftMetrics,
+  MemberListEntry as EtcdMember,
+  EtcdStatus,
+} from '../../../etcd/etcd.ts';
 import type { Latency } from './degraded.ts';
 
 /** An alarm that etcd has raised: its type, and the member that it names. */

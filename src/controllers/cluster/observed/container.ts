@@ -239,7 +239,9 @@ function describeTerminationCause({ reason, message, exitCode }: TerminatedState
   if (reason === 'OOMKilled') return 'it needs more memory';
   // With another reason, such as ContainerStatusUnknown, code and message come from the kubelet.
   if (reason === 'Error' && exitCode === sigkillExitCode) return 'it was killed with SIGKILL';
-  return trimTrailingPeriods(lastLogMessage(message).replace(runtimeErrorPrefixes, '').replaceAll(memberFile, '…/$1').slice(0, 500));
+  return trimTrailingPeriods(
+    lastLogMessage(message).replace(runtimeErrorPrefixes, '').replaceAll(memberFile, '…/$1').slice(0, 500),
+  );
 }
 
 /** The exit code of a container whose process got SIGKILL. */

@@ -8,7 +8,8 @@ import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { Warning } from './warning.ts';
 
-const withNode = ({ name, pod }: ObservedMember): string => (pod?.node === undefined ? name : `${name} on node ${pod.node}`);
+const withNode = ({ name, pod }: ObservedMember): string =>
+  pod?.node === undefined ? name : `${name} on node ${pod.node}`;
 
 /** Names each degraded member with its node, the cause and the figures. */
 export const degradedMemberWarnings = (o: Observed): readonly Warning[] =>

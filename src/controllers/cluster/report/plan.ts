@@ -179,7 +179,9 @@ const warningReasons = new Set(['MemberDown', 'RestartingStuckMember']);
 /** The reason of Degraded=True, such as why Kubernetes or etcd refuses an act. Undefined for unhealthy, slow or missing voters, a recovery, and where a failure ends by itself. */
 const degradedReasonOf = (status: EtcdClusterStatus | undefined): string | undefined => {
   const degraded = status?.conditions?.find(({ type, status }) => type === 'Degraded' && status === 'True');
-  return ['MembersUnhealthy', 'MemberDegraded', 'ClusterSlow', 'TwoVoters', 'Recovering'].includes(degraded?.reason ?? '')
+  return ['MembersUnhealthy', 'MemberDegraded', 'ClusterSlow', 'TwoVoters', 'Recovering'].includes(
+    degraded?.reason ?? '',
+  )
     ? undefined
     : degraded?.reason;
 };

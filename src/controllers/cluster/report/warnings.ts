@@ -126,7 +126,11 @@ function earlyPatchWarning(o: Observed): Warning | undefined {
   const leases = 'can revoke live leases after the disk of its leader has stalled.';
   return supportsRevisionJump(version)
     ? { reason: 'EarlyPatch', message: `etcd ${version} ${leases}`, action }
-    : { reason: 'EarlyPatch', message: describeMissingRevisionJump(o, version), action: `${action} An older etcd also ${leases}` };
+    : {
+        reason: 'EarlyPatch',
+        message: describeMissingRevisionJump(o, version),
+        action: `${action} An older etcd also ${leases}`,
+      };
 }
 
 function describeMissingRevisionJump(o: Observed, version: string): string {

@@ -77,7 +77,9 @@ const isFullyWatched = ({ observed: o, reads }: Observation): boolean =>
 function isSteadilyHealthy({ observed: o, asked }: Observation): boolean {
   const running = o.members.filter(({ pod }) => pod !== undefined);
   const lacksAuth = o.auth === undefined && asked.some(({ tls }) => tls !== undefined || hasUsers(o));
-  return running.every(isProbeableVoter) && !lacksAuth && runningTimers(o).length === 0 && samplesToKeep(o) === undefined;
+  return (
+    running.every(isProbeableVoter) && !lacksAuth && runningTimers(o).length === 0 && samplesToKeep(o) === undefined
+  );
 }
 
 /**

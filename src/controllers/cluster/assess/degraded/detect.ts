@@ -138,19 +138,23 @@ function describeStall(o: Observed, m: ObservedMember, { from, to }: SampleWindo
   return isOverdue ? `its database stands ${figures(after.applied)}` : undefined;
 }
 
-/** How late the member's calls of one kind were lately, for those that were very late. */
-const lateCallsOf = (o: Observed, m: ObservedMember, call: keyof Latency): readonly number[] =>
+/** The member's recent calls of one kind that were very late, the newest first. */
+const lateCallsOf = (o: Observed, m: ObservedMember, call: keyof Latency) =>
   samplesOfLast(o, slowAnswers.withinMs)
-    .map((sample) => sampleOf(sample, m)?.late?.[call] ?? 0)
-    .filter((ms) => ms >= slowAnswers.lateMs);
+    .map((sample) => ({ at: sample.at, ms: sampleOf(sample, m)?.late?.[call] ?? 0 }))
+    .filter(({ ms }) => ms >= slowAnswers.lateMs);
 
-const isOftenLate = (o: Observed, m: ObservedMember, call: keyof Latency): boolean =>
-  lateCallsOf(o, m, call).length > slowAnswers.share * samplesOfLast(o, slowAnswers.withinMs).length;
+/** The late calls must spread over half of the time: one pause, such as a hash, is no slowness. */
+function isOftenLate(o: Observed, m: ObservedMember, call: keyof Latency): boolean {
+  const times = lateCallsOf(o, m, call).map(({ at }) => at);
+  const isSpread = Math.max(...times) - Math.min(...times) >= slowAnswers.withinMs / 2;
+  return isSpread && times.length > slowAnswers.share * samplesOfLast(o, slowAnswers.withinMs).length;
+}
 
 /** Lack of CPU and packet loss show only in the time of the operator's calls. */
 function slowAnswersOf(o: Observed, m: ObservedMember): Symptom | undefined {
   for (const call of ['statusMs', 'readMs'] as const) {
-    const own = lateCallsOf(o, m, call);
+    const own = lateCallsOf(o, m, call).map(({ ms }) => ms);
     const others = medianOfOthers(o, m, (other) => lateCallsOf(o, other, call).length) ?? Infinity;
     if (!isOftenLate(o, m, call) || own.length < outlierFactor * others) continue;
     const share = `${String(own.length)} of ${String(samplesOfLast(o, slowAnswers.withinMs).length)}`;

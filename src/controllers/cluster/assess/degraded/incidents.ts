@@ -19,10 +19,13 @@ const followsLoadWithinMs = 600_000;
 /** How long the member must work well before the incident ends: from 1 to 32 minutes. */
 export const recoveryMs = ({ relapses }: Incident): number => 60_000 * 2 ** Math.min(relapses, 5);
 
-/** The member's symptom in this observation. */
+/** The member's symptom in this observation. Slow answers are only an effect of any other cause. */
 export function symptomOf(o: Observed, m: ObservedMember): Symptom | undefined {
   const finding = findDegradedMember(o);
-  return finding?.member === m ? { cause: finding.cause, evidence: finding.evidence } : undefined;
+  if (finding?.member !== m) return undefined;
+  const { cause, evidence } = finding;
+  const isEffect = cause === 'SlowAnswers' && hasOpenNote(m.latch) && notedIncident(m.latch)?.cause !== cause;
+  return isEffect ? undefined : { cause, evidence };
 }
 
 /** Whether the member is stuck or partitioned in this observation. */
@@ -35,8 +38,10 @@ export function updatedIncident(o: Observed, m: ObservedMember): Incident | unde
   const symptom = symptomOf(o, m);
   if (noted === undefined || noted.endedAt !== undefined) return symptom ? beginIncident(o, m, symptom, noted) : noted;
   if (symptom === undefined)
-    return isRecovering(o, m) && hasTimerLasted(o, recoveringTimer(m), recoveryMs(noted)) ? { ...noted, endedAt: o.now } : noted;
-  if (symptom.cause === noted.cause || symptom.cause === 'SlowAnswers') return noted;
+    return isRecovering(o, m) && hasTimerLasted(o, recoveringTimer(m), recoveryMs(noted))
+      ? { ...noted, endedAt: o.now }
+      : noted;
+  if (symptom.cause === noted.cause) return noted;
   return withoutUndefined<Incident>({ ...noted, ...symptom, isOnlyReported: isOnlyReported(o, m, symptom) });
 }
 

@@ -32,7 +32,9 @@ export function suspectOf(o: Observed): Suspect | undefined {
     const incident = openIncidentOf(o, member);
     return incident === undefined || incident.isOnlyReported === true ? [] : [{ member, incident }];
   });
-  return all.find(({ member }) => isFailing(o, member)) ?? all.toSorted((a, b) => b.incident.since - a.incident.since)[0];
+  return (
+    all.find(({ member }) => isFailing(o, member)) ?? all.toSorted((a, b) => b.incident.since - a.incident.since)[0]
+  );
 }
 
 /** The suspect, if a new leader helps and may be chosen now. In the same raft term, a transfer is only a retry. */
@@ -57,8 +59,8 @@ export const isFitToLead = (o: Observed, next: ObservedMember): boolean =>
 /** Whether the other voters are a healthy quorum that stays, and one of them leads. */
 const doOthersHaveQuorum = (o: Observed, m: ObservedMember): boolean =>
   reachableLeaderOf(o) !== m &&
-  healthyVoters(o).filter((other) => other !== m && other.pod?.deleting === false && other.pod.changing !== true).length >=
-    quorumSize(voterCount(o));
+  healthyVoters(o).filter((other) => other !== m && other.pod?.deleting === false && other.pod.changing !== true)
+    .length >= quorumSize(voterCount(o));
 
 /**
  * Whether a rollout or a drain can need the member in the PodDisruptionBudget. Without access to Nodes the operator
@@ -74,8 +76,7 @@ function isNeededInBudget(o: Observed, m: ObservedMember): boolean {
 export function isKeptFromClients(o: Observed, m: ObservedMember): boolean {
   if (suspectOf(o)?.member !== m || !doesAnotherServe(o, m)) return false;
   if (!isFailing(o, m) && isNeededInBudget(o, m)) return false;
-  const { cause = 'SlowAnswers' } = { ...symptomOf(o, m) };
-  return m.pod?.inQuorum !== true || (cause !== 'SlowAnswers' && doOthersHaveQuorum(o, m));
+  return m.pod?.inQuorum !== true || (symptomOf(o, m) !== undefined && doOthersHaveQuorum(o, m));
 }
 
 /** The suspect, if it has been stuck or partitioned for so long, and the cluster works without it. */

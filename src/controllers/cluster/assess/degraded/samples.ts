@@ -3,7 +3,14 @@ import type { RaftMetrics } from '../../../../etcd/etcd.ts';
 import { quorumSize } from '../../../../etcd/quorum.ts';
 import { memoizeByObject } from '../../../../values/memo.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
-import { hasOpenNote, lateCallMs, notedIncident, type Latency, type MemberSample, type Sample } from '../../observed/degraded.ts';
+import {
+  hasOpenNote,
+  lateCallMs,
+  notedIncident,
+  type Latency,
+  type MemberSample,
+  type Sample,
+} from '../../observed/degraded.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { isHealthy, isVoter, reachableAnswerOf, voterCount } from '../members.ts';
@@ -23,7 +30,9 @@ export const slowFsyncMs = 50;
 
 /** The voters whose etcd runs. By the label, because a slow cluster often answers no membership list. */
 export const sampledVoters = ({ members, membership }: SampleInputs): readonly ObservedMember[] =>
-  members.filter((m) => m.pod?.container.state === 'running' && (membership.known ? isVoter(m) : m.pod.role === 'voter'));
+  members.filter(
+    (m) => m.pod?.container.state === 'running' && (membership.known ? isVoter(m) : m.pod.role === 'voter'),
+  );
 
 const sampleKey = ({ pod, name }: ObservedMember): string => pod?.containerID ?? name;
 
@@ -87,7 +96,11 @@ export function windowsOf(o: SampleInputs): readonly SampleWindow[] {
 export const raftMetricsIn = (sample: Sample, m: ObservedMember): RaftMetrics | undefined => sampleOf(sample, m)?.raft;
 
 /** The mean duration of the member's WAL fsyncs. Undefined if the window has too few of them. */
-export function meanFsyncMs({ from, to }: SampleWindow, m: ObservedMember, least = minWindow.fsyncs): number | undefined {
+export function meanFsyncMs(
+  { from, to }: SampleWindow,
+  m: ObservedMember,
+  least = minWindow.fsyncs,
+): number | undefined {
   const before = raftMetricsIn(from, m);
   const after = raftMetricsIn(to, m);
   if (before === undefined || after === undefined || after.fsyncs - before.fsyncs < least) return undefined;

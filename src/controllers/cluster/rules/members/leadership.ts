@@ -83,8 +83,8 @@ const andFit =
 
 /** Whether a candidate is connected to enough healthy voters to win the election. A slow leader still votes. */
 const reachesQuorum: CandidateFilter = (o, next) =>
-  voters(o).filter((m) => m === next || ((isHealthy(m) || m === reachableLeaderOf(o)) && isConnected(o, next, m))).length >=
-  quorumSize(voterCount(o));
+  voters(o).filter((m) => m === next || ((isHealthy(m) || m === reachableLeaderOf(o)) && isConnected(o, next, m)))
+    .length >= quorumSize(voterCount(o));
 
 /** Whether a member is suitable as the next leader. */
 type CandidateFilter = (o: Observed, next: ObservedMember) => boolean;

@@ -1,4 +1,5 @@
 // A member with a stalled disk in the whole loop: from its metrics to its replacement.
+import { expect, test } from '@jest/globals';
 import { RestartLimiter } from '../../../../../src/controllers/cluster/scheduling/restart-limiter.ts';
 import type { Etcd } from '../../../../../src/etcd/etcd.ts';
 import { claimKind } from '../../../../../src/kube/objects.ts';
@@ -10,7 +11,10 @@ import { interceptedEtcd, TestEnv, TestOperator } from '../../../../support/loop
 /** The member answers Status and metrics, but no read, and its log stands. */
 function withStalledDisk({ etcd }: TestEnv, name: string): Etcd {
   return {
-    ...interceptedEtcd(() => etcd, (_, go) => go()),
+    ...interceptedEtcd(
+      () => etcd,
+      (_, go) => go(),
+    ),
     members: (at) => (at.serverName.startsWith(name) ? Promise.reject(etcdTimeout(at.host)) : etcd.members(at)),
     async metrics(at) {
       const index = at.serverName.startsWith(name) ? 1 : etcd.logOf(at.host).length;

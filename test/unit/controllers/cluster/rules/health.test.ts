@@ -187,7 +187,9 @@ testRuleTable(healthRule, {
     given: observed(
       members(
         member('a', voter(), probing({ c1: 9 }, 'b')),
-        pod({ container: { state: 'exited', message: '', end: { code: 1, at: observed().now - 12_000 } } })(downVoter('c')),
+        pod({ container: { state: 'exited', message: '', end: { code: 1, at: observed().now - 12_000 } } })(
+          downVoter('c'),
+        ),
         member('b', voter()),
       ),
       timerRunningFor('probes a1 c1 9', 10_000),

@@ -5,7 +5,13 @@ import { timerRunningFor } from '../../../../support/builders/leaving-members.ts
 import * as build from '../../../../support/builders/observed.ts';
 import { testRuleTable } from '../../../../support/rule-table.ts';
 
-const raftAt = (index: number) => ({ fsyncs: index, fsyncSeconds: 1, committed: index, applied: index, hasLeader: true });
+const raftAt = (index: number) => ({
+  fsyncs: index,
+  fsyncSeconds: 1,
+  committed: index,
+  applied: index,
+  hasLeader: true,
+});
 const well = { isHealthy: true, raft: raftAt(900) };
 const members = { 'container-a': well, 'container-b': well, 'container-c': { isHealthy: false, raft: raftAt(5) } };
 
