@@ -52,7 +52,10 @@ export interface ShardPlan extends Pick<ShardTable, 'leader' | 'owners'> {
 export function planShards({ me, table, replicas, clustersIn, hasJustGiven }: ShardPlanInput): ShardPlan {
   const isGone = ({ identity, silentMs }: Replica): boolean => identity !== me && silentMs >= replicaGoneAfterMs;
   const gone = replicas.filter(isGone).map(({ identity }) => identity);
-  const present = replicas.filter((replica) => !isGone(replica));
+  // After a slow read, the own heartbeat looks old too. That is no reason to give shards away.
+  const present = replicas
+    .filter((replica) => !isGone(replica))
+    .map((replica) => (replica.identity === me ? { ...replica, silentMs: 0 } : replica));
   const takers = eligibleOwners(present);
   const owners = [...table.owners];
   // Empty shards are spread, too: namespaces that come later fall into them.

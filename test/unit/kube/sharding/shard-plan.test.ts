@@ -50,6 +50,7 @@ const clustersOf = (owners: readonly string[], identity: string, clusters: numbe
 describe('a decides, and a, b and c have a third each', () => {
   const cases: readonly (readonly [string, Partial<Replica>, Partial<Replica>, Partial<Replica>, number[]])[] = [
     ['nothing moves', {}, {}, {}, [80, 80, 80]],
+    ['a keeps its shares after a slow read', { silentMs: 6_000 }, {}, {}, [80, 80, 80]],
     ['b keeps its shares for 13 s of silence', {}, { silentMs: 12_999 }, {}, [80, 80, 80]],
     ['and not longer', {}, { silentMs: 13_000 }, {}, [120, 0, 120]],
     ['c gets none of them if it is silent, too', {}, { silentMs: 13_000 }, { silentMs: 6_000 }, [160, 0, 80]],
