@@ -2,6 +2,7 @@
 import { KubeError, ThrottledError } from '../errors.ts';
 import { estimateHeapBytes } from '../values/size-of.ts';
 import { monotonicClock } from './clock.ts';
+import { jsonPatchType, toJSONPatch } from './json-patch.ts';
 import { KnownResourceVersions } from './known-versions.ts';
 import type {
   DeleteOptions,
@@ -193,9 +194,10 @@ class Client implements Kube {
   }
 
   async patch<T extends KubeObject>(kind: Kind<T>, at: Name, patch: Patch, subresource?: Subresource): Promise<T> {
-    const { dryRun, ...body } = patch;
+    const { dryRun, expected, ...changes } = patch;
     const path = objectPath(kind, at, { fieldManager: this.#fieldManager, dryRun: dryRun && 'All' }, subresource);
-    const contentType = 'application/merge-patch+json';
+    const body = expected === undefined ? changes : toJSONPatch(expected, changes);
+    const contentType = expected === undefined ? 'application/merge-patch+json' : jsonPatchType;
     return this.#write('patch', kind, at, { method: 'PATCH', path, body, contentType });
   }
 

@@ -59,6 +59,11 @@ export interface WatchOptions extends Scope {
 export interface Patch {
   /** No part of the object. The server checks the patch, also with its policies, and stores nothing. */
   readonly dryRun?: true | undefined;
+  /**
+   * No part of the object. The patch fails with Conflict unless these fields have these values, where null means
+   * absent. The parent of each expected or written field must exist.
+   */
+  readonly expected?: Pick<Patch, 'metadata' | 'spec'>;
   readonly metadata?: PatchedMeta | undefined;
   readonly spec?: object | undefined;
   /** For ConfigMaps and Secrets. */

@@ -10,6 +10,7 @@ import { loadAccess, type ApiServerAccess, type HttpRequestOptions } from './acc
 import { monotonicClock } from './clock.ts';
 import { retryAfterMs } from './backpressure.ts';
 import { StartupDetector, type ProbeResponse } from './starting.ts';
+import { jsonPatchType } from './json-patch.ts';
 import { kubeErrorFromResponse, kubeErrorFromTransport } from './status.ts';
 
 /** The kubeconfig and user agent for the connection to the API server. */
@@ -116,7 +117,7 @@ export class ApiConnection {
   async #open(call: ApiCall, signal: AbortSignal): Promise<IncomingMessage> {
     let doing = 'authentication';
     try {
-      const body = call.body === undefined ? undefined : Buffer.from(toYamlSafeJson(call.body));
+      const body = call.body === undefined ? undefined : Buffer.from(serializeBody(call));
       const options = await Promise.race([this.#options(call, body), rejectOnAbort(signal)]);
       doing = `no answer from ${this.#url.host}`;
       return await this.#request({ ...options, signal }, body);
@@ -219,9 +220,15 @@ function isSuccess({ statusCode = 0 }: IncomingMessage): boolean {
   return statusCode >= 200 && statusCode < 300;
 }
 
-/** JSON for a request body. Kubernetes reads an apply as YAML, which refuses these characters or takes them for line breaks, unless they are escaped. */
-const toYamlSafeJson = (body: unknown): string =>
+/** Kubernetes reads an apply as YAML, which refuses these characters or takes them for line breaks. */
+const escapedForYAML = /[\u007f-\u009f\u2028\u2029\ufeff\ufffe\uffff]/g;
+
+/** Kubernetes compares the values in a test of a JSON Patch byte by byte with Go's JSON, which escapes these. */
+const escapedByGo = /[<>&\u2028\u2029]/g;
+
+/** The JSON for the body of a request, with the escapes that its content type needs. */
+const serializeBody = ({ body, contentType }: ApiCall): string =>
   JSON.stringify(body).replaceAll(
-    /[\u007f-\u009f\u2028\u2029\ufeff\ufffe\uffff]/g,
+    contentType === jsonPatchType ? escapedByGo : escapedForYAML,
     (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
   );

@@ -70,13 +70,20 @@ function codeOf(httpStatus: number, status: Status): KubeCode {
 /** By HTTP status: a more specific KubeError code, if the Status in the body calls for one. */
 const codeOverrides: Readonly<Record<number, (status: Status) => KubeCode | undefined>> = {
   409: ({ reason }) => (reason === 'AlreadyExists' ? 'AlreadyExists' : undefined),
-  // A patch or an apply with the UID of another object: the server sees an attempt to change the UID.
-  422: ({ details }) => (details?.causes?.some(({ field }) => field === 'metadata.uid') ? 'Conflict' : undefined),
+  422: (status) => (isFailedPrecondition(status) ? 'Conflict' : undefined),
   // Without a budget in the details, the server is overloaded.
   429: (status) => (budgetCauses(status).length > 0 ? 'DisruptionBudget' : undefined),
   504: ({ details }) => (details?.causes?.some(isResourceVersionTooLarge) === true ? 'NotCached' : undefined),
   500: ({ message }) => (permanentErrorMessages.some((text) => message?.includes(text)) ? 'Invalid' : undefined),
 };
+
+/**
+ * Whether an HTTP 422 means that the object is not as expected. For the UID of another object, the server sees an
+ * attempt to change the UID. For a failed test of a JSON Patch, it sends only its generic message.
+ */
+const isFailedPrecondition = ({ details, message }: Status): boolean =>
+  details?.causes?.some(({ field }) => field === 'metadata.uid') === true ||
+  message === 'the server rejected our request due to an error in our request';
 
 /** Whether a cause in a Kubernetes API error says that the requested resourceVersion is ahead of the API server's. */
 const isResourceVersionTooLarge = ({ reason }: Cause): boolean => reason === 'ResourceVersionTooLarge';

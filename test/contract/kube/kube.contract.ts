@@ -5,6 +5,7 @@ import { applyCases } from './client/apply.ts';
 import { cachedListCases } from './client/cached-lists.ts';
 import { evictionCases } from './client/evictions.ts';
 import { toolsOn, type KubeTestEnv } from './client/environment.ts';
+import { expectedFieldCases } from './client/expected-fields.ts';
 import { objectCases } from './client/objects.ts';
 import { resizeCases } from './client/resize.ts';
 import { serviceCases } from './client/services.ts';
@@ -14,6 +15,7 @@ export function kubeContract(title: string, start: () => Promise<KubeTestEnv>, c
   describe(title, () => {
     const tools = toolsOn(start);
     objectCases(tools);
+    expectedFieldCases(tools);
     evictionCases(tools);
     resizeCases(tools, canResize);
     serviceCases(tools);

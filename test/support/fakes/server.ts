@@ -1,5 +1,6 @@
 // An apiserver in memory, with the behaviour that the operator depends on and nothing else; test/contract holds it to a real one.
 // What other controllers do of themselves is here too: garbage collection (collector.ts), and claims kept while a Pod uses them.
+import { KubeError } from '../../../src/errors.ts';
 import type { Name, Patch, Scope, Subresource } from '../../../src/kube/kube.ts';
 import { disruptionBudgetKind, podKind, type KubeObject } from '../../../src/kube/objects.ts';
 import { collectGarbage, type GarbageCollection } from './collector.ts';
@@ -133,9 +134,11 @@ export class FakeServer {
     return this.#overwrite({ ...stored, owners }, deepFreeze(next), subresource);
   }
 
-  patch(kind: AnyKind, at: Name, patch: Patch, subresource?: Subresource): StoredObject {
+  patch(kind: AnyKind, at: Name, { expected, ...patch }: Patch, subresource?: Subresource): StoredObject {
     const stored = this.#find(kind, at);
     checkPreconditions(stored.item, patch.metadata ?? {});
+    if (expected !== undefined && !jsonEquals(mergePatch(deepFreeze(stored.item), jsonClone(expected)), stored.item))
+      throw new KubeError('Conflict', 'a field does not have the expected value');
     if (patch.dryRun === true) return stored.item;
     return this.#overwrite(stored, deepFreeze(mergePatch(deepFreeze(stored.item), jsonClone(patch))), subresource);
   }
