@@ -22,6 +22,7 @@ import { debugPages } from './debug-pages.ts';
 import { createKube, type KubeClient } from './kube/client.ts';
 import { monotonicClock } from './kube/clock.ts';
 import { createEventRecorder } from './kube/events.ts';
+import { leaseDeadlineMs } from './kube/sharding/held-lease.ts';
 import { joinSharding } from './kube/sharding/lease.ts';
 import { namespaceLimitsFor } from './kube/limits.ts';
 import { NamespaceLeases } from './kube/sharding/namespace-leases.ts';
@@ -135,7 +136,7 @@ function runOperator(replica: ProcessContext): RunningOperator {
   const stopping = new AbortController();
   const keeping = namespaces.keepRenewing(stopping.signal);
   const membership = joinSharding({
-    kube: kube.within({ deadlineMs: writeDeadlineMs }),
+    kube: kube.within({ deadlineMs: leaseDeadlineMs }),
     clock: monotonicClock,
     namespace: config.leaseNamespace,
     name: config.leaseName,
@@ -199,7 +200,7 @@ function startControllers(
 ): StartedControllers {
   const unfenced = kube.within({ deadlineMs: writeDeadlineMs });
   const namespaces = new NamespaceLeases({
-    kube: unfenced,
+    kube: kube.within({ deadlineMs: leaseDeadlineMs }),
     clock: monotonicClock,
     namespaces: config.watchNamespaces,
     shards,
@@ -260,21 +261,21 @@ function assertLeaseCoversWrite(mayWriteUntil: number): void {
 }
 
 /**
- * Logs Lease errors, and keeps the last one for /readyz. The operator tries the Lease every second, and a try takes at most 4 s. So after a longer time without
- * a new error, the Lease works again.
+ * Logs Lease errors, and keeps the last one for /readyz. The operator tries the Lease every second, so without a new
+ * error for some seconds, the Lease works again. A timeout repeats only after the deadline of the next try.
  */
 function leaseErrorTracker(log: Logger) {
-  const lastsMs = 5_000;
   const isNews = createLogDeduplicator(monotonicClock);
-  let last: { readonly message: string; readonly at: number } | undefined;
+  let last: { readonly message: string; readonly until: number } | undefined;
   return {
     note(error: unknown): void {
       const message = `the operator cannot read or write its Lease: ${String(error)}`;
-      last = { message, at: monotonicClock.now() };
+      const isTimeout = error instanceof KubeError && error.code === 'Timeout';
+      last = { message, until: monotonicClock.now() + (isTimeout ? leaseDeadlineMs + 1_000 : 5_000) };
       if (isNews('lease', message)) log.warn(errorLogFields(error), 'lease');
     },
     lastMessage: (): string | undefined =>
-      last === undefined || monotonicClock.now() - last.at > lastsMs ? undefined : last.message,
+      last === undefined || monotonicClock.now() > last.until ? undefined : last.message,
   };
 }
 

@@ -653,9 +653,15 @@ test/unit/kube/sharding/lease.test.ts:
   - the time of a replica counts from when it sent its sign of life
   - a share moves on only after its passes have ended
   - a pass that began before its share was lost never writes again
-  - a share whose move can still arrive does not open again
   - the table of shares changes only as it was read
   - after a deletion of the Lease, replicas wait for those that have not noticed it
+test/unit/kube/sharding/lease-slow.test.ts:
+  - a takeover fails after a new heartbeat of the silent replica
+  - a handover that has timed out cannot arrive after its shards have opened again
+  - a share whose move can still arrive does not open again
+  - an expired ownership is renewed only together with a new table
+  - a late answer opens no shard that has moved
+  - a heartbeat into a Lease without a table extends no ownership
 test/unit/kube/sharding/lease-older.test.ts:
   - the table of shares is void while an older operator holds the Lease
   - no replica renews the Lease of an older operator

@@ -28,6 +28,12 @@ type Annotations = Readonly<Record<string, string | null>>;
 /** The Lease annotation with the text that the last holder leaves for the next one, prefixed with the time of its last renewal. */
 const noteAnnotation = 'etcdoperator.dev/note';
 
+/** The Lease annotation that each `change` gives a new value. So an earlier one that arrives later fails. */
+const revisionAnnotation = 'etcdoperator.dev/shares-revision';
+
+/** The timeout of a request for a Lease. A late answer is safe, because a renewal counts from when it was sent. */
+export const leaseDeadlineMs = 10_000;
+
 /** Acquires, renews and releases one Lease, and remembers its last state. */
 export class HeldLease {
   readonly #options: HeldLeaseOptions;
@@ -72,15 +78,30 @@ export class HeldLease {
     return orAbsent(this.#patch({ metadata: { annotations }, spec: { renewTime: this.#microTime() } }));
   }
 
-  /** Writes annotations and holder. Fails if the Lease has changed since it was seen. */
-  change(annotations: Annotations, holder: string): Promise<Lease> {
-    const lease = this.lastSeen() ?? {};
-    return this.#patch(conditionalPatch(lease, this.#renewedSpec(lease, holder), annotations));
+  /** Writes annotations. Fails if anything has changed since `lease` was read. */
+  annotate(lease: Lease, annotations: Annotations): Promise<Lease> {
+    return this.#patch(conditionalPatch(lease, { renewTime: this.#microTime() }, annotations));
   }
 
-  /** Gives up the Lease, so that others can take it at once. `note`: for the next holder. Fails if the Lease has changed since it was seen. */
-  async release(annotations: Annotations, note: string | undefined): Promise<void> {
-    const lease = this.lastSeen() ?? {};
+  /**
+   * Writes annotations and holder. Fails if one of them has changed since `lease` was read. Other annotations do not
+   * count: on a slow API server, some heartbeat always arrives in between.
+   */
+  change(lease: Lease, changes: Annotations, holder: string): Promise<Lease> {
+    const { uid = '', resourceVersion = '', annotations: read } = lease.metadata ?? {};
+    const { holderIdentity, leaseTransitions } = lease.spec ?? {};
+    const annotations = { ...changes, [revisionAnnotation]: resourceVersion };
+    const before = Object.fromEntries(Object.keys(annotations).map((name) => [name, read?.[name] ?? null]));
+    const expected = { metadata: { uid, annotations: before }, spec: { holderIdentity, leaseTransitions } };
+    return this.#patch({ expected, metadata: { annotations }, spec: this.#renewedSpec(lease, holder) });
+  }
+
+  /**
+   * Gives up the Lease, so that others can take it at once. `note`: for the next holder. Fails if anything has changed
+   * since `lease` was read.
+   */
+  async release(lease: Lease, changes: Annotations, note: string | undefined): Promise<void> {
+    const annotations = { ...changes, [revisionAnnotation]: null };
     const noted = note === undefined ? {} : { [noteAnnotation]: `${renewTimeOf(lease)} ${note}` };
     await this.#patch(conditionalPatch(lease, { holderIdentity: '' }, { ...annotations, ...noted }));
   }

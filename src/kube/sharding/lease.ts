@@ -1,12 +1,14 @@
 // Shards the namespaces among replicas. All replicas use one Lease: each writes its heartbeat there, and follows the shard table.
-// The table changes only under the resourceVersion that was read. A replica gives a shard away when its reconciles there have ended. It takes one only from a
-// replica whose heartbeat has not changed for 13 s, and that replica ends its writes 12 s after it has sent the heartbeat.
+// The table changes only as it was read. A replica gives a shard away when its reconciles there have ended. It takes
+// one only from a replica whose heartbeat has not changed for 13 s, and that replica ends its writes 12 s after it has
+// sent the heartbeat.
 // A Lease does not stop a replica that was frozen in the middle of a write. So important writes have a resourceVersion or UID.
 // Older operators, and why like this: docs/decisions/0040-shares.md
 import { KubeError } from '../../errors.ts';
 import { deepEqual } from '../../values/same.ts';
 import { sleepOnClock, type Clock } from '../clock.ts';
 import { ReplicaTracker } from './replica-tracker.ts';
+import { Heartbeats, type PolledLease } from './heartbeats.ts';
 import { HeldLease, isWriteConflict } from './held-lease.ts';
 import type { Kube } from '../kube.ts';
 import type { Lease } from '../objects.ts';
@@ -20,7 +22,6 @@ import {
   shardsOwnedBy,
   parseHeartbeats,
   parseShardTable,
-  heartbeatAnnotations,
   shardTableAnnotations,
   type HandoverNotes,
   type ReplicaHeartbeat,
@@ -29,7 +30,7 @@ import {
 
 /** What a replica needs to share the namespaces with the other replicas through one Lease. */
 export interface ShardingOptions {
-  /** Its calls must end within about 4 s, so that there is time for another try. */
+  /** Its calls must end within `leaseDeadlineMs`. */
   readonly kube: Kube;
   readonly clock: Clock;
   readonly namespace: string;
@@ -60,16 +61,8 @@ export interface ShardMembership {
 /** The duration of the sharding Lease. An older operator waits this long after the last change of the Lease that it saw. */
 const leaseDurationMs = 15_000;
 
-/**
- * The safety margin between a replica's last write and the next owner of its shards.
- * Clocks differ in speed, and a server can finish a write that we gave up.
- */
-const marginMs = 1_000;
-
 /** Time between two polls of the Lease. Every second poll writes a heartbeat. */
 const pollMs = 1_000;
-/** How often an operator replica writes its heartbeat into the sharding Lease. */
-const heartbeatIntervalMs = 1_500;
 
 /** The poll interval while shards are about to move. */
 const fastPollMs = 200;
@@ -96,20 +89,32 @@ export function joinSharding(options: ShardingOptions): ShardMembership {
 class ShardCoordinator {
   readonly #options: ShardingOptions;
   readonly #lease: HeldLease;
+  readonly #heartbeats: Heartbeats;
   readonly #others = new ReplicaTracker();
   readonly #stopping = new AbortController();
   /** The shard table as last seen. Undefined: this replica takes no part, and only waits for the Lease. */
   #table: ShardTable | undefined;
-  /** Undefined: the next poll writes a heartbeat. */
-  #lastHeartbeat: { readonly state: ReplicaHeartbeat['state']; readonly at: number } | undefined;
-  #count = 0;
+  /** The shards in handovers that were not confirmed. One can still arrive, until a later change has succeeded. */
+  readonly #offered = new Set<number>();
   #answeredAt = -Infinity;
+  /** Since the last round, there was no long time without an answer. */
+  #isInTouch = false;
   #nextHandoverAt = -Infinity;
   #leads = false;
 
   constructor(options: ShardingOptions) {
     this.#options = options;
     this.#lease = new HeldLease({ ...options, durationMs: leaseDurationMs });
+    this.#heartbeats = new Heartbeats({
+      ...options,
+      lease: this.#lease,
+      content: () => this.#heartbeatContent(),
+      // A heartbeat would make the last write of an ending replica fail.
+      isNeeded: () => this.#table !== undefined && !this.#hasFinished(),
+      onAnswer: () => this.#noteAnswer(),
+    });
+    // The ownership can expire while a request is still open.
+    options.shards.listen({ left: () => this.#setLeading(this.#leads && options.shards.isLeaseValid()) });
   }
 
   async run(): Promise<void> {
@@ -119,6 +124,7 @@ class ShardCoordinator {
       const { signal } = this.#stopping.signal.aborted ? new AbortController() : this.#stopping;
       if (this.#shouldRun()) await sleepOnClock(clock, ms, signal);
     } while (this.#shouldRun());
+    this.#heartbeats.stop();
     shards.loseAll();
     this.#setLeading(false);
   }
@@ -129,24 +135,38 @@ class ShardCoordinator {
 
   #shouldRun = (): boolean => !this.#stopping.signal.aborted || this.#table !== undefined;
 
+  /** Whether this replica is ending, and runs no reconcile any more. */
+  #hasFinished = (): boolean =>
+    this.#stopping.signal.aborted && allShards.every((shard) => this.#options.shards.isIdle(shard));
+
   /** Polls the Lease once, and acts on it. Resolves to the time until the next round. */
   async #round(): Promise<number> {
     const { clock, shards } = this.#options;
-    const lease = await (this.#table === undefined ? this.#join() : this.#poll());
-    const isInTouch = clock.now() - this.#answeredAt < disconnectedAfterMs;
-    this.#answeredAt = clock.now();
+    const isJoining = this.#table === undefined;
+    const { lease, validUntil }: PolledLease = isJoining
+      ? { lease: await this.#join() }
+      : await this.#heartbeats.poll();
+    this.#noteAnswer();
+    const isInTouch = this.#isInTouch;
+    this.#isInTouch = true;
     const table = lease && parseShardTable(lease);
     if (lease === undefined || table === undefined) return this.#standDown();
     this.#table = table;
     if (!isInTouch) this.#others.reset();
-    if (this.#lastHeartbeat === undefined) return 0;
-    shards.keepUntil(this.#lastHeartbeat.at + replicaGoneAfterMs - marginMs);
-    return this.#rebalance(table, this.#others.update(parseHeartbeats(lease), table, clock.now()), isInTouch);
+    if (isJoining) return 0;
+    if (validUntil !== undefined) shards.keepUntil(validUntil);
+    return this.#rebalance(lease, table, this.#others.update(parseHeartbeats(lease), table, clock.now()), isInTouch);
+  }
+
+  #noteAnswer(): void {
+    const now = this.#options.clock.now();
+    if (now - this.#answeredAt >= disconnectedAfterMs) this.#isInTouch = false;
+    this.#answeredAt = now;
   }
 
   /** Reads the Lease, or takes a free one and creates the table. No heartbeat is written while an older operator holds it: nobody would notice its end. */
   async #join(): Promise<Lease | undefined> {
-    const { identity, namespace, clock } = this.#options;
+    const { identity, namespace } = this.#options;
     const isTaken = (await this.#lease.renew().catch(withNamespaceAdvice(namespace))) !== undefined;
     const lease = this.#lease.lastSeen();
     if (!isTaken || lease === undefined || parseShardTable(lease) !== undefined) return lease;
@@ -156,26 +176,19 @@ class ShardCoordinator {
       notes: parseJSONObject(this.#lease.note),
     };
     const earlier = parseHeartbeats(lease).map((sign) => sign.identity);
-    this.#answeredAt = clock.now();
     this.#lease.note = undefined;
-    return this.#lease.change({ ...heartbeatRemovals(earlier), ...shardTableAnnotations(table) }, identity);
+    return this.#lease.annotate(lease, { ...heartbeatRemovals(earlier), ...shardTableAnnotations(table) });
   }
 
-  async #poll(): Promise<Lease | undefined> {
-    const { clock, identity, isAble } = this.#options;
+  #heartbeatContent(): Omit<ReplicaHeartbeat, 'count'> {
+    const { identity, isAble } = this.#options;
     const state = this.#stopping.signal.aborted ? 'Ending' : isAble() ? 'Working' : 'Unable';
-    const at = clock.now();
-    if (this.#lastHeartbeat?.state === state && at - this.#lastHeartbeat.at < heartbeatIntervalMs)
-      return this.#lease.read();
-    this.#count += 1;
-    const lease = await this.#lease.touch(heartbeatAnnotations({ identity, count: this.#count, state }));
-    this.#lastHeartbeat = { state, at };
-    return lease;
+    return { identity, state };
   }
 
   #standDown(): number {
     const wasPart = this.#options.shards.isLeaseValid();
-    this.#table = this.#lastHeartbeat = undefined;
+    this.#table = undefined;
     this.#options.shards.loseAll();
     this.#others.reset();
     this.#setLeading(false);
@@ -183,18 +196,21 @@ class ShardCoordinator {
     return wasPart ? replicaGoneAfterMs : pollMs;
   }
 
-  async #rebalance(table: ShardTable, replicas: readonly Replica[], isInTouch: boolean): Promise<number> {
+  async #rebalance(lease: Lease, table: ShardTable, replicas: readonly Replica[], isInTouch: boolean): Promise<number> {
     const { identity: me, shards, clustersIn, clock } = this.#options;
     const plan = planShards({ me, table, replicas, clustersIn, hasJustGiven: clock.now() < this.#nextHandoverAt });
-    const keeps = (shard: number): boolean => plan.owners[shard] === me;
+    const keeps = (shard: number): boolean => plan.owners[shard] === me && !this.#offered.has(shard);
     shards.applyTable(shardsOwnedBy(table.owners, me), keeps, isInTouch ? table.notes : {});
     this.#setLeading(table.leader === me);
     const next = this.#nextTable(table, plan);
-    if (this.#lastHeartbeat?.state === 'Ending' && !next.owners.includes(me)) return this.#leave(next, plan, replicas);
-    if (deepEqual(next, table) && plan.gone.length === 0)
-      return nextPollMs(replicas, deepEqual(next.owners, plan.owners));
-    await this.#lease.change({ ...heartbeatRemovals(plan.gone), ...shardTableAnnotations(next) }, next.leader);
     const given = shardsOwnedBy(table.owners, me).filter((shard) => next.owners[shard] !== me);
+    for (const shard of given) this.#offered.add(shard);
+    const isEnding = replicas.some(({ identity, state }) => identity === me && state === 'Ending');
+    if (isEnding && this.#hasFinished()) return this.#leave(lease, next, plan, replicas);
+    if (deepEqual(next, table) && plan.gone.length === 0 && this.#offered.size === 0)
+      return nextPollMs(replicas, deepEqual(next.owners, plan.owners));
+    await this.#lease.change(lease, { ...heartbeatRemovals(plan.gone), ...shardTableAnnotations(next) }, next.leader);
+    this.#offered.clear();
     const clusters = given.reduce((sum, shard) => sum + clustersIn(shard), 0);
     if (clusters > 0)
       this.#nextHandoverAt = clock.now() + Math.min(clusters, handoverBatchClusters) * handoverPauseMsPerCluster;
@@ -213,12 +229,14 @@ class ShardCoordinator {
     return { leader, owners, notes: { ...unread, ...own } };
   }
 
-  async #leave(next: ShardTable, { gone }: ShardPlan, replicas: readonly Replica[]): Promise<number> {
+  async #leave(lease: Lease, next: ShardTable, { gone }: ShardPlan, replicas: readonly Replica[]): Promise<number> {
     const leaving = [...gone, this.#options.identity];
     const isLast = replicas.every(({ identity }) => leaving.includes(identity));
     const annotations = { ...heartbeatRemovals(leaving), ...shardTableAnnotations(isLast ? undefined : next) };
     const note = Object.keys(next.notes).length === 0 ? undefined : JSON.stringify(next.notes);
-    await (isLast ? this.#lease.release(annotations, note) : this.#lease.change(annotations, next.leader));
+    await (isLast
+      ? this.#lease.release(lease, annotations, note)
+      : this.#lease.change(lease, annotations, next.leader));
     this.#table = undefined;
     return 0;
   }
@@ -227,10 +245,8 @@ class ShardCoordinator {
     const { onError, shards, random = Math.random } = this.#options;
     if (isWriteConflict(error)) return fastPollMs * random();
     onError(error);
-    // A change of the table without an answer can still arrive. After a new heartbeat it fails, and only then a shard opens again.
-    this.#lastHeartbeat = undefined;
     if (!shards.isLeaseValid()) this.#setLeading(false);
-    if (this.#stopping.signal.aborted && allShards.every((shard) => shards.isIdle(shard))) this.#table = undefined;
+    if (this.#hasFinished()) this.#table = undefined;
     return pollMs;
   }
 

@@ -92,6 +92,7 @@ export class OwnedShards implements Shards {
   keepUntil(until: number): void {
     // Not only by the timer, which fires late in a process that was frozen.
     if (!this.isLeaseValid()) this.loseAll();
+    if (until <= this.#until) return;
     this.#cancelDeadline();
     this.#until = until;
     this.#cancelDeadline = this.#clock.after(until - this.#clock.now(), () => this.loseAll());

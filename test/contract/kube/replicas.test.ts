@@ -41,6 +41,7 @@ const over = new AbortController();
 let server: Apiserver;
 let kube: KubeClient;
 let earlier: string;
+let leaseDelayMs = 0;
 let background: Promise<unknown>;
 
 beforeAll(async () => {
@@ -103,6 +104,7 @@ async function editAlways(): Promise<void> {
 async function start(name: string, program = 'src/main.ts'): Promise<void> {
   const [health, metrics, debug] = await freePorts(3);
   const proxy = await startApiProxy(server, {
+    delayMs: ({ url = '' }) => (url.includes('/leases') ? leaseDelayMs : 0),
     passes({ method, url = '' }) {
       const [, namespace, kind] = /\/namespaces\/(team-\d+)\/(\w+)/.exec(url) ?? [];
       if (method !== 'GET' && namespace !== undefined && kind !== 'events') writes.push({ namespace, by: name });
@@ -172,6 +174,20 @@ test('after its end they share the namespaces, and the metrics of a cluster come
   expect(all.match(/^etcd_operator_leading 1$/gm)).toHaveLength(1);
   for (const name of ['a', 'b', 'c'])
     expect(await replica(name).page('/explain?cluster=team-0/etcd')).toContain('Paused');
+});
+
+test('while each request for a Lease takes 4.5 s, no namespace moves, and the work goes on', async () => {
+  const from = tables.length;
+  leaseDelayMs = 4_500;
+  try {
+    // Longer than the time between two renewals of a namespace's Lease.
+    const end = performance.now() + 40_000;
+    while (performance.now() < end) await work('a', 'b', 'c');
+  } finally {
+    leaseDelayMs = 0;
+  }
+  const owners = tables.slice(from).map((lease) => teams.map((namespace) => replicaOwning(lease, namespace)).join());
+  expect(new Set(owners).size).toBe(1);
 });
 
 test('the first release waits beside them, also when one is killed', async () => {

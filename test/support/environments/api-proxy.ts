@@ -10,6 +10,8 @@ import type { Apiserver } from './apiserver.ts';
 export interface ProxyOptions {
   /** Sees each request. False: it gets no answer. */
   readonly passes?: (request: IncomingMessage) => boolean;
+  /** How long the answer to a request is held back. */
+  readonly delayMs?: (request: IncomingMessage) => number;
   /** Changes the body of each answer. */
   readonly rewrite?: (chunks: AsyncIterable<Buffer>) => AsyncIterable<Buffer>;
 }
@@ -23,7 +25,7 @@ export interface ApiProxy {
 
 /** Starts a loopback proxy in front of kube-apiserver, in which a test can see and drop requests and rewrite responses. */
 export async function startApiProxy(server: Apiserver, options: ProxyOptions): Promise<ApiProxy> {
-  const { passes = () => true, rewrite = (chunks) => chunks } = options;
+  const { passes = () => true, delayMs = () => 0, rewrite = (chunks) => chunks } = options;
   const config = JSON.parse(await readFile(server.kubeconfig, 'utf8'));
   const ca = await readFile(config.clusters[0].cluster['certificate-authority']);
   const authorization = `Bearer ${String(config.users[0].user.token)}`;
@@ -32,8 +34,10 @@ export async function startApiProxy(server: Apiserver, options: ProxyOptions): P
     const { method, url = '', headers } = asked;
     const onward = request(`${server.url}${url}`, { method, ca, headers: { ...headers, authorization } }, (got) => {
       const { 'content-length': _, ...others } = got.headers;
-      answer.writeHead(got.statusCode ?? 500, others).flushHeaders();
-      pipeline(got, rewrite, answer).catch(() => answer.destroy());
+      setTimeout(() => {
+        answer.writeHead(got.statusCode ?? 500, others).flushHeaders();
+        pipeline(got, rewrite, answer).catch(() => answer.destroy());
+      }, delayMs(asked));
     });
     answer.once('close', () => onward.destroy());
     asked.pipe(onward).on('error', () => answer.destroy());

@@ -2,7 +2,7 @@
 // can be frozen or killed.
 import { KubeError } from '../../../src/errors.ts';
 import { sleepOnClock, type Clock } from '../../../src/kube/clock.ts';
-import { HeldLease } from '../../../src/kube/sharding/held-lease.ts';
+import { HeldLease, leaseDeadlineMs } from '../../../src/kube/sharding/held-lease.ts';
 import type { Kube } from '../../../src/kube/kube.ts';
 import { joinSharding, type ShardMembership } from '../../../src/kube/sharding/lease.ts';
 import { leaseKind, type Lease } from '../../../src/kube/objects.ts';
@@ -29,6 +29,24 @@ export const noLatency: Latency = () => [0, 0];
 /** The latency of a cut link to the API server: no request ever arrives. */
 export const disconnected: Latency = () => [Infinity, 0];
 
+/** The sharding code of one version of the operator, and the timeout that this version gives its requests. */
+export interface ShardingVersion {
+  readonly joinSharding: typeof joinSharding;
+  readonly OwnedShards: typeof OwnedShards;
+  readonly deadlineMs: number;
+}
+
+export const currentVersion: ShardingVersion = { joinSharding, OwnedShards, deadlineMs: leaseDeadlineMs };
+
+/** Round trips of `ms` ± 20 %, in which the request arrives at any time. */
+export const roundTrips =
+  (ms: number, draw: () => number): Latency =>
+  () => {
+    const total = ms * (0.8 + 0.4 * draw());
+    const there = total * draw();
+    return [there, total - there];
+  };
+
 /** How many shards each replica works in. */
 export const shardCounts = (...replicas: readonly Replica[]) =>
   replicas.map((replica) => replica.openNamespaces().length);
@@ -52,8 +70,8 @@ export class ReplicaSimulation {
   #overlap: string | undefined;
   readonly server = new FakeKube(this.#options);
 
-  start(identity: string): Replica {
-    const replica = new Replica(identity, this);
+  start(identity: string, version = currentVersion): Replica {
+    const replica = new Replica(identity, this, version);
     this.replicas.push(replica);
     return replica;
   }
@@ -108,7 +126,7 @@ export class Replica {
   readonly inherited: HandoverNotes[] = [];
   line = noLatency;
   /** Then a request fails, and can still arrive. */
-  deadlineMs = 4_000;
+  deadlineMs: number;
   isAble = true;
   leads = false;
   hasEnded = false;
@@ -117,16 +135,17 @@ export class Replica {
   readonly #membership: ShardMembership;
   #thawsAt = -Infinity;
 
-  constructor(identity: string, installation: ReplicaSimulation) {
+  constructor(identity: string, installation: ReplicaSimulation, version: ShardingVersion) {
     const { clock, server, clusters } = installation;
+    this.deadlineMs = version.deadlineMs;
     this.identity = identity;
     this.#clock = clock;
     this.kube = server.again();
     const own: Clock = { now: () => clock.now(), after: (ms, call) => this.#after(ms, call) };
-    this.shards = new OwnedShards(own);
+    this.shards = new version.OwnedShards(own);
     this.shards.listen({ opened: (_, notes) => Object.keys(notes).length > 0 && this.inherited.push(notes) });
     this.shards.listen({ opened: () => installation.checkOverlap() });
-    this.#membership = joinSharding({
+    this.#membership = version.joinSharding({
       ...leaseAt,
       kube: this.#withLatency(),
       clock: own,
@@ -192,7 +211,7 @@ export class Replica {
       get: (kind, at) => send(false, () => this.kube.get(kind, at)),
       create: (kind, object, how) => send(true, () => this.kube.create(kind, object, how)),
       patch: (kind, at, patch) =>
-        send(patch.metadata?.resourceVersion !== undefined, () => this.kube.patch(kind, at, patch)),
+        send((patch.expected ?? patch.metadata?.resourceVersion) !== undefined, () => this.kube.patch(kind, at, patch)),
     };
   }
 }
@@ -226,7 +245,8 @@ export class PreShardingOperator {
     const leads = this.writes();
     this.kill();
     this.#renewedAt = -Infinity;
-    if (leads) await this.lease.release({}, note && JSON.stringify(note)).catch(() => undefined);
+    if (leads)
+      await this.lease.release(this.lease.lastSeen() ?? {}, {}, note && JSON.stringify(note)).catch(() => undefined);
   }
 
   async #run(installation: ReplicaSimulation): Promise<void> {

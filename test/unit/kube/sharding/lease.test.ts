@@ -119,7 +119,7 @@ describe('a replica that ends', () => {
     const [a] = await ours.startTwo();
     a.line = disconnected;
     a.stop();
-    await ours.advance(4_100);
+    await ours.advance(10_100);
     expect(a.hasEnded).toBe(true);
   });
 });
