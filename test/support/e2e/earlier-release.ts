@@ -42,10 +42,15 @@ export async function prepareEarlierRelease(
 
 /** Writes the chart of the first release below this folder. Resolves to the folder of the chart. */
 export async function earlierChart(folder: string): Promise<string> {
-  const commit = await commitOf(versions['first-release']);
-  await exec('git', ['archive', `--output=${join(folder, 'charts.tar')}`, commit, 'charts'], { cwd: checkout });
-  await exec('tar', ['--extract', '--file=charts.tar'], { cwd: folder });
-  return join(folder, 'charts/etcd-operator');
+  return extractFromRelease('first-release', 'charts/etcd-operator', folder);
+}
+
+/** Writes one path of a release's commit below this folder. Resolves to the path there. */
+export async function extractFromRelease(release: PinnedRelease, path: string, folder: string): Promise<string> {
+  const commit = await commitOf(versions[release]);
+  await exec('git', ['archive', `--output=${join(folder, 'release.tar')}`, commit, path], { cwd: checkout });
+  await exec('tar', ['--extract', '--file=release.tar'], { cwd: folder });
+  return join(folder, path);
 }
 
 /** Builds an earlier release of the operator from its commit, which is slow, unless it is cached. Resolves to its folder in the cache. */
