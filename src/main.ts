@@ -149,6 +149,7 @@ function runOperator(replica: ProcessContext): RunningOperator {
         isStuck: stuck() !== undefined,
         isInTouch: shards.isLeaseValid(),
       }),
+    isCatchingUp: clusters.isCatchingUp,
     clustersIn: clusters.clustersIn,
     note: clusters.note,
     onLeading(leads) {

@@ -17,6 +17,8 @@ import { reportTooLarge } from './too-large.ts';
 
 /** The handle of a running controller: its health probes, and `stop`. */
 export interface Controller {
+  /** Whether objects of a shard that has opened still wait for their first reconcile. */
+  readonly isCatchingUp: () => boolean;
   /** Which reconcile hangs, for the liveness probe: it would block its object for ever. Undefined: none hangs. */
   readonly stuck: () => string | undefined;
   /** Which necessary permission is missing, for the readiness probe. Undefined: all are there. */
@@ -207,6 +209,7 @@ export function startLoop(shared: ControllerOptions, options: LoopOptions): Cont
     enqueue,
     later: (key, ms) => queue.enqueueAfter(key, ms),
     size: () => queue.size(),
+    isCatchingUp: () => parked.isCatchingUp(),
     isWatching: () => watcher.alive(),
     stuck: () => findStuckReconcile(subject, reconciles),
     denied: () => watcher.denied(),

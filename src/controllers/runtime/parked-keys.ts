@@ -25,6 +25,8 @@ export class ParkedKeys {
   readonly #parked = new Set<string>();
   /** The keys for which `onLeft` is due when their shard leaves. Empty without `onLeft`. */
   readonly #admitted = new Set<string>();
+  /** The keys that were enqueued when their shard opened, until their first reconcile has ended. */
+  readonly #received = new Set<string>();
   /** The keys whose objects the watch has reported. */
   readonly #existing = new Set<string>();
   /** Since when each other key has had no object, the oldest first. A label can name any object, so these keys expire. */
@@ -46,7 +48,16 @@ export class ParkedKeys {
 
   /** Runs the reconcile, or parks the key. */
   async run(key: string, pass: () => Promise<void>): Promise<void> {
-    if (this.admits(key)) await this.#options.shards.during(namespaceOfKey(key), pass);
+    try {
+      if (this.admits(key)) await this.#options.shards.during(namespaceOfKey(key), pass);
+    } finally {
+      this.#received.delete(key);
+    }
+  }
+
+  /** Whether keys of a shard that has opened still wait for their first reconcile. */
+  isCatchingUp(): boolean {
+    return this.#received.size > 0;
   }
 
   /** Records that the object of this key has changed. */
@@ -76,10 +87,14 @@ export class ParkedKeys {
     const { urgent = [], others = [] } = Object.groupBy(removeMatching(this.#parked, among), (key) =>
       isUrgent(key) ? 'urgent' : 'others',
     );
-    for (const key of [...urgent, ...others]) enqueue(key);
+    for (const key of [...urgent, ...others]) {
+      this.#received.add(key);
+      enqueue(key);
+    }
   }
 
   #left(among: NamespacePredicate): void {
+    removeMatching(this.#received, among);
     for (const key of removeMatching(this.#admitted, among)) {
       this.#parked.add(key);
       this.#options.onLeft?.(key);

@@ -40,6 +40,8 @@ export interface ShardingOptions {
   readonly shards: OwnedShards;
   /** Whether this replica is able to work. While not, those that are get its shards. */
   readonly isAble: () => boolean;
+  /** Whether clusters that this replica has received still wait for their first reconcile. */
+  readonly isCatchingUp: () => boolean;
   /** The number of clusters in a shard, whoever has it. */
   readonly clustersIn: (shard: number) => number;
   /** What the next replica should know: a JSON object by `namespace/name`. */
@@ -181,9 +183,9 @@ class ShardCoordinator {
   }
 
   #heartbeatContent(): Omit<ReplicaHeartbeat, 'count'> {
-    const { identity, isAble } = this.#options;
+    const { identity, isAble, isCatchingUp, shards } = this.#options;
     const state = this.#stopping.signal.aborted ? 'Ending' : isAble() ? 'Working' : 'Unable';
-    return { identity, state };
+    return { identity, state, servedShards: isCatchingUp() ? 0 : shards.size() };
   }
 
   #standDown(): number {

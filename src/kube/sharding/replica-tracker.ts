@@ -29,6 +29,7 @@ export class ReplicaTracker {
     return [...this.#lastHeartbeats].map(([identity, { sign, changedAt, knownAt }]) => ({
       identity,
       state: sign?.state ?? 'Ending',
+      servedShards: sign?.servedShards,
       silentMs: now - changedAt,
       knownMs: now - knownAt,
     }));

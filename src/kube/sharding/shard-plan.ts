@@ -1,6 +1,6 @@
 // Decides which replica should own which shard. A replica moves only its own shards, and those of replicas that are gone. Pure.
 // Why like this: docs/decisions/0040-shares.md
-import { allShards, noOwner, type ReplicaHeartbeat, type ShardTable } from './shard-table.ts';
+import { allShards, noOwner, shardsOwnedBy, type ReplicaHeartbeat, type ShardTable } from './shard-table.ts';
 
 /**
  * The time without a heartbeat after which an operator replica counts as gone.
@@ -21,11 +21,14 @@ const establishedAfterMs = 15_000;
 /** About how many clusters a replica gets at once from a healthy one. Nobody watches a cluster between its move and its first reconcile. */
 export const handoverBatchClusters = 25;
 
+/** The most batches in one handover, however many replicas have room. */
+const maxBatchesAtOnce = 3;
+
 /** The most clusters that one operator replica can handle on one core. With more it is overloaded, and gives the rest away at once. */
 const maxClustersPerReplica = 1_000;
 
 /** An operator replica, with times measured by the replica that decides. */
-export interface Replica extends Pick<ReplicaHeartbeat, 'identity' | 'state'> {
+export interface Replica extends Pick<ReplicaHeartbeat, 'identity' | 'state' | 'servedShards'> {
   /** Time since its heartbeat last changed. */
   readonly silentMs: number;
   readonly knownMs: number;
@@ -60,10 +63,8 @@ export function planShards({ me, table, replicas, clustersIn, hasJustGiven }: Sh
   const owners = [...table.owners];
   // Empty shards are spread, too: namespaces that come later fall into them.
   const isEmpty = (shard: number): number => Number(clustersIn(shard) === 0);
-  const kinds = [
-    new ShardBalancer(owners, clustersIn, handoverBatchClusters),
-    new ShardBalancer(owners, isEmpty, Infinity),
-  ];
+  const clusters = new ShardBalancer(owners, clustersIn, handoverBatchClusters);
+  const kinds = [clusters, new ShardBalancer(owners, isEmpty, Infinity)];
   const takes = takers.some(({ identity }) => identity === me);
   const proven = takers.filter(({ identity, knownMs }) => identity === me || knownMs >= establishedAfterMs);
   for (const loads of kinds) {
@@ -71,9 +72,14 @@ export function planShards({ me, table, replicas, clustersIn, hasJustGiven }: Sh
     loads.spread((owner) => owner === noOwner || (owner === me && !takes), takers);
   }
   const evens = takes && !hasJustGiven && kinds.some((loads) => loads.isUneven(me, proven));
-  if (evens) for (const loads of kinds) loads.rebalance(me, proven);
+  const isOtherBehind = (): boolean => present.some((each) => each.identity !== me && isCatchingUp(each, owners));
+  if (evens && !clusters.mustWait(me, proven, isOtherBehind())) for (const loads of kinds) loads.rebalance(me, proven);
   return { leader: chooseLeader(present, table.leader, me), owners, gone };
 }
+
+/** Whether a working replica has shards that it has not seen, or whose clusters wait for their first reconcile. */
+const isCatchingUp = ({ identity, state, servedShards = Infinity }: Replica, owners: ShardTable['owners']): boolean =>
+  state === 'Working' && servedShards < shardsOwnedBy(owners, identity).length;
 
 /** The replicas that can get shards. If none is able to work, they still keep the shards: then the status of each cluster says what is missing. */
 function eligibleOwners(present: readonly Replica[]): readonly Replica[] {
@@ -118,18 +124,40 @@ class ShardBalancer {
     return this.#excessLoad(me, among) > Math.max(10, this.#average(among) / 5);
   }
 
+  /**
+   * Whether this replica has to postpone its handover. One runs at a time, so that few clusters are without a replica:
+   * it follows the last one's first reconciles, and the replica with the highest load goes first.
+   */
+  mustWait(me: string, among: readonly Replica[], isOtherBehind: boolean): boolean {
+    const canGive = (identity: string): boolean =>
+      this.#shardsOf(identity).some((shard) => this.#isWorthMoving(shard, identity, among));
+    if (!canGive(me) || this.#loadOf(me) > maxClustersPerReplica) return false;
+    const [first = me] = among
+      .map(({ identity }) => identity)
+      .filter((identity) => this.isUneven(identity, among) && canGive(identity))
+      .toSorted((a, b) => this.#loadOf(b) - this.#loadOf(a) || (a < b ? -1 : 1));
+    return isOtherBehind || first !== me;
+  }
+
   /** Moves own shards to lighter replicas. Each move makes two replicas more even, so no shard moves back and forth. */
   rebalance(me: string, among: readonly Replica[]): void {
-    const average = this.#average(among);
     const before = new Map(this.#loads);
-    const hasRoom = ({ identity }: Replica): boolean =>
-      this.#loadOf(identity) - (before.get(identity) ?? 0) < this.#step;
-    for (const shard of this.#shards.filter((each) => this.#owners[each] === me)) {
-      const open = this.#loadOf(me) > maxClustersPerReplica ? among : among.filter(hasRoom);
-      if (this.#loadOf(me) > average && this.#weight(shard) <= 0.75 * this.#excessLoad(me, open))
-        this.#moveToLightest(shard, open);
+    const gainOf = (identity: string): number => this.#loadOf(identity) - (before.get(identity) ?? 0);
+    const hasRoom = ({ identity }: Replica): boolean => gainOf(identity) < this.#step;
+    for (const shard of this.#shardsOf(me)) {
+      const isOverloaded = this.#loadOf(me) > maxClustersPerReplica;
+      if (!isOverloaded && -gainOf(me) >= maxBatchesAtOnce * this.#step) return;
+      const open = isOverloaded ? among : among.filter(hasRoom);
+      if (this.#isWorthMoving(shard, me, among, open)) this.#moveToLightest(shard, open);
     }
   }
+
+  /** Whether the owner is above the average, and a move to the lightest of `open` makes the two clearly more even. */
+  #isWorthMoving(shard: number, owner: string, among: readonly Replica[], open = among): boolean {
+    return this.#loadOf(owner) > this.#average(among) && this.#weight(shard) <= 0.75 * this.#excessLoad(owner, open);
+  }
+
+  #shardsOf = (identity: string): readonly number[] => this.#shards.filter((shard) => this.#owners[shard] === identity);
 
   #moveToLightest(shard: number, among: readonly Replica[]): void {
     const to = this.#lightest(among);

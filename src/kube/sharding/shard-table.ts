@@ -1,5 +1,5 @@
 // What the replicas of an installation write into their Lease: a table that says who owns which shard of the namespaces, and a heartbeat of each.
-// Replicas of different versions read this side by side, so `shardOf` and both formats never change. Pure.
+// Replicas of different versions read this side by side: `shardOf` never changes, and formats only gain fields. Pure.
 import { hash } from '../../values/hash.ts';
 import { tryParseJSON } from '../../values/json.ts';
 import { namespaceOfKey } from '../../values/object-key.ts';
@@ -40,6 +40,8 @@ export interface ReplicaHeartbeat {
   /** Makes each heartbeat differ from all earlier ones. */
   readonly count: number;
   readonly state: 'Working' | 'Unable' | 'Ending';
+  /** Its number of shards, or 0 while clusters in them wait for their first reconcile. Older replicas omit it. */
+  readonly servedShards?: number | undefined;
 }
 
 /** The Lease annotation with the shard table. */
@@ -111,9 +113,12 @@ export const heartbeatRemovals = (identities: readonly string[]): Readonly<Recor
 /** Parses the heartbeats of all replicas from the annotations of their Lease. */
 export function parseHeartbeats({ metadata }: Lease): readonly ReplicaHeartbeat[] {
   return Object.entries(metadata?.annotations ?? {}).flatMap(([name, text]): ReplicaHeartbeat[] => {
-    const { identity, count, state } = name.startsWith(heartbeatAnnotationPrefix) ? parseJSONObject(text) : {};
+    const { identity, count, state, servedShards } = name.startsWith(heartbeatAnnotationPrefix)
+      ? parseJSONObject(text)
+      : {};
     if (typeof identity !== 'string' || typeof count !== 'number' || name !== heartbeatAnnotationName(identity))
       return [];
-    return [{ identity, count, state: state === 'Working' || state === 'Ending' ? state : 'Unable' }];
+    const served = typeof servedShards === 'number' ? { servedShards } : {};
+    return [{ identity, count, ...served, state: state === 'Working' || state === 'Ending' ? state : 'Unable' }];
   });
 }

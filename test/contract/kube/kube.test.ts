@@ -69,7 +69,12 @@ test('the next replica follows the last one that has ended, with its note', asyn
     const shards = new OwnedShards(monotonicClock);
     shards.listen({ opened: (_, notes) => resolve(notes) });
     const at = { kube, clock: monotonicClock, namespace: 'default', name: 'contended', identity, shards };
-    const asked = { isAble: () => true, clustersIn: () => 0, note: () => '{"prod/shop":"b1 is down"}' };
+    const asked = {
+      isAble: () => true,
+      isCatchingUp: () => false,
+      clustersIn: () => 0,
+      note: () => '{"prod/shop":"b1 is down"}',
+    };
     const membership = joinSharding({ ...at, ...asked, onLeading: () => undefined, onError: () => undefined });
     return { begun, stop: () => membership.stop() };
   };

@@ -128,6 +128,7 @@ export class Replica {
   /** Then a request fails, and can still arrive. */
   deadlineMs: number;
   isAble = true;
+  isCatchingUp = (): boolean => false;
   leads = false;
   hasEnded = false;
   note: HandoverNotes = {};
@@ -152,6 +153,7 @@ export class Replica {
       identity,
       shards: this.shards,
       isAble: () => this.isAble,
+      isCatchingUp: () => this.isCatchingUp(),
       clustersIn: (share) => clusters.get(share) ?? 0,
       note: () => JSON.stringify(this.note),
       onLeading: (leads) => (this.leads = leads),

@@ -262,7 +262,14 @@ async function beside(): Promise<{ readonly clusters: Iterable<string>; readonly
   const shards = new OwnedShards(clock);
   const nothing = () => undefined;
   const leased = new NamespaceLeases({ kube, clock, namespaces: [], shards, installation: 'a/b', onOther: nothing });
-  const asked = { isAble: () => true, clustersIn: () => 0, note: nothing, onLeading: nothing, onError: nothing };
+  const asked = {
+    isAble: () => true,
+    isCatchingUp: () => false,
+    clustersIn: () => 0,
+    note: nothing,
+    onLeading: nothing,
+    onError: nothing,
+  };
   const leader = joinSharding({ kube: home, clock, namespace: 'a', name: 'b', identity: 'c', shards, ...asked });
   const crds = new InstalledCRDs({ kube, clock, say: () => undefined, onObservation: () => undefined });
   const checking = crds.waitUntilCompatible(stopping.signal);

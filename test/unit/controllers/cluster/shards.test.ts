@@ -113,6 +113,17 @@ test('of the clusters that a replica gets, those that were unwell wait for no ot
   expect([begun[0], begun.length]).toEqual(['unwell', 5]);
 });
 
+test('a replica is catching up until the clusters that it gets have had their first reconcile', async () => {
+  const answered = Promise.withResolvers<boolean>();
+  await using one = await replica(await withCluster(new FakeKube(), 'prod'), answered.promise);
+  const before = one.clusters.isCatchingUp();
+  await one.has(allShards);
+  const meanwhile = one.clusters.isCatchingUp();
+  answered.resolve(true);
+  await turns();
+  expect([before, meanwhile, one.clusters.isCatchingUp()]).toEqual([false, true, false]);
+});
+
 test('timers go on where the last replica has left them', async () => {
   await using one = await replica(await withCluster(new FakeKube(), 'prod'), Promise.resolve(false));
   const notes = { 'prod/etcd': { 'down b1': 70 } };

@@ -95,6 +95,30 @@ test.each([
   expect(identities.map((identity) => clustersOf(owners, identity, clusters))).toEqual(expected);
 });
 
+test.each<readonly [string, Partial<Replica>, boolean]>([
+  ['serves all its shares', { servedShards: 60 }, true],
+  ['has not seen its last shares', { servedShards: 50 }, false],
+  ['is of an older version', {}, true],
+  ['is unable to work', { state: 'Unable', servedShards: 0 }, true],
+])('whether a gives clusters away while b %s', (_, b, gives) => {
+  const before = among('a', 'a', 'a', 'b');
+  const replicas = [replica('a', { servedShards: 0 }), replica('b', b), replica('c')];
+  expect(
+    planned(
+      'a',
+      before,
+      replicas,
+      allShards.map(() => 1),
+    ).owners.includes('c'),
+  ).toBe(gives);
+});
+
+test('a replica with one large namespace does not hold up the handovers of others', () => {
+  const clusters = allShards.map((shard) => (shard === 0 ? 300 : 1));
+  const owners = settled(among('b').with(0, 'a'), ['a', 'b', 'c'], clusters);
+  expect(clustersOf(owners, 'c', clusters)).toBeGreaterThan(50);
+});
+
 test('ten new clusters move nothing', () => {
   expect(settled(among('a', 'b'), ['a', 'b'], [5, 0, 5])).toEqual(among('a', 'b'));
 });
