@@ -85,7 +85,7 @@ async function runBenchmark(
     case 'snapshot': {
       const saved = await measureSnapshot(times, report);
       return {
-        compared: [saved.row, ...(await measureRestore(await env(), times, report))],
+        compared: [...saved.rows, ...(await measureRestore(await env(), times, report))],
         agentMB: saved.agentMB,
       };
     }

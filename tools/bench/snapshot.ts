@@ -1,4 +1,5 @@
-// The benchmark `snapshot`: an agent saves a real member to a folder, as in its Pod, and `etcdctl snapshot save` does the same by hand.
+// The benchmark `snapshot`: an agent saves a real member to a folder, as in its Pod. It is compared with the same work
+// by hand, and with `etcdctl snapshot save` alone.
 import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { mkdtemp, rm } from 'node:fs/promises';
@@ -11,7 +12,8 @@ import { realEtcd, type MemberSite, type RealTestEnv } from '../../test/support/
 import { ensureBinaries } from '../build/binaries.ts';
 import { bundleOperator } from '../build/bundle.ts';
 import { mountSecret, runAgent } from './agent.ts';
-import type { ComparisonRow } from './page.ts';
+import type { ComparisonRow, Timing } from './page.ts';
+import { compressAndVerify } from './snapshot-by-hand.ts';
 
 /** A function that prints one line of a benchmark's progress. */
 type Report = (line: string) => void;
@@ -21,7 +23,7 @@ const databaseSizeMB = 1000;
 
 /** The results of the benchmark `snapshot`: the times of the agent and of etcdctl, and the agent's peak memory. */
 interface SnapshotFigures {
-  readonly row: ComparisonRow;
+  readonly rows: readonly ComparisonRow[];
   /** The most memory that each agent had. */
   readonly agentMB: readonly number[];
 }
@@ -84,17 +86,24 @@ async function measure(
   const { clusterID, memberID } = (await etcd.status(place)).header;
   const etcdctl = (await ensureBinaries(['etcd-3.6'], () => undefined))('etcd-3.6', 'etcdctl');
   const agents = [] as AgentCosts[];
-  const hands = [] as { ms: number }[];
+  const saved: Timing[] = [];
+  const verified: Timing[] = [];
   for (let run = 0; run < runs; run += 1) {
     const file = join(folder, 'by-hand.db');
     const startedAt = performance.now();
     await promisify(execFile)(etcdctl, ['--endpoints', `${place.host}:2379`, 'snapshot', 'save', file]);
-    hands.push({ ms: performance.now() - startedAt });
+    saved.push({ ms: performance.now() - startedAt });
+    const compressed = await compressAndVerify(file);
+    verified.push({ ms: performance.now() - startedAt });
     await rm(file);
+    await rm(compressed);
     agents.push(await saveWithAgent(folder, taskFor(place, toHex(clusterID), toHex(memberID))));
   }
   return {
-    row: { title: `snapshot of ${databaseSizeMB} MB`, operator: agents, hand: hands },
+    rows: [
+      { title: `snapshot of ${databaseSizeMB} MB, compressed and verified`, operator: agents, hand: verified },
+      { title: 'the same against `etcdctl snapshot save` alone', operator: agents, hand: saved },
+    ],
     agentMB: agents.map(({ mb }) => mb),
   };
 }
