@@ -1,19 +1,5 @@
 // The alerts, each with its runbook: the only source of the rules for Prometheus and of docs/alerts.md.
-
-/** A Prometheus alerting rule with its runbook: meaning, impact, diagnosis and mitigation. */
-export interface Alert {
-  readonly name: string;
-  /** critical: wake somebody. warning: can wait until the morning. Alertmanager is mostly set up for these two words. */
-  readonly severity: 'critical' | 'warning';
-  readonly expr: string;
-  readonly for: string;
-  /** For the pager. An alert of a cluster has the labels namespace and name. */
-  readonly summary: string;
-  readonly meaning: string;
-  readonly impact: string;
-  readonly diagnosis: string;
-  readonly mitigation: string;
-}
+import type { Alert } from './alert.ts';
 
 /** PromQL for a metric by etcd cluster. Pod labels are left out, so that an alert continues when its namespace moves to another operator replica. */
 const clusterMetric = (metric: string): string => `max by (namespace, name) (etcd_operator_cluster_${metric})`;

@@ -1,6 +1,7 @@
 // What is made from the alerts: the rules for Prometheus, and the page that each alert links to.
 import { stringify } from 'yaml';
-import { alerts, type Alert } from './alerts.ts';
+import type { Alert } from './alert.ts';
+import { alerts } from './alerts.ts';
 
 /** The line that marks a file as generated from the alerts. `sign` starts a comment in that file. */
 const generatedHeader = (sign: string): string =>

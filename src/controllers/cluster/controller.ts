@@ -17,13 +17,11 @@ import {
   podKind,
   serviceKind,
   type KubeObject,
-  type Pod,
 } from '../../kube/objects.ts';
 import { unsharded, type Shards } from '../../kube/sharding/owned-shards.ts';
 import type { WatchChangeType, WatchTarget } from '../../kube/watcher.ts';
 import type { OperatorMetrics } from '../../process/metrics.ts';
 import type { OperatorSettings } from '../../process/settings.ts';
-import { hash } from '../../values/hash.ts';
 import { namespaceOfKey, joinKey } from '../../values/object-key.ts';
 import type { AgentImageSource } from '../agent-pod/program.ts';
 import {
@@ -41,9 +39,6 @@ import { ShardCensus } from './scheduling/census.ts';
 import { ClusterLimit, admissionRecheckMs } from './scheduling/cluster-limit.ts';
 import { InaccessibleClusters } from './inaccessible.ts';
 import { ClusterMemory } from './memory.ts';
-import { memberNameOfObject } from './observe/join.ts';
-import type { NodeCache } from './observe/node-cache.ts';
-import { nodeFacts, type NodeObject } from './observed/node.ts';
 import type { Observed } from './observed/observed.ts';
 import { ClusterPriorities } from './scheduling/priorities.ts';
 import { forgetCluster, reconcileCluster, type Ports } from './reconcile.ts';
@@ -52,6 +47,7 @@ import { stepTargetOf } from './steps/step.ts';
 import { CreationLimiter } from './scheduling/creation-limiter.ts';
 import { observeWithoutReconciling } from './observe-read-only.ts';
 import { RestartLimiter } from './scheduling/restart-limiter.ts';
+import { onNodeChange, onPodTermination } from './watch-filters.ts';
 
 export interface ClusterControllerOptions extends ControllerOptions {
   readonly etcd: Etcd;
@@ -313,52 +309,3 @@ function referencedClusterName({
 const ownerClusterName = (metadata: KubeObject['metadata']): string | undefined =>
   metadata?.ownerReferences?.find((each) => each.kind === etcdClusters.kind)?.name ??
   metadata?.labels?.[labels.cluster];
-
-// Detects when the Pod of a member begins to terminate, and when it is gone. In between, a Pod can change again and again.
-
-/** A Pod as a watch reports it: metadata and status. */
-type PodObject = KubeObject & Pick<Pod, 'status'>;
-
-/**
- * Returns a watch handler that calls `enqueue` once when a member Pod begins to terminate, and once when it is gone. `address`: of a process that possibly
- * still runs.
- */
-export function onPodTermination(
-  enqueue: (pod: KubeObject, address?: string) => void,
-): (pod: PodObject, change: WatchChangeType) => void {
-  const ending = new Set<string>();
-  return (pod, change) => {
-    if (memberNameOfObject(pod) === '') return;
-    const { uid = '', deletionTimestamp } = pod.metadata ?? {};
-    if (change === 'DELETED') ending.delete(uid);
-    else if (deletionTimestamp === undefined || ending.has(uid)) return;
-    else ending.add(uid);
-    enqueue(pod, pod.status?.phase === 'Running' ? pod.status.podIP : undefined);
-  };
-}
-
-// Finds the changes of Nodes that matter. Kubelets update their Nodes every few minutes, and only a few fields decide anything. So this
-// remembers only those fields.
-
-/** Calls `enqueue` with the name of a node that is new or deleted, or whose change matters to a Pod there. */
-function onNodeChange(
-  shared: NodeCache,
-  enqueue: (node: string, change: WatchChangeType) => void,
-): (node: NodeObject, change: WatchChangeType) => void {
-  const known = new Map<string, string>();
-  return (node, change) => {
-    const name = node.metadata?.name ?? '';
-    shared.invalidate(name);
-    const fields = change === 'DELETED' ? '' : nodeFingerprint(node);
-    if (known.get(name) === fields) return;
-    if (fields === '') known.delete(name);
-    else known.set(name, fields);
-    enqueue(name, change);
-  };
-}
-
-/** The fields of a Node that affect decisions, as a string to compare. A spec can name any label. */
-function nodeFingerprint(node: NodeObject): string {
-  const taints = (node.spec?.taints ?? []).map(({ key, value = '', effect }) => `${key}=${value}:${effect}`).sort();
-  return JSON.stringify([nodeFacts(node), taints, hash(node.metadata?.labels), node.metadata?.deletionTimestamp]);
-}

@@ -1,7 +1,8 @@
 // An observation that waits for members which end is given up. Without a quorum, each of its calls would wait for its deadline.
 import { expect, test } from '@jest/globals';
 import { createNamespaceBudgets } from '../../../../src/controllers/runtime/budgets.ts';
-import { onPodTermination, startClusterController } from '../../../../src/controllers/cluster/controller.ts';
+import { onPodTermination } from '../../../../src/controllers/cluster/watch-filters.ts';
+import { startClusterController } from '../../../../src/controllers/cluster/controller.ts';
 import type { Etcd, MemberListEntry } from '../../../../src/etcd/etcd.ts';
 import { createEventRecorder } from '../../../../src/kube/events.ts';
 import { monotonicClock } from '../../../../src/kube/clock.ts';

@@ -16,7 +16,7 @@ const rule = (name: string, verdict: RuleVerdict | undefined, repairs?: true): S
 const acts = (reason: Reason) => act(reason, `${reason}.`, [{ kind: 'DeleteBudget', uid: 'u' }]);
 const yields = (reason: Reason) => withLowPriority(acts(reason));
 
-const after = (plan: string | undefined, rules: readonly StagedRule[]) =>
+const after = (plan: Reason | undefined, rules: readonly StagedRule[]) =>
   planWith(
     rules,
     observed((o) => (plan === undefined ? o : { ...o, refused: { plan, message: 'no' } })),

@@ -164,7 +164,7 @@ describe('the restart for a larger quota', () => {
   test('does not wait for a request that Kubernetes refuses', () => {
     const o = observed(wantsSize('16Gi'), one);
     expect(planCluster(o)).toMatchObject({ reason: 'GrowingVolume' });
-    const refused = { ...o, refused: { plan: 'GrowingVolume', message: 'exceeded quota' } };
+    const refused = { ...o, refused: { plan: 'GrowingVolume' as const, message: 'exceeded quota' } };
     const next = expect.stringContaining('exceeded quota');
     const held = [{ reason: 'GrowingVolume', next, action: expect.any(String) }];
     expect(planCluster(refused)).toMatchObject({ reason: 'RestartingMember', held });

@@ -157,7 +157,7 @@ describe('deletion', () => {
 
   test('a refused deletion holds back all other rules: no Pod is created again', () => {
     const o = observed(deletes, deleting(ours), members(member('a', voter(), noPod())));
-    const refused = { ...o, refused: { plan: 'DeletingPVCs', message: 'forbidden' } };
+    const refused = { ...o, refused: { plan: 'DeletingPVCs' as const, message: 'forbidden' } };
     expect(planCluster(refused)).toMatchObject({ kind: 'act', reason: 'DeletingPVCs' });
   });
 

@@ -139,6 +139,6 @@ test.each([
 ])('a quota refuses %s of more members: a member that is ready joins meanwhile', (_, reason, others) => {
   const o = observed(five, members(...three, member('d', awaitingTicket()), ...others));
   expect(planCluster(o).reason).toBe(reason);
-  const refused = { plan: reason, message: 'exceeded quota' };
+  const refused = { plan: planCluster(o).reason, message: 'exceeded quota' };
   expect(planCluster({ ...o, refused }).reason).toBe('AddingLearner');
 });

@@ -23,6 +23,7 @@ import {
 } from '../../../../support/builders/observed.ts';
 import { connectedTo } from '../../../../support/builders/leaving-members.ts';
 import { testRuleTable } from '../../../../support/rule-table.ts';
+import type { Reason } from '../../../../../src/crd/reasons.ts';
 
 const noNode: MemberModifier = (m) => {
   if (m.pod === undefined) return m;
@@ -30,7 +31,7 @@ const noNode: MemberModifier = (m) => {
   return unreachable()(pending('Unschedulable')({ ...m, pod: { ...rest, unschedulableSince: 0 } }));
 };
 
-const refused = (plan: string) => (o: Observed) => ({ ...o, refused: { plan, message: 'exceeded quota' } });
+const refused = (plan: Reason) => (o: Observed) => ({ ...o, refused: { plan, message: 'exceeded quota' } });
 const one = [
   withSpec({ size: 1 }),
   withStatus({ bootstrap: { ...bootstrapStatus, size: 1, members: ['shop-aaaaa'] } }),

@@ -1,0 +1,56 @@
+// Filters the watch events of Pods and Nodes for the changes that matter.
+import type { KubeObject, Pod } from '../../kube/objects.ts';
+import type { WatchChangeType } from '../../kube/watcher.ts';
+import { hash } from '../../values/hash.ts';
+import { memberNameOfObject } from './observe/join.ts';
+import type { NodeCache } from './observe/node-cache.ts';
+import { nodeFacts, type NodeObject } from './observed/node.ts';
+
+// Detects when the Pod of a member begins to terminate, and when it is gone. In between, a Pod can change again and again.
+
+/** A Pod as a watch reports it: metadata and status. */
+type PodObject = KubeObject & Pick<Pod, 'status'>;
+
+/**
+ * Returns a watch handler that calls `enqueue` once when a member Pod begins to terminate, and once when it is gone. `address`: of a process that possibly
+ * still runs.
+ */
+export function onPodTermination(
+  enqueue: (pod: KubeObject, address?: string) => void,
+): (pod: PodObject, change: WatchChangeType) => void {
+  const ending = new Set<string>();
+  return (pod, change) => {
+    if (memberNameOfObject(pod) === '') return;
+    const { uid = '', deletionTimestamp } = pod.metadata ?? {};
+    if (change === 'DELETED') ending.delete(uid);
+    else if (deletionTimestamp === undefined || ending.has(uid)) return;
+    else ending.add(uid);
+    enqueue(pod, pod.status?.phase === 'Running' ? pod.status.podIP : undefined);
+  };
+}
+
+// Finds the changes of Nodes that matter. Kubelets update their Nodes every few minutes, and only a few fields decide anything. So this
+// remembers only those fields.
+
+/** Calls `enqueue` with the name of a node that is new or deleted, or whose change matters to a Pod there. */
+export function onNodeChange(
+  shared: NodeCache,
+  enqueue: (node: string, change: WatchChangeType) => void,
+): (node: NodeObject, change: WatchChangeType) => void {
+  const known = new Map<string, string>();
+  return (node, change) => {
+    const name = node.metadata?.name ?? '';
+    shared.invalidate(name);
+    const fields = change === 'DELETED' ? '' : nodeFingerprint(node);
+    if (known.get(name) === fields) return;
+    if (fields === '') known.delete(name);
+    else known.set(name, fields);
+    enqueue(name, change);
+  };
+}
+
+/** The fields of a Node that affect decisions, as a string to compare. A spec can name any label. */
+function nodeFingerprint(node: NodeObject): string {
+  const taints = (node.spec?.taints ?? []).map(({ key, value = '', effect }) => `${key}=${value}:${effect}`).sort();
+  return JSON.stringify([nodeFacts(node), taints, hash(node.metadata?.labels), node.metadata?.deletionTimestamp]);
+}
