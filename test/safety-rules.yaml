@@ -1002,6 +1002,7 @@ test/contract/standby/standby-size.test.ts:
   - the members of a large standby have the hash of their snapshot
   - no fence is raised until the standby was compared with the live source
   - an earlier comparison does not count for a source that has restarted
+  - a comparison counts for a cutover only if it includes the current leader of the source
 test/contract/standby/key-pages.test.ts:
   - the pages of a comparison leave out no key, and are bounded in bytes
 test/contract/standby/standby-faults.test.ts:

@@ -239,7 +239,7 @@ export interface ReplicationState {
   readonly revision?: string;
   /** The standby has all writes that the source had acknowledged before this time. Its lag is `time` minus this. */
   readonly completeTime?: string;
-  /** When all members last had the data of the source. */
+  /** When all members last had the data of the source. Absent unless that includes its current leader. */
   readonly compared?: HashComparison;
   /** While a comparison by pages runs: the size of the keys and values that were equal so far. */
   readonly equalBytes?: number;

@@ -1,13 +1,19 @@
 // Compares the members of a standby with each other by HashKV, and with the source: a small one by HashKV too, and a
 // large one by pages.
 // Dangers avoided: a hash stops the clients of a large source, or an earlier comparison vouches for a source that was
-// restored since.
+// restored since, or for a leader that it has left out.
 import { setTimeout as delay } from 'node:timers/promises';
 import { Cluster } from '../../etcd/gen/rpc_pb.ts';
 import { rfc3339 } from '../../values/time.ts';
 import { encodeRaftRequest } from '../history/requests.ts';
 import type { HashComparison, StandbyTarget, SwitchObstacle } from '../protocol/feed-task.ts';
-import { HaltError, incomparableHistoryError, LeaderUnreachableError, throwAsSourceError } from './errors.ts';
+import {
+  HaltError,
+  incomparableHistoryError,
+  LeaderUnreachableError,
+  throwAsSourceError,
+  toSourceError,
+} from './errors.ts';
 import { compareKeyspaceHashes, hashAtRevision, type KeyspaceHash } from './hash.ts';
 import type { StandbyMembers } from './members.ts';
 import { PageComparison, type PageVerdict } from './page-comparison.ts';
@@ -63,11 +69,18 @@ export class StandbyComparer {
   readonly #source: SourceClient;
   readonly #mutexes: ComparerMutexes;
   #open: OpenComparison | undefined;
+  /** The members of the source that have passed the last comparison outside of a switch. */
+  #comparedIDs: readonly bigint[] = [];
 
   constructor(inputs: ComparerInputs, source: SourceClient, mutexes: ComparerMutexes) {
     this.#inputs = inputs;
     this.#source = source;
     this.#mutexes = mutexes;
+  }
+
+  /** Whether the last comparison includes the current leader of the source. */
+  get coversLeader(): boolean {
+    return this.#comparedIDs.includes(this.#source.leaderID);
   }
 
   /** Whether a comparison by pages waits to be continued. */
@@ -87,23 +100,25 @@ export class StandbyComparer {
   async compareAtStart(run: StepRunner): Promise<void> {
     const { baseHash, lastComparison, timer } = this.#inputs;
     timer.begin('hashes');
-    await run(() => this.#begin(baseHash));
+    // Any voter will do to begin replication. Only a switch needs the leader.
+    const connect = () => this.#source.connectToLeader().catch(() => this.#source.connect());
+    await run(() => this.#begin(connect, baseHash));
     if (this.hasPagesLeft) timer.begin('pages');
     const { isInDoubt } = this.#source;
     if (!isInDoubt && this.#hasPassedBefore) {
       this.#record(lastComparison.compared, lastComparison.leaderCheck);
+      this.#comparedIDs = [this.#source.leaderID];
       this.#open = undefined;
     } else if (isInDoubt || baseHash === undefined) await this.#comparePages(run, throwAsSourceError);
     if (this.compared === undefined && this.#source.isInDoubt) throw incomparableHistoryError();
   }
 
-  /** Begins a comparison, or continues the open one. */
-  async compare(run: StepRunner): Promise<void> {
-    if (this.#open === undefined) await run(() => this.#begin(undefined));
-    // Replication goes on without the leader, and the checks before a switch report it.
-    await this.#comparePages(run, (error) =>
-      error instanceof LeaderUnreachableError ? undefined : throwAsSourceError(error),
-    );
+  /** Begins a comparison, or continues the open one. False: none has begun, because the leader is unreachable. */
+  async compare(run: StepRunner): Promise<boolean> {
+    const begin = () => this.#begin(() => this.#source.connectToLeader()).then(() => true, ignoreUnreachableLeader);
+    if (this.#open === undefined && (await run(begin)) === undefined) return false;
+    await this.#comparePages(run, (error) => ignoreUnreachableLeader(toSourceError(error)));
+    return true;
   }
 
   /**
@@ -126,15 +141,15 @@ export class StandbyComparer {
   }
 
   /** Compares all hashes. For a large source, that leaves out the source, and opens a comparison by pages. */
-  #begin(baseHash: KeyspaceHash | undefined): Promise<void> {
+  #begin(connect: () => Promise<SourceConnection>, baseHash?: KeyspaceHash): Promise<void> {
     const { members, copy } = this.#inputs;
     const source = this.#source;
     return this.#mutexes.hashes.runExclusive(async () => {
-      // Any voter will do for replication. The checks before a switch report a leader that is out of reach.
-      using connection = await source.connectToLeader().catch(() => source.connect());
+      using connection = await connect();
       const { dbSize } = await connection.call().status().catch(throwAsSourceError);
       if (!isTooLargeToHash(dbSize)) {
-        await this.#compareHashes((revision) => hashOfSource(connection, revision));
+        const isEqual = await this.#compareHashes((revision) => hashOfSource(connection, revision));
+        if (isEqual) this.#comparedIDs = [connection.memberID];
         return;
       }
       const start = await processStartOfOnlyMember(connection).catch(throwAsSourceError);
@@ -161,6 +176,7 @@ export class StandbyComparer {
     }
     this.#open = undefined;
     this.#record(comparedNow(open.revision), open.leaderCheck);
+    this.#comparedIDs = pages.comparedIDs ?? [];
     // A doubt that came later also concerns the first pages.
     if (open.wasInDoubt) this.#source.isInDoubt = false;
   }
@@ -237,6 +253,11 @@ export class StandbyComparer {
     if (compared !== undefined) this.#inputs.timer.finish('Compared');
   }
 }
+
+/** For `catch`: replication goes on without the leader, and the checks before a switch report it. */
+const ignoreUnreachableLeader = (error: unknown): undefined => {
+  if (!(error instanceof LeaderUnreachableError)) throw error;
+};
 
 /** The record of a comparison that has just passed. */
 const comparedNow = (revision: bigint): HashComparison => ({ revision: String(revision), time: rfc3339(Date.now()) });

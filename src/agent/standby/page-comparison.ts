@@ -19,6 +19,8 @@ export type PageVerdict =
 export class PageComparison implements Disposable {
   /** The size of the pages that were equal. */
   equalBytes = 0;
+  /** The voters that have answered for each of these pages. */
+  comparedIDs: readonly bigint[] | undefined;
   readonly #members: StandbyMembers;
   readonly #source: SourceClient;
   readonly #mutex: Mutex;
@@ -49,6 +51,7 @@ export class PageComparison implements Disposable {
     if (memberIDs.length > 0) return { kind: 'MembersDiffer', memberIDs, equalIDs };
     this.#cursor.advance(page);
     this.equalBytes += page.encoded.length;
+    this.comparedIDs = voters.map(({ memberID }) => memberID).filter((id) => this.comparedIDs?.includes(id) ?? true);
     return { kind: 'Equal' };
   }
 

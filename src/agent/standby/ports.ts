@@ -47,6 +47,7 @@ export type ReplicatorPort = Pick<
   | 'revision'
   | 'compared'
   | 'sourceDifference'
+  | 'assertLeaderCompared'
   | 'enterSwitch'
   | 'waitForBackgroundWork'
   | 'catchUpOnLeases'

@@ -85,8 +85,12 @@ export class Replicator {
     return this.#defragmenter.failure;
   }
 
+  /**
+   * The last comparison, if it includes the leader of the source. Once a switch has checked that, an election no
+   * longer counts: another comparison would prolong the outage.
+   */
   get compared(): HashComparison | undefined {
-    return this.#comparer.compared;
+    return this.#isSwitching || this.#comparer.coversLeader ? this.#comparer.compared : undefined;
   }
 
   get equalBytes(): number | undefined {
@@ -118,28 +122,30 @@ export class Replicator {
         next = pauseMs(Math.min(performance.now() - start, 60_000));
       }
     };
-    // A comparison reads all keys, and new passwords need a snapshot. So both keep the source busy for a small part of
-    // the time.
-    const untilComparison = (tookMs: number) => {
-      if (this.#comparer.hasPagesLeft) return compareRetryMs;
-      return this.compared === undefined ? compareRetryMs + 5 * tookMs : compareIntervalMs + 100 * tookMs;
-    };
-    const compare = () => this.#comparer.compare((step) => this.#retryUntilSuccess(step, signal));
     // Replication does not depend on this. A cutover repeats it, and reports the error.
     const readTTLs = () => this.#ttls.readSourceTTLs('Routine').catch(() => undefined);
     await Promise.race([
       this.#applySpooledEntries(signal),
+      // New passwords need a snapshot, so the pause grows with the time taken.
       repeat(
         () => this.syncUsers('Routine'),
         (tookMs) => userSyncIntervalMs + tookMs,
       ),
-      repeat(compare, untilComparison, untilComparison(0)),
+      this.#compareWhenDue(signal),
       repeat(readTTLs, () => ttlReadIntervalMs, ttlReadIntervalMs),
       repeat(
         () => this.#mutexes.hashes.runExclusive(() => this.#defragmenter.defragmentIfNeeded()),
         () => spaceCheckIntervalMs,
       ),
     ]);
+  }
+
+  /** Asks the source for its leader, and throws a `RetryableError` unless `compared` holds for it. */
+  async assertLeaderCompared(): Promise<void> {
+    const { source } = this.#tools;
+    await source.withConnection((connection) => source.checkPosition(connection));
+    if (this.compared === undefined)
+      throw new RetryableError('SourceRefused', 'The standby was not compared with the new leader of the source yet.');
   }
 
   /** Suspends background work that would prolong the outage, until the signal. */
@@ -215,6 +221,23 @@ export class Replicator {
     if (this.#switch !== undefined) this.#switch.isSealed = false;
     this.#tools.notifier.notify();
     return this.#tools.notifier.waitUntil(() => this.revision >= revision, signal);
+  }
+
+  /** Repeats the comparison. It reads all keys, so the pause grows with the time taken. */
+  async #compareWhenDue(signal: AbortSignal): Promise<void> {
+    const compare = () => this.#comparer.compare((step) => this.#retryUntilSuccess(step, signal));
+    for (let tookMs = 0; ;) {
+      const end = performance.now();
+      const backsOff = this.compared === undefined && !this.#comparer.hasPagesLeft;
+      await abortableSleep(compareRetryMs + (backsOff ? 5 * tookMs : 0), signal);
+      const routineAt = end + compareIntervalMs + 100 * tookMs;
+      // An election at the source can make it due early.
+      const isDue = () => this.compared === undefined || this.#comparer.hasPagesLeft || performance.now() >= routineAt;
+      await this.#tools.notifier.waitUntil(isDue, signal);
+      const start = performance.now();
+      const hasRead = await this.#retryUntilSuccess(compare, signal);
+      tookMs = hasRead ? Math.min(performance.now() - start, 60_000) : 0;
+    }
   }
 
   async #applySpooledEntries(signal: AbortSignal): Promise<void> {

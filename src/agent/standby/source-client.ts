@@ -59,6 +59,8 @@ interface ResolvedAddresses {
 export class SourceClient {
   /** The source has had less than before, or other data. Until it is found equal again, a new base could replace the last good data. */
   isInDoubt = false;
+  /** The last leader that `checkPosition` has seen. It stays during an election. */
+  leaderID = 0n;
   /** The URLs have no https, so a password goes in plain text. */
   readonly isPlain: boolean;
   readonly #settings: FeedTask['source'];
@@ -220,7 +222,8 @@ export class SourceClient {
   async checkPosition(connection: SourceConnection): Promise<SourcePosition> {
     const known = this.#origin;
     const revision = await connection.call().linearizableRead();
-    const { raftTerm } = await connection.call().status();
+    const { raftTerm, leader } = await connection.call().status();
+    if (leader !== 0n) this.leaderID = leader;
     const seen = { clusterID: toHex(connection.clusterID), revision: String(revision), term: String(raftTerm) };
     if (known === undefined) return seen;
     this.#assertSameCluster(connection);

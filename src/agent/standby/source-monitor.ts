@@ -53,6 +53,14 @@ interface ObstacleCheckResult {
   readonly hasFailed?: true;
 }
 
+/** The result of comparing the members of the source. It holds for one base and one leader, until a time. */
+interface MemberDifferences {
+  readonly base: string;
+  readonly leaderID: bigint;
+  readonly until: number;
+  readonly all: readonly SwitchObstacle[];
+}
+
 /** Adds the result of the checks before a cutover to the reported state of the source. */
 function withFindings(source: SourceState, found: ObstacleCheckResult | undefined): SourceState {
   if (found === undefined) return source;
@@ -76,7 +84,7 @@ export class SourceMonitor {
   #problem: FeederError | undefined;
   #quota = new QuotaReader();
   #findings: ObstacleCheckResult | undefined;
-  #differences: { readonly base: string; readonly until: number; readonly all: readonly SwitchObstacle[] } | undefined;
+  #differences: MemberDifferences | undefined;
   #pollCount = 0;
 
   constructor(tools: FeederContext, context: MonitorContext) {
@@ -239,9 +247,13 @@ export class SourceMonitor {
     };
   }
 
+  #isCurrent({ leaderID, until }: MemberDifferences): boolean {
+    return leaderID === this.#tools.source.leaderID && performance.now() < until;
+  }
+
   async #differencesFor(base: string): Promise<readonly SwitchObstacle[] | undefined> {
     const before = this.#differences?.base === base ? this.#differences : undefined;
-    if (before !== undefined && performance.now() < before.until) return before.all;
+    if (before !== undefined && this.#isCurrent(before)) return before.all;
     const connections = await this.#tools.source.connectToEach();
     try {
       const { dbSize } = await connections[0].call().status();
@@ -251,6 +263,7 @@ export class SourceMonitor {
       // Somebody is possibly replacing the odd member.
       this.#differences = {
         base,
+        leaderID: connections[0].memberID,
         all,
         until: performance.now() + sourceCheckIntervalsMs.members / (all.length === 0 ? 1 : 60),
       };

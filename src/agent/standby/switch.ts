@@ -136,6 +136,7 @@ export class SwitchAttempt {
     await notifier.waitUntil(() => feeding.compared !== undefined || session.replicator !== feeding, signal);
     await whileReplicating(session, feeding, notifier, signal, (inputs) => feeding.catchUpOnLeases(inputs));
     await feeding.syncUsers('BeforeFence');
+    await feeding.assertLeaderCompared();
     feeding.enterSwitch(this.#forward.signal);
     await feeding.waitForBackgroundWork();
     // Last, because the members fall behind during a hash or a snapshot.

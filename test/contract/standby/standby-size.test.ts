@@ -16,7 +16,9 @@ import type { MemberSite } from '../../support/environments/etcd.ts';
 import { freeze } from '../../support/environments/freeze.ts';
 import { base64 } from '../../support/environments/gateway.ts';
 import { isWatch, startGrpcProxy } from '../../support/environments/grpc-proxy.ts';
+import { startServiceProxy } from '../../support/environments/migration-clients.ts';
 import { Migration } from '../../support/environments/migration.ts';
+import { startStandaloneEtcd } from '../../support/environments/restores.ts';
 
 const oneMiB = 'x'.repeat(2 ** 20);
 const halfMiB = oneMiB.slice(2 ** 19);
@@ -202,6 +204,107 @@ test('a damaged member of a large source is also named if the standby has its sn
   const { source } = await move.waitForState((state) => state.source?.findings?.[0]?.cause === 'MembersDiffer');
   const named = source?.members.filter(({ id }) => source.findings?.[0]?.message.includes(id));
   expect(named?.map(({ name }) => name)).toEqual([move.source.name]);
+});
+
+/** A source of three members that advertise only a proxy each. The feeder cannot connect to those in `hidden`. */
+async function behindProxies() {
+  const stack = new AsyncDisposableStack();
+  const move = stack.use(await Migration.open({ from: '3.6', sizes: [3, 1] }));
+  const { env, sources } = move;
+  const hidden = new Set<MemberSite>();
+  const urls = [];
+  await Promise.all(sources.map((at) => env.stop(at)));
+  for (const at of sources) {
+    const { host } = env.place(`${at.name}-proxy`);
+    const admits = () => !hidden.has(at);
+    const { url } = stack.use(await startServiceProxy(host, () => [at], admits));
+    const args = [
+      `--name=${at.name}`,
+      `--data-dir=${join(env.folder, at.name)}`,
+      `--listen-peer-urls=${at.peerURL}`,
+      `--listen-client-urls=http://${at.host}:2379`,
+      `--advertise-client-urls=${url}`,
+      // The tests choose the leader, even on a busy machine.
+      '--election-timeout=3000',
+    ];
+    stack.use(await startStandaloneEtcd('3.6', { args, variables: {} }, at.host));
+    urls.push(url);
+  }
+  for (const at of sources) await move.until(() => move.put('first', {}, at));
+  move.sourceSettings = { urls };
+  return { move, hidden, last: sources[2] ?? move.source, [Symbol.asyncDispose]: () => stack.disposeAsync() };
+}
+
+/** Makes this member the leader of the source. */
+const elect = (move: Migration, target: MemberSite) =>
+  move.until(async () => {
+    const { etcd } = move.env;
+    const { header, leader } = await etcd.status(target);
+    if (leader === header.memberID) return true;
+    await Promise.any(move.sources.map((at) => etcd.moveLeader(at, header.memberID)));
+    return false;
+  });
+
+/** Waits until the feeder either allows a cutover or reports this finding, and resolves to its findings. */
+async function findingsOnceDecided(move: Migration, cause: string) {
+  await move.nextSourceState();
+  const { source } = await move.waitForState(({ source, copy }) =>
+    source?.findings?.length === 0 ? copy?.compared !== undefined : source?.findings?.[0]?.cause === cause,
+  );
+  return source?.findings;
+}
+
+test('the hash of a follower does not count for a leader that returns with a large database', async () => {
+  await using source = await behindProxies();
+  const { move, hidden, last } = source;
+  await elect(move, last);
+  hidden.add(last);
+  await move.startFeeder();
+  await move.restore(await move.takeBase());
+  await move.order({ kind: 'Follow', copy: move.copy });
+  await move.waitForState(({ copy }) => copy?.revision !== undefined);
+  await fillAndMark(move);
+  const { header } = await move.put('last');
+  await move.waitForState(({ copy }) => copy?.revision === header.revision);
+  await flipBit(move, last);
+  hidden.clear();
+  expect(await findingsOnceDecided(move, 'MembersDiffer')).toMatchObject([{ cause: 'MembersDiffer' }]);
+});
+
+test('a new leader that the pages have left out is reported while unreachable, and then compared', async () => {
+  await using source = await behindProxies();
+  const { move, hidden, last } = source;
+  await fillAndMark(move);
+  // The file stays large, and the pages are quick.
+  await move.callAsRoot('kv/txn', { success: [deleteOf('first-', 'first.')] });
+  await elect(move, move.source);
+  hidden.add(last);
+  await move.begin();
+  await finishChecks(move);
+  await elect(move, move.sources[1] ?? last);
+  await move.nextSourceState();
+  expect((await move.state()).copy?.compared).toEqual(move.copy.compared);
+  await elect(move, last);
+  expect(await findingsOnceDecided(move, 'CheckFailed')).toMatchObject([{ cause: 'CheckFailed' }]);
+  hidden.clear();
+  await finishChecks(move);
+  await move.takeOver('first', await move.fence('first'));
+  expect(await stallingCalls(move)).toBe(0);
+});
+
+test('a new leader with other data is not fenced, even right after its election', async () => {
+  await using move = await Migration.open({ from: '3.6', sizes: [3, 1] });
+  const last = move.sources[2] ?? move.source;
+  await fill(move, 'marked', 1, Buffer.from(markedValue));
+  // Too much for a hash behind the fence, and too little for pages.
+  await fill(move, 'first', 17);
+  await elect(move, move.source);
+  await move.begin();
+  await finishChecks(move);
+  await flipBit(move, last);
+  await elect(move, last);
+  expect(await fenceAtOnce(move)).toMatchObject({ switch: { phase: 'Failed' }, halt: { cause: 'OtherHistory' } });
+  await expect(move.put('not fenced')).resolves.toBeDefined();
 });
 
 test('a large source with users is compared across versions, under writes and compactions', async () => {

@@ -46,6 +46,7 @@ export function startSession(feeder: FeederProcess, copy: StandbyTarget): Sessio
     },
     compared: initial.copy?.compared,
     sourceDifference: undefined,
+    assertLeaderCompared: done,
     enterSwitch: () => undefined,
     waitForBackgroundWork: done,
     catchUpOnLeases: done,
