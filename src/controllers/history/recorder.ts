@@ -4,7 +4,7 @@ import type { HistoryState } from '../../agent/protocol/record-task.ts';
 import { agentContainer } from '../../agent/protocol/task.ts';
 import { parseHistoryNote } from '../../crd/helpers/history-note.ts';
 import { annotations, labels } from '../../crd/labels.ts';
-import { findPodCondition, isInitializing, type Pod, type Raw } from '../../kube/objects.ts';
+import { findPodCondition, hasNoOwner, isInitializing, type Pod, type Raw } from '../../kube/objects.ts';
 import { parseTimeMs, rfc3339 } from '../../values/time.ts';
 import { outOfMemoryBackOffMs, outOfMemoryOf } from '../agent-pod/memory.ts';
 import type { PodVariants } from '../agent-pod/pod.ts';
@@ -31,8 +31,7 @@ export function recorderSteps(o: ObservedHistory): readonly RecorderStep[] {
 
 /** Whether a backup tool still fills the store's PVC through its copy of the recorder's Pod, which must stay for that. */
 const isStoreBeingRestored = ({ volume, recorders }: ObservedHistory): boolean =>
-  volume !== undefined &&
-  recorders.some((pod) => pod.metadata?.ownerReferences === undefined && isInitializing(pod) && !isTerminating(pod));
+  volume !== undefined && recorders.some((pod) => hasNoOwner(pod) && isInitializing(pod) && !isTerminating(pod));
 
 /** Plans to create a missing recorder Pod, or to delete those that are unwanted, outdated, evicted or surplus. */
 function recorderPodSteps(o: ObservedHistory): readonly RecorderStep[] {

@@ -9,7 +9,7 @@ import { annotations, labels } from '../../crd/labels.ts';
 import { isKubeRejection, KubeError } from '../../errors.ts';
 import { isNamespaceBeingDeleted, orAbsent } from '../../kube/absent.ts';
 import type { Name } from '../../kube/kube.ts';
-import { secretKind, type Secret } from '../../kube/objects.ts';
+import { hasNoOwner, secretKind, type Secret } from '../../kube/objects.ts';
 import {
   splitPEMCertificates,
   certificateFacts,
@@ -108,7 +108,7 @@ function secretOwnership(user: EtcdUser, secret: Secret): ObservedUserSecret['be
 
 /** Whether the Secret has no owner, and the operator has written it for an EtcdUser with this name and cluster. */
 const isOrphanOf = (user: EtcdUser, secret: Secret): boolean =>
-  (secret.metadata?.ownerReferences ?? []).length === 0 &&
+  hasNoOwner(secret) &&
   isLabelledFor(user, secret) &&
   secretFieldText(secret.data, 'host').startsWith(`${user.spec.cluster.name}-client.`);
 

@@ -14,7 +14,7 @@ import { etcdClusters } from '../../crd/kinds.ts';
 import { tlsNames } from '../../crd/tls-names.ts';
 import { derivePassword } from '../../etcd/seeded-password.ts';
 import type { Name } from '../../kube/kube.ts';
-import { configMapKind, secretKind, type ConfigMap, type Secret } from '../../kube/objects.ts';
+import { configMapKind, hasNoOwner, secretKind, type ConfigMap, type Secret } from '../../kube/objects.ts';
 import { certificateFacts, isSignedByCA, type KeyPair } from '../../pki/certificate.ts';
 import { secretFieldText, keyPairOf } from '../../pki/secret-data.ts';
 import { memoizeByObjectAndKey, memoizeByObject } from '../../values/memo.ts';
@@ -95,7 +95,7 @@ export async function readClusterOffer(
 
 /** The grants with this EtcdUser's name, if a backup tool has restored the notes: only then do they lack an owner. */
 const restoredGrantsFor = (notes: ConfigMap, { metadata }: EtcdUser): readonly Grant[] | undefined =>
-  (notes.metadata?.ownerReferences ?? []).length === 0
+  hasNoOwner(notes)
     ? parseGrantsCached(notes).grants.filter(({ name, taken }) => name === metadata?.name && taken === undefined)
     : undefined;
 

@@ -1,6 +1,7 @@
 // Joins the reads of Kubernetes and of etcd into members: Pod, PVC and ticket by label, the membership list by peer URL. Pure.
 import { labels } from '../../../crd/labels.ts';
 import { peerScheme } from '../../../etcd/tls-arguments.ts';
+import { hasNoOwner } from '../../../kube/objects.ts';
 import type { Claim, ConfigMap, KubeObject, Pod, Service } from '../../../kube/objects.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import {
@@ -22,7 +23,7 @@ import { imageToStart } from '../observed/container.ts';
 import { imagePodFacts, type ImagePodFacts } from '../observed/image-pod.ts';
 import { latchOf } from '../observed/latch.ts';
 import { serviceFacts, ticketFacts, type ObservedMember } from '../observed/member.ts';
-import { hasLabels, hasNoOwner } from '../observed/metadata.ts';
+import { hasLabels } from '../observed/metadata.ts';
 import { podFacts, type PodFacts } from '../observed/pod.ts';
 import { restorePodFacts, type RestorePodFacts } from '../observed/restore/restore.ts';
 import { retainedClaim, retainedPod, type RetainedObject } from '../observed/retained.ts';

@@ -1,7 +1,7 @@
 // The metadata of objects of any kind. Pure.
 import { annotations } from '../../../crd/labels.ts';
 import { isReservedAnnotation, isReservedLabel } from '../../../crd/schema/patterns.ts';
-import type { KubeObject } from '../../../kube/objects.ts';
+import { hasNoOwner, type KubeObject } from '../../../kube/objects.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 
 export interface LabelsAndAnnotations {
@@ -29,8 +29,5 @@ export function filterByKey(all: Readonly<Record<string, string>> = {}, isPicked
   return entries.length === 0 ? undefined : Object.fromEntries(entries);
 }
 
-/** Whether the object is orphaned: its cluster was deleted with cascade=orphan. The operator gives all objects an owner, except PVCs. */
-export const hasNoOwner = ({ metadata }: KubeObject): boolean => (metadata?.ownerReferences ?? []).length === 0;
-
-/** Sets `orphaned` if a Kubernetes object has no owner reference. */
+/** Sets `orphaned` if an object has no owner. The operator gives one to all objects except PVCs. */
 export const orphanFacts = (object: KubeObject): { orphaned?: true } => (hasNoOwner(object) ? { orphaned: true } : {});

@@ -1,11 +1,10 @@
 // The PVCs and Pods that an earlier cluster with the same name has left, or that a backup tool has restored. Pure.
 import { inQuorumGate, labels } from '../../../crd/labels.ts';
-import { findPodCondition, isInitializing, type Claim, type Pod } from '../../../kube/objects.ts';
+import { findPodCondition, hasNoOwner, isInitializing, type Claim, type Pod } from '../../../kube/objects.ts';
 import { parseTimeMs } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { claimFacts } from './claim.ts';
 import { latchOf, type Latch } from './latch.ts';
-import { hasNoOwner } from './metadata.ts';
 import type { RestorePodFacts } from './restore/restore.ts';
 
 /** A PVC or Pod that a deleted EtcdCluster with the same name has left. */

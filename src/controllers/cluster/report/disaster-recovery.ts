@@ -2,11 +2,11 @@
 import { earlierBackupsWarning, fromBackupPolicy, hasRestoredData } from '../../../crd/helpers/from-backup.ts';
 import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
 import { labels } from '../../../crd/labels.ts';
+import { hasNoOwner } from '../../../kube/objects.ts';
 import { formatShortList } from '../../../values/sentence.ts';
 import { clusterName } from '../assess/identity.ts';
 import { isCopy, recoverableClaims } from '../assess/retained.ts';
 import { kubectl } from '../gates/commands.ts';
-import { hasNoOwner } from '../observed/metadata.ts';
 import type { Observed } from '../observed/observed.ts';
 import { recoveriesOf } from './quorum-loss.ts';
 import type { Warning } from './warning.ts';

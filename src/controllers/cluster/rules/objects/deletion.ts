@@ -1,5 +1,6 @@
 // The deletion of a cluster: the operator deletes or keeps the PVCs, as the spec says at this moment. Kubernetes deletes the rest.
 import { labels } from '../../../../crd/labels.ts';
+import { hasNoOwner } from '../../../../kube/objects.ts';
 import { formatShortList } from '../../../../values/sentence.ts';
 import { clusterName } from '../../assess/identity.ts';
 import { isOnDeadNode } from '../../assess/members.ts';
@@ -8,7 +9,6 @@ import { kubectl } from '../../gates/commands.ts';
 import { act, actIfAny, wait, type Act, type Rule, type RuleVerdict } from '../../gates/rule.ts';
 import { explainStuckPods } from '../../gates/terminating.ts';
 import { isQuarantined } from '../../observed/latch.ts';
-import { hasNoOwner } from '../../observed/metadata.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { deleteClaim } from '../../steps/claim.ts';
 import { stepTargetOf } from '../../steps/step.ts';
