@@ -1,4 +1,4 @@
-// A live migration to a second EtcdCluster, as docs/move-in.md describes it. Other steps go on meanwhile.
+// A live migration to a second EtcdCluster, as docs/migration-sources.md describes it. Other steps go on meanwhile.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { EtcdCluster } from '../../src/crd/schema/etcdcluster.ts';
 import { conditionOf, deleteCluster, getCluster, isSettled } from '../support/e2e/etcdcluster.ts';
