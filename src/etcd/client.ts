@@ -7,7 +7,7 @@ import { MemberCall } from './call.ts';
 import { countCheckKeys, deleteCheckKeys } from './check-keys.ts';
 import { ConnectionPool, type EtcdConnection } from './connection.ts';
 import { identityFor, rejectIdentityLookup, type FindIdentity } from './credentials.ts';
-import type { Alarm, Endpoint, Etcd } from './etcd.ts';
+import type { Alarm, Endpoint, Etcd, Silence } from './etcd.ts';
 import {
   AlarmRequest_AlarmAction as AlarmAction,
   AlarmType,
@@ -169,12 +169,12 @@ class EtcdClient implements Etcd {
       await this.#read('defragment', at, (call) => call.sendUnary(Maintenance.method.defragment, {}));
     } catch (error) {
       // etcd goes on after the deadline.
-      if (!hasCode(error, 'DeadlineExceeded') || (await this.whySilent(at)) !== 'Defragmenting') throw error;
+      if (!hasCode(error, 'DeadlineExceeded') || (await this.whySilent(at)).cause !== 'Defragmenting') throw error;
     }
   }
 
-  async whySilent(at: Endpoint) {
-    return fetchUnresponsiveCause(at, this.#deadlines.glance).catch(() => undefined);
+  async whySilent(at: Endpoint): Promise<Silence> {
+    return fetchUnresponsiveCause(at, this.#deadlines.glance).catch(() => ({}));
   }
 
   readonly isPortOpen = ({ host, port = clientPort }: Endpoint) =>

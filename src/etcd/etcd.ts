@@ -146,6 +146,13 @@ export interface DataHash {
 /** Why a running member answers no client. `NoLeader`: after its start, a member serves clients only when there is a leader. */
 export type UnresponsiveCause = 'Defragmenting' | 'NoLeader';
 
+/** What the metrics of a silent member say. */
+export interface Silence {
+  /** Absent if there is another cause. */
+  readonly cause?: UnresponsiveCause | undefined;
+  readonly raft?: RaftMetrics | undefined;
+}
+
 /** The etcd client. Each call has a deadline and fails with an EtcdError. No call is retried here. */
 export interface Etcd {
   /** `milliseconds`: a deadline for a member that possibly does not serve clients yet. */
@@ -181,8 +188,8 @@ export interface Etcd {
    * or after some seconds while it goes on. Then `unresponsiveCause` says when it is done.
    */
   defragment(at: Endpoint): Promise<void>;
-  /** Why a member answers no client, from its metrics listener. Undefined if there is another cause, or if the listener does not answer. */
-  whySilent(at: Endpoint): Promise<UnresponsiveCause | undefined>;
+  /** Why a member answers no client, from its metrics listener. Empty if the listener does not answer. */
+  whySilent(at: Endpoint): Promise<Silence>;
   /** Whether the client port accepts a TCP connection. Then a member that does not answer is slow, and not cut off. */
   isPortOpen(at: Endpoint): Promise<boolean>;
   /**

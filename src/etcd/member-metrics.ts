@@ -9,7 +9,7 @@ import { readBoundedText } from './bounded-text.ts';
 import { withoutUndefined } from '../values/without-undefined.ts';
 import { clientPort, metricsPort } from './arguments.ts';
 import { secureContextOf, type ClientIdentity } from './credentials.ts';
-import type { Endpoint, MemberMetrics, RaftMetrics, JoinProgress, UnresponsiveCause } from './etcd.ts';
+import type { Endpoint, MemberMetrics, RaftMetrics, JoinProgress, Silence } from './etcd.ts';
 
 /** A dedicated HTTP agent for requests to members, so that no proxy of the environment is used. */
 const httpAgent = new Agent({ keepAlive: false });
@@ -37,13 +37,13 @@ export async function fetchMemberMetrics(
 }
 
 /** Why a member answers no client, from its metrics. All other listeners hang during a defragmentation, and without a leader after the start. */
-export async function fetchUnresponsiveCause(
-  at: Endpoint,
-  milliseconds: number,
-): Promise<UnresponsiveCause | undefined> {
+export async function fetchUnresponsiveCause(at: Endpoint, milliseconds: number): Promise<Silence> {
   const page = await fetchPage({ at, port: at.metricsPort ?? metricsPort, path: '/metrics' }, milliseconds);
-  if (isDefragmenting(page)) return 'Defragmenting';
-  return metricValue(page, 'etcd_server_has_leader') === 0 ? 'NoLeader' : undefined;
+  if (isDefragmenting(page)) return { cause: 'Defragmenting' };
+  return {
+    cause: metricValue(page, 'etcd_server_has_leader') === 0 ? 'NoLeader' : undefined,
+    raft: parseRaftMetrics(page),
+  };
 }
 
 /**

@@ -14,4 +14,3 @@ export interface Alert {
   readonly diagnosis: string;
   readonly mitigation: string;
 }
-

@@ -64,8 +64,8 @@ describe('an early patch of 3.4', () => {
       await until(async () => (await hasty.status(place)).version !== '');
       await hasty.defragment(place);
       const waiting = env.write(place, 'meanwhile').catch(() => undefined);
-      expect(await hasty.whySilent(place)).toBe('Defragmenting');
-      await until(async () => (await hasty.whySilent(place)) === undefined);
+      expect((await hasty.whySilent(place)).cause).toBe('Defragmenting');
+      await until(async () => (await hasty.whySilent(place)).cause === undefined);
       expect(env.logTail(place)).toContain('"msg":"defragmented"');
       await waiting;
       hasty.close();

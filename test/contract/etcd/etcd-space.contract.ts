@@ -69,7 +69,7 @@ export function spaceContract(name: string, prepare: () => Promise<TestEnv>): vo
       const [defragmented, ...others] = (await sizes()).files;
       expect(defragmented).toBeLessThan(before / 2);
       expect(others).toEqual(rest);
-      expect(await env.etcd.whySilent(first)).toBeUndefined();
+      expect((await env.etcd.whySilent(first)).cause).toBeUndefined();
       for (const place of all) await env.etcd.defragment(place);
     });
 

@@ -7,7 +7,7 @@ import type {
   Etcd,
   MemberListEntry,
   MemberMetrics,
-  UnresponsiveCause,
+  Silence,
   EtcdStatus,
 } from '../../../src/etcd/etcd.ts';
 import { randomPassword } from '../../../src/etcd/auth-calls.ts';
@@ -211,10 +211,10 @@ export class FakeEtcd implements Etcd {
     this.violations.push(...this.space.defragment(run, votersOf(run).length));
   }
 
-  async whySilent(at: Endpoint): Promise<UnresponsiveCause | undefined> {
+  async whySilent(at: Endpoint): Promise<Silence> {
     const run = this.#raft.cut.has(at.host) ? undefined : this.#raft.running.get(at.host);
-    if (run === undefined || this.#raft.leaderSeenBy(run) === undefined) return run && 'NoLeader';
-    return this.space.isBusy(run) ? 'Defragmenting' : undefined;
+    if (run === undefined || this.#raft.leaderSeenBy(run) === undefined) return { cause: run && 'NoLeader' };
+    return this.space.isBusy(run) ? { cause: 'Defragmenting' } : {};
   }
 
   readonly isPortOpen: Etcd['isPortOpen'] = async ({ host }) =>

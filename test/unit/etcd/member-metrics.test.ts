@@ -104,14 +104,14 @@ test('only the metrics listener says why a member answers no client', async () =
   let page = 'etcd_disk_defrag_inflight 1\netcd_server_has_leader 0\n';
   const { server, at } = await metricsServer((_, answer) => answer.end(page));
   const etcd = createEtcd();
-  expect(await etcd.whySilent(at)).toBe('Defragmenting');
+  expect((await etcd.whySilent(at)).cause).toBe('Defragmenting');
   page = 'etcd_disk_defrag_inflight 0\netcd_server_has_leader 0\n';
-  expect(await etcd.whySilent(at)).toBe('NoLeader');
+  expect((await etcd.whySilent(at)).cause).toBe('NoLeader');
   page = 'etcd_disk_defrag_inflight 0\netcd_server_has_leader 1\n';
-  expect(await etcd.whySilent(at)).toBeUndefined();
+  expect((await etcd.whySilent(at)).cause).toBeUndefined();
   server.close();
   await once(server, 'close');
-  expect(await etcd.whySilent(at)).toBeUndefined();
+  expect((await etcd.whySilent(at)).cause).toBeUndefined();
   etcd.close();
 });
 
@@ -125,9 +125,9 @@ grpc_server_started_total{grpc_method="Range",grpc_service="etcdserverpb.KV",grp
   let page = after(4);
   const { server, at } = await metricsServer((_, answer) => answer.end(page));
   const etcd = createEtcd();
-  expect(await etcd.whySilent(at)).toBe('Defragmenting');
+  expect((await etcd.whySilent(at)).cause).toBe('Defragmenting');
   page = after(3);
-  expect(await etcd.whySilent(at)).toBeUndefined();
+  expect((await etcd.whySilent(at)).cause).toBeUndefined();
   server.close();
   etcd.close();
 });

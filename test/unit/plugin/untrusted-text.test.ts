@@ -13,7 +13,8 @@ import { recordShellCalls, commandsIn, controlCharacter } from '../../support/bu
 
 const dump = dumpOf({
   ...observed(),
-  refused: { plan: hostileText, message: hostileText },
+  // A dump can have any text as the reason.
+  refused: JSON.parse(JSON.stringify({ plan: hostileText, message: hostileText })),
   taken: [{ object: hostileText, owner: hostileText }],
 });
 

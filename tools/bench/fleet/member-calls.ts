@@ -92,7 +92,11 @@ const paddingMetrics = 'grpc_server_handled_total{grpc_code="OK",grpc_method="Ra
 
 /** Renders a fake member's Prometheus metrics page: active peers, leader and proposals, padded to a realistic size. */
 export async function metricsPage(etcd: Etcd, at: Endpoint, memberID: bigint): Promise<string> {
-  const [{ active }, progress, silence] = await Promise.all([etcd.metrics(at), etcd.progress(at), etcd.whySilent(at)]);
+  const [{ active }, progress, { cause: silence }] = await Promise.all([
+    etcd.metrics(at),
+    etcd.progress(at),
+    etcd.whySilent(at),
+  ]);
   const lines = [
     ...active.map(
       (peer) => `etcd_network_active_peers{Local="${memberID.toString(16)}",Remote="${peer.toString(16)}"} 1`,

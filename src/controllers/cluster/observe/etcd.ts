@@ -73,13 +73,11 @@ async function fetchSilenceCause(etcd: Etcd, asked: MemberTarget, answer: Unreac
     etcd.whySilent(at),
     isExplained ? Promise.resolve(false) : etcd.isPortOpen(at),
   ]);
-  if (silence === 'Defragmenting') return { defragmenting: true };
-  const { raft } =
-    isSlow && asked.lacksQuorum !== true && asked.deadline === undefined
-      ? await fetchMetrics(etcd, at, 'withoutVersion')
-      : {};
-  if (silence === 'NoLeader') return { leaderless: true, ...withoutUndefined({ raft }) };
-  return isSlow ? { slow: true, ...withoutUndefined({ raft }) } : {};
+  if (silence.cause === 'Defragmenting') return { defragmenting: true };
+  // If the port is out of reach, the failed read says nothing about the member.
+  const metrics = isSlow ? withoutUndefined({ raft: silence.raft }) : {};
+  if (silence.cause === 'NoLeader') return { leaderless: true, ...metrics };
+  return isSlow ? { slow: true, ...metrics } : {};
 }
 
 /**

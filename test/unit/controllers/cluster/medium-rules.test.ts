@@ -103,7 +103,10 @@ const record = { ...bootstrapStatus, size: 3, members: ['a', 'b', 'c'].map(nameO
 
 test('no member in memory restarts to repair a connection', () => {
   const both = members(member('a', voter(), connectedTo()), member('b', voter(), inMemory(), connectedTo()));
-  const refused = (o: Observed) => ({ ...o, refused: { plan: 'AddingLearner' as const, message: 'unhealthy cluster' } });
+  const refused = (o: Observed) => ({
+    ...o,
+    refused: { plan: 'AddingLearner' as const, message: 'unhealthy cluster' },
+  });
   expect(
     summarizeVerdict(
       leadershipRule,

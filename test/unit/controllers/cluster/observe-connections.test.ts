@@ -48,7 +48,7 @@ test('without an answer both are unknown', async () => {
 
 test('of a member that answers no client, it has the reason', async () => {
   const seen = async (silent: MemberAnswer, why: UnresponsiveCause | undefined) => {
-    const etcd: Etcd = Object.assign(new FakeEtcd(), { whySilent: () => Promise.resolve(why) });
+    const etcd: Etcd = Object.assign(new FakeEtcd(), { whySilent: () => Promise.resolve({ cause: why }) });
     return (await withMetrics(etcd, asked, { ...half, answers: { a: silent } })).answers['a'];
   };
   const silent = { reachable: false, why: 'no answer' } as const;

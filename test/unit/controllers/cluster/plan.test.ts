@@ -71,7 +71,7 @@ describe('any other act', () => {
   });
 
   test('waits for no rule while it is not refused', () => {
-    expect(after('Elsewhere', [refused, repairing, ...others]).reason).toBe('ApplyingServices');
+    expect(after('DeletingPVCs', [refused, repairing, ...others]).reason).toBe('ApplyingServices');
   });
 });
 

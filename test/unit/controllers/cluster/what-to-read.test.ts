@@ -248,7 +248,11 @@ describe('the operator reads the connections of members', () => {
       })),
       true,
     ],
-    ['after a refusal', { ...observed(), refused: { plan: 'AddingLearner' as const, message: 'unhealthy cluster' } }, true],
+    [
+      'after a refusal',
+      { ...observed(), refused: { plan: 'AddingLearner' as const, message: 'unhealthy cluster' } },
+      true,
+    ],
     ['while members must restart', observed(withSpec(changed)), true],
     ['not while rollouts are paused', observed(withSpec({ ...changed, rollout: { paused: true } })), false],
     ['not outside maintenance windows', observed(withSpec({ ...changed, maintenance })), false],

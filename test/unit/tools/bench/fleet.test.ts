@@ -45,7 +45,7 @@ describe('a member of a fleet', () => {
     using cluster = await started();
     const { at, fake } = cluster;
     await expect(etcd.status(at, 200)).rejects.toMatchObject({ code: 'DeadlineExceeded' });
-    expect(await etcd.whySilent(at)).toBe('NoLeader');
+    expect((await etcd.whySilent(at)).cause).toBe('NoLeader');
     const waiting = etcd.status(at);
     cluster.tick(3);
     expect(await waiting).toEqual(await fake.status(at));

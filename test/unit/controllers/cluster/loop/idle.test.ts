@@ -64,7 +64,7 @@ class Rest {
       status: (to, ms = 3_000) => timed('status', to, ms, () => etcd.status(to)),
       members: (to, ms = 3_000) => timed('members', to, ms, () => etcd.members(to)),
       metrics: (to) => timed('metrics', to, 3_000, () => etcd.metrics(to)),
-      whySilent: (to) => timed('whySilent', to, 1_000, () => etcd.whySilent(to)).catch(() => undefined),
+      whySilent: (to) => timed('whySilent', to, 1_000, () => etcd.whySilent(to)).catch(() => ({})),
     };
   }
 
