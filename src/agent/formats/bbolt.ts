@@ -65,12 +65,14 @@ export const isBucket = (page: Buffer, element: number): boolean => page.readUIn
 
 /** The keys and values of a bbolt leaf page, in the order of the keys. */
 export function leafEntries(page: Buffer): readonly (readonly [key: Buffer, value: Buffer])[] {
-  return Array.from({ length: readPageHeader(page).elements }, (_, index) => {
+  const entries: [Buffer, Buffer][] = [];
+  for (let index = 0, { elements } = readPageHeader(page); index < elements; index += 1) {
     const element = elementOffset(index);
     const key = keyOffsetOf(page, element);
     const value = key + page.readUInt32LE(element + 8);
-    return [page.subarray(key, value), page.subarray(value, value + page.readUInt32LE(element + 12))];
-  });
+    entries.push([page.subarray(key, value), page.subarray(value, value + page.readUInt32LE(element + 12))]);
+  }
+  return entries;
 }
 
 export interface BoltBucket {

@@ -49,15 +49,17 @@ export async function readLeafPages(file: FileHandle, meta: BoltMeta, number: nu
   const page = await readPage(file, meta, number);
   const { kind, elements } = readPageHeader(page.bytes);
   if (kind === 'leaf') return [page];
+  if (kind === 'other') throw new Error(`page ${number} of the database is damaged`);
   const children = Array.from({ length: elements }, (_, index) => childPageOf(page.bytes, elementOffset(index)));
   return (await Promise.all(children.map((child) => readLeafPages(file, meta, child)))).flat();
 }
 
 /** Reads one page of a bbolt file, with its overflow pages. */
-export async function readPage(file: FileHandle, { pageSize }: BoltMeta, number: number): Promise<BoltPage> {
+export async function readPage(file: FileHandle, { pageSize, pages }: BoltMeta, number: number): Promise<BoltPage> {
   const at = number * pageSize;
   const first = await readBytes(file, at, pageSize);
   const { more } = readPageHeader(first);
+  if (number + more >= pages) throw new Error(`page ${number} of the database is damaged`);
   return { at, bytes: more === 0 ? first : await readBytes(file, at, (1 + more) * pageSize) };
 }
 

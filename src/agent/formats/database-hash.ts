@@ -6,7 +6,7 @@ import { bucketFacts, keyBucket, maxRevision } from './bucket-facts.ts';
 import { updateCrc32c } from './crc32c.ts';
 import { readBuckets, readNewestMeta } from './database-file.ts';
 import { readKeyPages } from './key-bucket.ts';
-import { findObsoleteEntries, type EntryScan } from './obsolete-entries.ts';
+import { findObsoleteEntries, minEntryBytes, type EntryScan } from './obsolete-entries.ts';
 
 /** What HashKV answers for the last revision of a database. `compactRevision` is 0 where etcd answers -1. */
 export interface DatabaseHash extends DataHash {
@@ -23,9 +23,6 @@ export interface DatabaseHashOptions {
   /** How many keys fit in memory. More keys take more passes over the file. The default takes 46 MiB. */
   readonly maxKeys?: number;
 }
-
-/** The smallest entry of the bucket `key`: the header of its element, and its name. */
-const minEntryBytes = 16 + 17;
 
 /** Computes the HashKV of a snapshot, or of a database that no process uses. Reads a compacted one twice. */
 export async function hashDatabaseFile(

@@ -1,4 +1,4 @@
-// Reads etcd's bucket `key` from a database file, a page at a time. Each entry is a put or a delete of one key, and
+// Reads etcd's bucket `key` from a database file, in small batches. Each entry is a put or a delete of one key, and
 // is named by its revision, so the oldest comes first.
 import { readSync } from 'node:fs';
 import type { FileHandle } from 'node:fs/promises';
@@ -11,7 +11,7 @@ import { readBuckets, readNewestMeta } from './database-file.ts';
 /** Whether the entry with this name is a delete. A revision has 17 bytes, and a tombstone has a mark after them. */
 export const isTombstone = (name: Buffer): boolean => name.length > 17;
 
-/** The entries of one leaf page, and how many bytes of the file's `total` were read up to here. */
+/** The entries of some leaf pages, and how many bytes of the file's `total` were read up to here. */
 interface KeyPage {
   readonly entries: BoltBucket['entries'];
   readonly done: number;
@@ -19,38 +19,57 @@ interface KeyPage {
 }
 
 /** After so many bytes, the event loop gets a turn for signals, timers and log lines. */
-const bytesPerTurn = 256 * 1024;
+const bytesPerTurn = 128 * 1024;
 
-/** Yields all entries of the bucket `key`, in the order of their revisions. */
-export async function* readKeyPages(file: FileHandle): AsyncGenerator<KeyPage> {
+/** Yields all entries of the bucket `key`, in the order of their revisions. Or those of another bucket. */
+export async function* readKeyPages(file: FileHandle, name = keyBucket): AsyncGenerator<KeyPage> {
   const meta = await readNewestMeta(file);
   const total = meta.pages * meta.pageSize;
-  const bucket = (await readBuckets(file, meta)).get(keyBucket);
+  const bucket = (await readBuckets(file, meta)).get(name);
   if (bucket === undefined) throw new Error('the database has no bucket with the keys of etcd');
   const { root, entries } = readBucket(bucket);
-  if (root === 0) yield { entries, done: 0, total };
+  const readPage = pageReaderOf(file, meta);
+  const batch = [...entries];
   const pending = root === 0 ? [] : [root];
   let done = 0;
   for (let number = pending.pop(); number !== undefined; number = pending.pop()) {
-    const page = readPageSync(file, meta, number);
+    const page = readPage(number);
     const { kind, elements } = readPageHeader(page);
     done += page.length;
     if (done > total) throw new Error('the pages of the database form a circle');
-    if (done % bytesPerTurn < page.length) await nextTurn();
-    if (kind === 'leaf') yield { entries: leafEntries(page), done, total };
+    if (kind === 'leaf') batch.push(...leafEntries(page));
     else for (let at = elements - 1; at >= 0; at -= 1) pending.push(childPageOf(page, elementOffset(at)));
+    if (done % bytesPerTurn >= page.length) continue;
+    yield { entries: batch.splice(0), done, total };
+    await nextTurn();
   }
+  yield { entries: batch, done, total };
 }
 
-/** Reads a page of a tree with its overflow pages. For one page, the thread pool would cost far more than the read. */
-function readPageSync({ fd }: FileHandle, { pageSize, pages }: BoltMeta, number: number): Buffer {
-  const read = (size: number): Buffer => {
-    const bytes = Buffer.allocUnsafe(size);
-    if (readSync(fd, bytes, 0, size, number * pageSize) < size) throw new Error(`the database lacks page ${number}`);
-    return bytes;
+/** The most pages that are read at once. */
+const maxReadAheadPages = 64;
+
+/**
+ * Returns a function that reads a page of a tree with its overflow pages. It reads further ahead as long as the pages
+ * follow each other. For so few bytes, the thread pool would cost far more than the read.
+ */
+function pageReaderOf({ fd }: FileHandle, { pageSize, pages }: BoltMeta): (number: number) => Buffer {
+  let cached = { first: 0, count: 0, bytes: Buffer.alloc(0) };
+  const read = (first: number, count: number): Buffer => {
+    const end = cached.first + cached.count;
+    if (first < cached.first || first + count > end) {
+      const ahead = first > cached.first && first <= end ? Math.min(2 * cached.count, maxReadAheadPages) : 0;
+      const bytes = Buffer.allocUnsafe(Math.max(count, ahead) * pageSize);
+      cached = { first, count: Math.floor(readSync(fd, bytes, 0, bytes.length, first * pageSize) / pageSize), bytes };
+      if (cached.count < count) throw new Error(`the database lacks page ${first}`);
+    }
+    const start = (first - cached.first) * pageSize;
+    return cached.bytes.subarray(start, start + count * pageSize);
   };
-  const first = read(pageSize);
-  const { kind, more } = readPageHeader(first);
-  if (kind === 'other' || number + more >= pages) throw new Error(`page ${number} of the database is damaged`);
-  return more === 0 ? first : read((1 + more) * pageSize);
+  return (number) => {
+    const page = read(number, 1);
+    const { kind, more } = readPageHeader(page);
+    if (kind === 'other' || number + more >= pages) throw new Error(`page ${number} of the database is damaged`);
+    return more === 0 ? page : read(number, 1 + more);
+  };
 }

@@ -8,6 +8,9 @@ import { isTombstone } from './key-bucket.ts';
 /** Visits all entries of the bucket in order. `index` counts them from 0. */
 export type EntryScan = (visit: (name: Buffer, value: Buffer, index: number) => void) => Promise<void>;
 
+/** The smallest entry of the bucket `key`: the header of its element, and its name. */
+export const minEntryBytes = 16 + 17;
+
 /** The indexes of obsolete entries. */
 export interface ObsoleteEntries {
   readonly atLastRevision: BitSet;
@@ -51,6 +54,9 @@ export async function findObsoleteEntries(
 
 /** The key of an encoded KeyValue. It is empty in the entry that marks a revision jump. */
 function keyOf(keyValue: Buffer): Uint8Array {
+  // The length of most keys has one byte, and needs no reader.
+  const length = keyValue[1] ?? 0;
+  if (keyValue[0] === bytesTag(1) && length < 128) return keyValue.subarray(2, 2 + length);
   const reader = readerOf(keyValue);
   return seekField(reader, bytesTag(1), reader.len) ? reader.bytes() : new Uint8Array();
 }
@@ -107,7 +113,9 @@ class LastEntryTable {
       return undefined;
     }
     if (previous === 0) this.#size += 1;
-    words.set([index + 1, low, high], at);
+    words[at] = index + 1;
+    words[at + 1] = low;
+    words[at + 2] = high;
     return previous === 0 ? undefined : previous - 1;
   }
 }
