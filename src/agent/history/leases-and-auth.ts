@@ -1,13 +1,12 @@
 // Reads the leases, users and roles in a database file. An etcd that a feeder leads answers no call that lists its users.
-import { open } from 'node:fs/promises';
+import { open, type FileHandle } from 'node:fs/promises';
 import { fromBinary } from '@bufbuild/protobuf';
 import { toPermissionEntry } from '../../etcd/auth-calls.ts';
 import type { AuthEntry } from '../../etcd/auth.ts';
 import { varintTag } from '../../etcd/byte-writer.ts';
 import { StoredRoleSchema, StoredUserSchema } from '../../etcd/gen/stream_pb.ts';
 import { readerOf, readInt64, seekField } from '../../etcd/txn-bytes.ts';
-import { leafEntries } from '../formats/bbolt.ts';
-import { readBucketEntries, readRootBucketPages, readNewestMeta } from '../formats/database-file.ts';
+import { readBucketEntries, readBuckets, readNewestMeta } from '../formats/database-file.ts';
 import type { LeasesAndAuth } from './requests.ts';
 
 /** The leases, users and roles in an etcd database file, with password hashes and the auth revision. */
@@ -29,32 +28,40 @@ export async function readLeasesAndAuth(path: string): Promise<LeasesAndAuth> {
 /** Reads the leases, users, roles and password hashes from an etcd database file. */
 export async function readStoredLeasesAndAuth(path: string): Promise<StoredLeasesAndAuth> {
   await using file = await open(path);
-  const meta = await readNewestMeta(file);
-  const buckets = (await readRootBucketPages(file, meta)).flatMap(({ bytes }) => leafEntries(bytes));
-  const read = async (name: string): Promise<ReturnType<typeof leafEntries>> => {
-    const [, value] = buckets.find(([key]) => key.toString() === name) ?? [];
-    if (value === undefined) return [];
-    return readBucketEntries(file, meta, value);
-  };
-  const settings = new Map((await read('auth')).map(([key, value]) => [key.toString(), value]));
-  const isOn = settings.get('authEnabled')?.[0] === 1;
-  const users = (await read('authUsers')).map(([name, value]) => ({
-    user: name.toString(),
-    ...fromBinary(StoredUserSchema, value),
-  }));
+  const { settings, users, auth } = await readStoredAuth(file);
   const withPassword = users.filter(({ options }) => options?.noPassword !== true);
-  const leaseTTLs = new Map((await read('lease')).map(([key, value]) => [key.readBigInt64BE(0), storedTTLOf(value)]));
+  const leaseTTLs = new Map(
+    (await readNamedBucket(file, 'lease')).map(([key, value]) => [key.readBigInt64BE(0), storedTTLOf(value)]),
+  );
   return {
     passwords: new Map(withPassword.map(({ user, password }) => [user, Buffer.from(password).toString('base64')])),
     authRevision: settings.get('authRevision')?.readBigUInt64BE(0) ?? 0n,
     leases: [...leaseTTLs.keys()],
     leaseTTLs,
-    auth: [
-      ...(isOn ? [{ kind: 'Enabled' } as const] : []),
-      ...(await read('authRoles')).flatMap(([name, value]) => roleEntries(name.toString(), value)),
-      ...users.flatMap(({ user, roles }) => userEntries(user, roles)),
-    ],
+    auth,
   };
+}
+
+/** Reads the settings of authentication, the stored users, and the entries for all users and roles. */
+export async function readStoredAuth(file: FileHandle) {
+  const settings = new Map((await readNamedBucket(file, 'auth')).map(([key, value]) => [key.toString(), value]));
+  const users = (await readNamedBucket(file, 'authUsers')).map(([name, value]) => ({
+    user: name.toString(),
+    ...fromBinary(StoredUserSchema, value),
+  }));
+  const auth: readonly AuthEntry[] = [
+    ...(settings.get('authEnabled')?.[0] === 1 ? [{ kind: 'Enabled' } as const] : []),
+    ...(await readNamedBucket(file, 'authRoles')).flatMap(([name, value]) => roleEntries(name.toString(), value)),
+    ...users.flatMap(({ user, roles }) => userEntries(user, roles)),
+  ];
+  return { settings, users, auth };
+}
+
+/** Reads all entries of a bucket. None if the file lacks it. */
+async function readNamedBucket(file: FileHandle, name: string): ReturnType<typeof readBucketEntries> {
+  const meta = await readNewestMeta(file);
+  const bucket = (await readBuckets(file, meta)).get(name);
+  return bucket === undefined ? [] : readBucketEntries(file, meta, bucket);
 }
 
 /** The field `TTL` of a stored lease. */

@@ -54,7 +54,7 @@ const notConnectedCodes: readonly EtcdCode[] = [
 ];
 
 /** Calls a member's Status, and retries connection errors until the connect timeout. */
-async function waitForStatus({ etcd, connectMs }: MemberTools, at: Endpoint): Promise<EtcdStatus> {
+export async function waitForStatus({ etcd, connectMs }: MemberTools, at: Endpoint): Promise<EtcdStatus> {
   const end = performance.now() + connectMs;
   for (;;) {
     try {

@@ -1,4 +1,4 @@
-// How an agent reaches any member of a cluster, as the user of the operator. Pure.
+// Which member of a cluster an agent asks, and how it reaches one as the user of the operator. Pure.
 import { memberCertificateFolder } from '../../agent/protocol/task.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { operatorPasswordKey, tlsNames } from '../../crd/tls-names.ts';
@@ -25,4 +25,22 @@ export function operatorCredentialMounts({ metadata, status }: EtcdCluster): rea
       mount: { name: 'member', mountPath: memberCertificateFolder, readOnly: true },
     },
   ];
+}
+
+/** The member to save: a follower, to spare the leader's disk and network. Another one after each failure. */
+export function chooseSnapshotMember<Member extends { readonly name: string; readonly isLeader: boolean }>(
+  healthy: readonly Member[],
+  cluster: EtcdCluster | undefined,
+  failures: number,
+): Member | undefined {
+  const members = healthy.filter(({ name }) => !isAboutToDefragment(cluster, name));
+  const followers = members.filter(({ isLeader }) => !isLeader);
+  const candidates = followers.length > 0 ? followers : members;
+  return candidates[failures % candidates.length];
+}
+
+/** Whether the status announces a defragmentation of this member, which would block it until a snapshot has ended. */
+function isAboutToDefragment(cluster: EtcdCluster | undefined, member: string): boolean {
+  const { kind = '', target } = cluster?.status?.step ?? {};
+  return ['Compact', 'CancelSnapshot', 'Defragment'].includes(kind) && target === member;
 }

@@ -1,11 +1,14 @@
 // What the types of operations with an agent share. Pure.
 import { agentContainer, type AgentAnswer } from '../../agent/protocol/task.ts';
+import { progressStatusOf } from '../../crd/helpers/progress.ts';
 import type { EtcdOperation } from '../../crd/schema/etcdoperation.ts';
 import { apiVersion, etcdOperations } from '../../crd/kinds.ts';
 import { labels } from '../../crd/labels.ts';
 import type { ObjectMeta, Pod } from '../../kube/objects.ts';
 import { withFullStop } from '../../values/sentence.ts';
-import { parseAgentAnswer } from '../agent-pod/answer.ts';
+import { parseTimeMs } from '../../values/time.ts';
+import { parseAgentAnswer, parseProgressLine } from '../agent-pod/answer.ts';
+import type { VolumeWithMount } from '../agent-pod/container.ts';
 import type { PodVariants } from '../agent-pod/pod.ts';
 import { currentContainer, shouldReplaceWaitingPod, describeWaitProblem, agentWaitOf } from '../agent-pod/state.ts';
 import type { ObservedOperation } from './observed.ts';
@@ -53,3 +56,24 @@ export function progressIfAgentStuck(
 /** The progress of an operation whose agent Pod does not start. */
 export const agentNotStarted = (why: string): OperationProgress =>
   inProgress('AgentNotStarted', withFullStop(`The Pod of the agent does not start: ${why}`));
+
+export const isNotBeingDeleted = ({ metadata }: Pod): boolean => metadata?.deletionTimestamp === undefined;
+
+/** When the agent's container ended, or else when its Pod was created; milliseconds since the epoch. */
+export const endedAt = (pod: Pod): number =>
+  parseTimeMs(agentTerminationOf(pod)?.finishedAt ?? pod.metadata?.creationTimestamp ?? '');
+
+/** Adds the work done and the time left to the progress of an operation, from its agent's last log line. */
+export function withMeasurement(
+  { lastLine, operation, now }: ObservedOperation,
+  progress: OperationProgress,
+): OperationProgress {
+  const logged = parseProgressLine(lastLine);
+  return { ...progress, measured: logged && progressStatusOf(logged, operation.status?.progress, now) };
+}
+
+/** The emptyDir for the temporary files of an agent. */
+export const scratchVolume: VolumeWithMount = {
+  volume: { name: 'scratch', emptyDir: {} },
+  mount: { name: 'scratch', mountPath: '/var/lib/etcd-operator' },
+};

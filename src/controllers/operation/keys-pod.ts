@@ -11,16 +11,10 @@ import type { Pod, Raw } from '../../kube/objects.ts';
 import { durationMs } from '../../values/duration.ts';
 import { hash } from '../../values/hash.ts';
 import { wholeQuantity } from '../../values/quantity.ts';
-import {
-  agentContainerOf,
-  storeMountsOf,
-  secretMount,
-  type VolumeWithMount,
-  type AgentProgram,
-} from '../agent-pod/container.ts';
+import { agentContainerOf, storeMountsOf, secretMount, type AgentProgram } from '../agent-pod/container.ts';
 import { clientServiceUrlOf, operatorCredentialMounts } from '../agent-pod/member.ts';
 import { buildAgentPod, podVariantsOf, withRoomForSnapshot, type PodVariants } from '../agent-pod/pod.ts';
-import { operationPodMetadata } from './agent.ts';
+import { operationPodMetadata, scratchVolume } from './agent.ts';
 
 /** The revision of a RestoreKeys' preview: keys that were written after it stay as they are. Undefined while the operation only reads. */
 const previewRevisionOf = ({ spec: { restoreKeys }, status }: EtcdOperation): number | undefined =>
@@ -132,12 +126,6 @@ export const isWritingAgent = ({ metadata }: Pod): boolean => metadata?.annotati
 /** The name of the Secret with which a RestoreKeys or ListChanges operation decrypts the continuous backup. */
 export const decryptionSecretOf = ({ spec }: EtcdOperation): string | undefined =>
   (spec.restoreKeys ?? spec.listChanges)?.decryptionSecret;
-
-/** The emptyDir for the temporary files of a RestoreKeys agent. */
-const scratchVolume: VolumeWithMount = {
-  volume: { name: 'scratch', emptyDir: {} },
-  mount: { name: 'scratch', mountPath: '/var/lib/etcd-operator' },
-};
 
 /** The volumes and container of the agent Pod for a RestoreKeys or ListChanges. */
 function keysPodSpec({ operation, cluster, program, task }: KeysPodInput): Raw<V1PodSpec> {

@@ -2,17 +2,22 @@
 // revision of the preview before an agent that writes exists. So each such agent, however late, leaves later writes of clients alone. Pure.
 import type { KeysTask } from '../../agent/protocol/keys-task.ts';
 import { agentContainer, type AgentAnswer } from '../../agent/protocol/task.ts';
-import { progressStatusOf } from '../../crd/helpers/progress.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { natureOf, reasons } from '../../crd/reasons.ts';
 import type { EtcdOperation } from '../../crd/schema/etcdoperation.ts';
 import type { Pod } from '../../kube/objects.ts';
 import { parseTimeMs } from '../../values/time.ts';
-import { parseProgressLine } from '../agent-pod/answer.ts';
 import { outOfMemoryBackOffMs, outOfMemoryOf } from '../agent-pod/memory.ts';
 import type { PodVariants } from '../agent-pod/pod.ts';
 import { hasAgentEnded, settingsHashOf } from '../agent-pod/state.ts';
-import { operationAgentAnswerOf, agentTerminationOf, progressIfAgentStuck, formatMissingAnswer } from './agent.ts';
+import {
+  operationAgentAnswerOf,
+  endedAt,
+  isNotBeingDeleted,
+  progressIfAgentStuck,
+  formatMissingAnswer,
+  withMeasurement,
+} from './agent.ts';
 import { decryptionSecretOf, isOfCurrentPhase, isWritingAgent, keysPods, keysTask, keysPhaseOf } from './keys-pod.ts';
 import { formatKeyChanges, formatRestoreKeysOutcome } from './keys-messages.ts';
 import { whyInvalidRecoveryTarget } from './recovery-target.ts';
@@ -30,8 +35,6 @@ export function keysProgress(o: ObservedOperation, cluster: EtcdCluster): Operat
   const needless = (o.agents ?? []).filter((pod) => isDone || !isOfCurrentPhase(pod, o.operation));
   return { ...progress, ends: [...(progress.ends ?? []), ...needless].filter(isNotBeingDeleted) };
 }
-
-const isNotBeingDeleted = ({ metadata }: Pod): boolean => metadata?.deletionTimestamp === undefined;
 
 /** The Pod that works on the current phase of a RestoreKeys or ListChanges. */
 export const currentKeysAgent = (operation: EtcdOperation, agents: readonly Pod[]): Pod | undefined =>
@@ -51,10 +54,6 @@ function progressOf(o: ObservedOperation, cluster: EtcdCluster): OperationProgre
     ? (progressIfOutOfMemory(o, pod, wantedPods(o, cluster, task)) ?? progressAfterFailure(o, pod, answer))
     : runningProgress(o, cluster, task, pod);
 }
-
-/** When the agent's container ended, or else when its Pod was created; milliseconds since the epoch. */
-const endedAt = (pod: Pod): number =>
-  parseTimeMs(agentTerminationOf(pod)?.finishedAt ?? pod.metadata?.creationTimestamp ?? '');
 
 /** Whether a RestoreKeys is past its preview, in the phase that writes keys. */
 const isWriting = ({ operation }: ObservedOperation): boolean => keysPhaseOf(operation) === 'write';
@@ -170,15 +169,6 @@ function wantedPods(o: ObservedOperation, cluster: EtcdCluster, task: KeysTask):
   const { operation, program, agents = [] } = o;
   const earlier = agents.map(({ metadata }) => metadata?.name ?? '');
   return program && keysPods({ operation, cluster, program, task, earlier });
-}
-
-/** Adds the work done and the time left to the progress of a RestoreKeys or ListChanges, from its agent's last log line. */
-function withMeasurement(
-  { lastLine, operation, now }: ObservedOperation,
-  progress: OperationProgress,
-): OperationProgress {
-  const logged = parseProgressLine(lastLine);
-  return { ...progress, measured: logged && progressStatusOf(logged, operation.status?.progress, now) };
 }
 
 /** A Pod that still exists this long after the end of its grace period is on a dead node. */

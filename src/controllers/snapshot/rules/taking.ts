@@ -13,6 +13,7 @@ import { durationMs } from '../../../values/duration.ts';
 import { deepEqual } from '../../../values/same.ts';
 import { isJustCreated, rfc3339 } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
+import { chooseSnapshotMember } from '../../agent-pod/member.ts';
 import { snapshotAgentPods } from '../desired/agent-pod.ts';
 import { planAttempt, deleteAgentSteps, waitingPlan, workingPlan, type AgentJob } from './attempt.ts';
 import type { HealthyMember, ObservedSnapshot } from '../observed.ts';
@@ -171,7 +172,7 @@ function snapshotJobOf(o: ObservedSnapshot, asked: SnapshotRequest): AgentJob {
 function planCreateAgent(o: ObservedSnapshot, asked: SnapshotRequest, work: AgentJob, name: string): SnapshotPlan {
   const { snapshot, program } = o;
   const { cluster } = asked;
-  const member = chooseMember(o);
+  const member = chooseSnapshotMember(o.members, o.cluster, nextAttemptNumber(snapshot) - 1);
   const task = member && taskOf(o, asked, member, name);
   if (member === undefined || task === undefined) {
     const { clusterName } = snapshot.spec;
@@ -212,20 +213,6 @@ function taskOf(
     startTime: rfc3339(o.now),
     earliestTime: rfc3339(startedAt(o.snapshot, o.now)),
   };
-}
-
-/** The member to save: a follower, to spare the leader's disk and network. Another one after each failure. */
-function chooseMember({ members: healthy, snapshot, cluster }: ObservedSnapshot): HealthyMember | undefined {
-  const members = healthy.filter(({ name }) => !isAboutToDefragment(cluster, name));
-  const followers = members.filter(({ isLeader }) => !isLeader);
-  const candidates = followers.length > 0 ? followers : members;
-  return candidates[(nextAttemptNumber(snapshot) - 1) % candidates.length];
-}
-
-/** Whether the status announces a defragmentation of this member, which would block it until a snapshot has ended. */
-function isAboutToDefragment(cluster: EtcdCluster | undefined, member: string): boolean {
-  const { kind = '', target } = cluster?.status?.step ?? {};
-  return ['Compact', 'CancelSnapshot', 'Defragment'].includes(kind) && target === member;
 }
 
 /** The `status.location` of a snapshot with this manifest: destination, manifest name and ServiceAccount. */

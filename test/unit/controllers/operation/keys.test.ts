@@ -1,76 +1,13 @@
 // RestoreKeys and ListChanges in the controller: which agent runs when, and what the status says.
 import { describe, expect, test } from '@jest/globals';
-import type { KeysTask } from '../../../../src/agent/protocol/keys-task.ts';
 import { agentContainer, type AgentAnswer } from '../../../../src/agent/protocol/task.ts';
-import { operationController } from '../../../../src/controllers/operation/controller.ts';
-import { runReconcile } from '../../../../src/controllers/runtime/generic-controller.ts';
-import type { EtcdOperationSpec } from '../../../../src/crd/schema/etcdoperation.ts';
 import type { RestoreKeys } from '../../../../src/crd/schema/keys.ts';
 import { etcdOperations } from '../../../../src/crd/kinds.ts';
-import { labels } from '../../../../src/crd/labels.ts';
-import { podKind, type Pod } from '../../../../src/kube/objects.ts';
+import { podKind } from '../../../../src/kube/objects.ts';
 import { rfc3339 } from '../../../../src/values/time.ts';
-import { agentSource } from '../../../support/builders/agents.ts';
-import { historyJustEnabled, type HistoryTestEnv } from '../../../support/loop/history.ts';
 import { keyChangesStatus, restoreKeysOutcome } from '../../../support/builders/outcomes.ts';
-import { ControllerHarness } from '../../../support/loop/controller-harness.ts';
 import { failedAnswer } from '../../../support/loop/snapshots.ts';
-
-const at = { namespace: 'prod', name: 'back' };
-
-/** The controller keeps nothing, so each pass is that of a new operator. */
-class Asked extends ControllerHarness {
-  readonly env: HistoryTestEnv;
-
-  constructor(env: HistoryTestEnv) {
-    const sources = { kube: env.kube, agents: agentSource, now: () => env.now };
-    super(env, (ports, key) => runReconcile(operationController, { ...ports, sources }, key));
-    this.env = env;
-  }
-
-  /** Resolves to the result or to whether a person must act, and the reason. */
-  async pass(times = 2): Promise<string> {
-    for (let n = 0; n < times; n += 1) await this.reconcileKey('prod/back');
-    const { result, conditions: [ready, , stalled] = [] } = (await this.status()) ?? {};
-    return `${result ?? (stalled?.status === 'True' ? 'Stalled' : 'Open')} ${ready?.reason ?? ''}`;
-  }
-
-  async status() {
-    return (await this.env.others.get(etcdOperations, at)).status;
-  }
-
-  /** Those that are not being deleted. */
-  async agents(): Promise<readonly Pod[]> {
-    const { items } = await this.env.others.list(podKind, { labels: { [labels.operation]: at.name } });
-    return items.filter(({ metadata }) => metadata?.deletionTimestamp === undefined);
-  }
-
-  async tasks(): Promise<readonly KeysTask[]> {
-    return (await this.agents()).map(({ spec }) => JSON.parse(spec?.containers[0]?.env?.[0]?.value ?? ''));
-  }
-
-  async agentIs(state: object): Promise<void> {
-    const pod = { ...at, name: (await this.agents())[0]?.metadata?.name ?? '' };
-    const patch = { metadata: {}, status: { containerStatuses: [{ name: agentContainer, state }] } };
-    await this.env.others.patch(podKind, pod, { spec: { nodeName: 'node-1' } });
-    await this.env.others.patch(podKind, pod, patch, 'status');
-  }
-
-  /** Without an answer, the agent was killed. */
-  async agentEnds(answer?: AgentAnswer): Promise<string> {
-    const end = answer === undefined ? { exitCode: 137, reason: 'Error' } : { message: JSON.stringify(answer) };
-    await this.agentIs({ terminated: { exitCode: 0, finishedAt: rfc3339(this.env.now), ...end } });
-    return this.pass();
-  }
-}
-
-async function ask(task: Partial<EtcdOperationSpec>): Promise<Asked> {
-  const { env } = await historyJustEnabled();
-  await env.patchClusterStatus({ size: 3, readyMembers: 3, quota: '1.5Gi' });
-  const spec = { clusterName: 'shop', type: 'RestoreKeys', ignoreWindow: false, ...task } as const;
-  await env.others.create(etcdOperations, { metadata: at, spec });
-  return new Asked(env);
-}
+import { ask, at, type Asked } from '../../../support/loop/agent-operations.ts';
 
 const restoring = (more: Partial<RestoreKeys> = {}, clusterID = 'cafe') =>
   ask({ clusterID, restoreKeys: { prefix: '/shop/', target: 'Time', time: '2025-12-31T10:14:59Z', ...more } });
