@@ -313,6 +313,7 @@ test/unit/controllers/cluster/rules/corrupt-members.test.ts:
   - 'with onCorruption: Report, no member is replaced'
   - without a majority, only a person says whose data is wrong
 test/unit/controllers/cluster/rules/defragmentation.test.ts:
+  - a usage analysis yields to a defragmentation
   - a member leaves the client Service before it defragments, unless no other serves
   - no member is defragmented while it sends a snapshot
   - a restart that did not help is not repeated at once
@@ -1087,6 +1088,12 @@ test/unit/controllers/cluster/loop/from-backup.test.ts:
   - an empty folder says nothing about another one
 test/unit/controllers/cluster/loop/token-type.test.ts:
   - members never mix simple tokens and JWT
+test/unit/controllers/operation/usage.test.ts:
+  - only status.usage has names of keys
+test/unit/agent/usage/report.test.ts:
+  - a report fits into one log line, whatever the names are
+test/contract/usage/usage.test.ts:
+  - a report has no values, and prints any key as text
 test/unit/controllers/cluster/rules/growth.test.ts:
   - a due defragmentation goes before growth
 test/unit/controllers/cluster/restore-pod-exit.test.ts:

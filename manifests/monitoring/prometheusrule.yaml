@@ -23,7 +23,7 @@ spec:
             severity: critical
           annotations:
             summary: etcd cluster {{ $labels.namespace }}/{{ $labels.name }} accepts no writes
-            description: Applications cannot write. Without a quorum, most reads fail too. `kubectl -n {{ $labels.namespace }} describe etcdclusters.etcdoperator.dev {{ $labels.name }}` names the members that are down, and why.
+            description: Applications cannot write. Without a quorum, most reads fail too. `kubectl -n {{ $labels.namespace }} describe etcdclusters.etcdoperator.dev {{ $labels.name }}` names the members that are down, and why. With the reason `NoSpace`, `kubectl etcdc usage {{ $labels.name }} -n {{ $labels.namespace }}` shows [what fills the database](usage.md).
             runbook_url: docs/alerts.md#etcdclusternowrites
         - alert: EtcdClusterUnreachable
           expr: |-
@@ -128,7 +128,7 @@ spec:
             severity: critical
           annotations:
             summary: The database of etcd cluster {{ $labels.namespace }}/{{ $labels.name }} has reached {{ $value | humanizePercentage }} of its quota
-            description: At 100 %, etcd accepts no more writes. `kubectl -n {{ $labels.namespace }} describe etcdclusters.etcdoperator.dev {{ $labels.name }}` shows `dbSize` and `dbSizeInUse` of each member. The difference is free space.
+            description: At 100 %, etcd accepts no more writes. `kubectl -n {{ $labels.namespace }} describe etcdclusters.etcdoperator.dev {{ $labels.name }}` shows `dbSize` and `dbSizeInUse` of each member. The difference is free space. `kubectl etcdc usage {{ $labels.name }} -n {{ $labels.namespace }}` shows [what fills the database](usage.md).
             runbook_url: docs/alerts.md#etcddatabasealmostfull
         - alert: EtcdDatabaseNeedsSpace
           expr: max by (namespace, name) (etcd_operator_cluster_needed_storage_bytes)
@@ -137,7 +137,7 @@ spec:
             severity: warning
           annotations:
             summary: etcd cluster {{ $labels.namespace }}/{{ $labels.name }} needs volumes of {{ $value | humanize1024 }}B
-            description: etcd still accepts writes. `kubectl -n {{ $labels.namespace }} describe etcdclusters.etcdoperator.dev {{ $labels.name }}` shows the size in `status.neededStorageSize`.
+            description: etcd still accepts writes. `kubectl -n {{ $labels.namespace }} describe etcdclusters.etcdoperator.dev {{ $labels.name }}` shows the size in `status.neededStorageSize`. `kubectl etcdc usage {{ $labels.name }} -n {{ $labels.namespace }}` shows [what fills the database](usage.md).
             runbook_url: docs/alerts.md#etcddatabaseneedsspace
         - alert: EtcdSnapshotTooOld
           expr: |-

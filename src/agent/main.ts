@@ -36,6 +36,7 @@ import { fetchBaseFromFeeder } from './standby/fetch-base.ts';
 import type { TimingsLine } from './standby/phase-timer.ts';
 import { runFeeder, type FeederStateLine } from './standby/serve.ts';
 import { takeSnapshot } from './snapshot/take-snapshot.ts';
+import { usageOfMember } from './usage/from-member.ts';
 import {
   caFolder,
   credentialsFolder,
@@ -46,6 +47,7 @@ import {
   type AgentAnswer,
   type ProgressLine,
   type AgentTask,
+  type UsageLine,
 } from './protocol/task.ts';
 
 const [, , answerFile = '/dev/termination-log', root = '/', host = '127.0.0.1'] = process.argv;
@@ -72,6 +74,10 @@ async function runTask(task: AgentTask, stopping: AbortSignal): Promise<AgentAns
   if (task.kind === 'Save') return saveCloneSnapshot(task, { ...waiting, host, progress: logLine });
   if (task.kind === 'FetchBase')
     return fetchBaseFromFeeder(task, { ...waiting, progress: logLine, keyFolder: join(root, feederFolders.key) });
+  if (task.kind === 'Usage')
+    return logResult({
+      usage: await usageOfMember(task, { ...waiting, progress: logLine, identity: readMemberIdentity }),
+    });
   return runStoreTask(task, waiting);
 }
 
@@ -83,7 +89,10 @@ async function runStoreTask(
   const store = await openStore(task.destination, storeFolders);
   if (task.kind === 'Delete') return removeSnapshot(task, store);
   if (task.kind === 'Find') return rediscoverSnapshot(task, store);
-  if (task.kind === 'Inventory') return logInventory(new HistoryCatalog(store, task.destination, task.cluster));
+  if (task.kind === 'Inventory')
+    return logResult({
+      inventory: inventoryOf(await new HistoryCatalog(store, task.destination, task.cluster).listAll()),
+    });
   if (task.kind === 'Compare') return compareRestored(task, { ...waiting, store });
   const tools = { ...waiting, store, progress: logLine };
   const identities = join(root, identitiesFolder);
@@ -99,9 +108,8 @@ async function runStoreTask(
   });
 }
 
-/** Runs the task Inventory: lists the backups as one JSON line on stdout. Awaits the write: it can exceed the pipe's buffer, and the process exits next. */
-async function logInventory(catalog: HistoryCatalog): Promise<AgentAnswer> {
-  const line: InventoryLine = { inventory: inventoryOf(await catalog.listAll()) };
+/** Logs a result that is too large for the answer. Awaits the write, because the process exits next. */
+async function logResult(line: InventoryLine | UsageLine): Promise<AgentAnswer> {
   await new Promise((resolve) => {
     process.stdout.write(`${JSON.stringify(line)}\n`, resolve);
   });

@@ -164,7 +164,7 @@ export const switchFinalizer = `${group}/switch`;
 /** The finalizer that keeps an EtcdSnapshot with `deletionPolicy: Delete` until its data is deleted. */
 export const snapshotFinalizer = `${group}/stored-data`;
 
-/** The value of `app.kubernetes.io/name` on the Pods of snapshot agents. */
+/** The value of `app.kubernetes.io/name` on the Pods of snapshot agents, and of usage analyses. */
 export const snapshotAppName = 'etcd-snapshot';
 
 /** The label that identifies the ValidatingAdmissionPolicy against the deletion of clusters, and its binding. Tools such as kustomize change their names. */

@@ -48,7 +48,12 @@ const spaceReasons = {
   ),
   AlmostFull: row('purpose')(
     'The data fills most of the database quota. etcd still accepts writes.',
-    'Delete keys, or set the size that `plan.action` names. Then the operator makes room without a stop of writes.',
+    'Delete keys, or set the size that `plan.action` names. Then the operator makes room without a stop of writes. `kubectl etcdc usage NAME` shows what fills the database.',
+  ),
+  AnalyzingUsage: work('An agent finds out what fills the database, and what is written most. It writes nothing.'),
+  AnalysisFailed: person(
+    'An EtcdOperation of type AnalyzeUsage has ended without a report.',
+    'Fix what the message names, and create the operation again. Or analyze a snapshot with `kubectl etcdc usage --file`.',
   ),
 } as const;
 

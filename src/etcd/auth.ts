@@ -68,8 +68,10 @@ export const rangeOfKey = (key: string, rangeEnd = ''): AuthKeyRange => ({
 });
 
 /** The key range of an etcd permission that covers all keys with this prefix. */
-export function rangeOfPrefix(prefix: string): AuthKeyRange {
-  const bytes = toByteString(prefix);
+export const rangeOfPrefix = (prefix: string): AuthKeyRange => rangeOfBytePrefix(toByteString(prefix));
+
+/** The same for a prefix that has one character for each byte. */
+export function rangeOfBytePrefix(bytes: string): AuthKeyRange {
   const start = bytes.replace(/\u00ff+$/, '');
   const last = start.charCodeAt(start.length - 1);
   const rangeEnd = start === '' ? '\0' : start.slice(0, -1) + String.fromCharCode(last + 1);

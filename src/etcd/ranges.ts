@@ -18,3 +18,9 @@ export function isRangeCovered(range: AuthKeyRange, others: readonly AuthKeyRang
   }
   return false;
 }
+
+/** Whether some key is in both ranges. */
+export function doRangesOverlap(a: AuthKeyRange, b: AuthKeyRange): boolean {
+  const first = a.key > b.key ? a.key : b.key;
+  return [exclusiveEndOf(a), exclusiveEndOf(b)].every((end) => end === undefined || first < end);
+}

@@ -35,6 +35,7 @@ import { reportCommand } from './commands/report.ts';
 import { restoreCliCommand } from './commands/restore.ts';
 import { statusCommand } from './commands/status.ts';
 import { snapshotCommand } from './commands/tasks.ts';
+import { usageCommand } from './commands/usage.ts';
 import { usersCommand } from './commands/users.ts';
 import { CliError, nameArgument, type Kubectl } from './kubectl.ts';
 import { fetchDebugPage, readOperatorHeartbeats } from './operator.ts';
@@ -170,6 +171,7 @@ export const commands: Readonly<Partial<Record<string, Command>>> = {
   logs: logsCommand,
   explain: explainCommand,
   plan: planCommand,
+  usage: usageCommand,
   check: checkCommand,
   'check-integrity': checkIntegrityCommand,
   restart: withOperatorCheck(restartCommand),

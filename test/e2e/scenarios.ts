@@ -66,6 +66,7 @@ import { historyPrefix } from './history-prefix.ts';
 import { historyLost } from './history-lost.ts';
 import { historyNodes } from './history-nodes.ts';
 import { checkPerformance } from './check.ts';
+import { usage } from './usage.ts';
 import { disaster } from './disaster.ts';
 import { historyRestore } from './history-restore.ts';
 import { historyTrial } from './history-trial.ts';
@@ -122,6 +123,7 @@ export const scenarios: readonly Scenario[] = [
   users,
   usersByHand,
   checkPerformance,
+  usage,
   tenants,
   tenantsRestore,
   tenantsMistakes,

@@ -87,15 +87,21 @@ spec:
                   message: "only ttlAfterFinished can change: create another EtcdOperation"
                 - rule: "!has(self.listChanges) || (has(oldSelf.listChanges) && self.listChanges == oldSelf.listChanges)"
                   message: "only ttlAfterFinished can change: create another EtcdOperation"
+                - rule: "!has(self.check) || (has(oldSelf.check) && self.check == oldSelf.check)"
+                  message: "only ttlAfterFinished can change: create another EtcdOperation"
+                - rule: "!has(self.usage) || (has(oldSelf.usage) && self.usage == oldSelf.usage)"
+                  message: "only ttlAfterFinished can change: create another EtcdOperation"
                 - rule: has(self.clusterID) == has(oldSelf.clusterID) && (!has(self.clusterID) || self.clusterID == oldSelf.clusterID) && has(self.member) == has(oldSelf.member) && (!has(self.member) || self.member == oldSelf.member) && has(self.compact) == has(oldSelf.compact) && (!has(self.compact) || self.compact == oldSelf.compact) && has(self.restore) == has(oldSelf.restore) && (!has(self.restore) || self.restore == oldSelf.restore) && has(self.survivor) == has(oldSelf.survivor) && (!has(self.survivor) || self.survivor == oldSelf.survivor) && has(self.givenUp) == has(oldSelf.givenUp) && (!has(self.givenUp) || self.givenUp == oldSelf.givenUp)
                   message: "only ttlAfterFinished can change: create another EtcdOperation"
                 - rule: self.type == 'RecoverQuorum' || (!has(self.survivor) && !has(self.givenUp))
                   message: only the type RecoverQuorum has survivor and givenUp
                 - rule: "!has(self.check) || self.type == 'CheckPerformance'"
                   message: check is only for the type CheckPerformance
-                - rule: "!has(self.check) || (has(oldSelf.check) && self.check == oldSelf.check)"
-                  message: "only ttlAfterFinished can change: create another EtcdOperation"
+                - rule: "!has(self.usage) || self.type == 'AnalyzeUsage'"
+                  message: usage is only for the type AnalyzeUsage
                 - rule: "!has(oldSelf.check) || has(self.check)"
+                  message: "only ttlAfterFinished can change: create another EtcdOperation"
+                - rule: "!has(oldSelf.usage) || has(self.usage)"
                   message: "only ttlAfterFinished can change: create another EtcdOperation"
               type: object
               properties:
@@ -109,6 +115,7 @@ spec:
                 type:
                   type: string
                   enum:
+                    - AnalyzeUsage
                     - CheckIntegrity
                     - CheckPerformance
                     - Defragment
@@ -121,7 +128,7 @@ spec:
                     - RestoreKeys
                     - RotateCertificates
                     - Switch
-                  description: "CheckIntegrity: the operator compares the data of all members now. CheckPerformance: a Pod writes to the cluster for some time, and measures. Afterwards the operator deletes what the Pod has written. Defragment: members give unused space of their databases back to the disk, one at a time, the leader last. ListChanges: the status gets the newest changes of one key in the history. MoveLeader: another member becomes the leader. RecoverQuorum: after a loss of quorum, the cluster continues with the data that is left. The old PVCs stay. ReplaceMember: a new member replaces the one that you name. Restart: the operator restarts the voters one at a time, the leader last. New members replace a single voter, and members with storage in memory. Restore: the data of a snapshot replaces the data of the cluster. The old PVCs stay. RestoreKeys: keys of an earlier point in time come back into the running cluster. Other keys stay. RotateCertificates: the cluster gets new CAs, and certificates of them. This needs two rolling restarts, in maintenance windows. Switch: the cutover of a live migration. A cluster with spec.standby stops the writes of its source, replicates the last ones, compares the data, and takes over."
+                  description: "AnalyzeUsage: the status gets what fills the database, and what is written most. CheckIntegrity: the operator compares the data of all members now. CheckPerformance: a Pod writes to the cluster for some time, and measures. Afterwards the operator deletes what the Pod has written. Defragment: members give unused space of their databases back to the disk, one at a time, the leader last. ListChanges: the status gets the newest changes of one key in the history. MoveLeader: another member becomes the leader. RecoverQuorum: after a loss of quorum, the cluster continues with the data that is left. The old PVCs stay. ReplaceMember: a new member replaces the one that you name. Restart: the operator restarts the voters one at a time, the leader last. New members replace a single voter, and members with storage in memory. Restore: the data of a snapshot replaces the data of the cluster. The old PVCs stay. RestoreKeys: keys of an earlier point in time come back into the running cluster. Other keys stay. RotateCertificates: the cluster gets new CAs, and certificates of them. This needs two rolling restarts, in maintenance windows. Switch: the cutover of a live migration. A cluster with spec.standby stops the writes of its source, replicates the last ones, compares the data, and takes over."
                 ignoreWindow:
                   type: boolean
                   description: "For Restart and Defragment: start now, and do not wait for a maintenance window. Warning: this also applies every waiting change of the EtcdCluster, including another version. For CheckPerformance: faults happen also outside of the windows. Default: false."
@@ -517,6 +524,20 @@ spec:
                           - StopLeader
                           - KillLeader
                         description: StopLeader or KillLeader.
+                usage:
+                  description: "For the type AnalyzeUsage: which keys the lists cover. Default: all."
+                  type: object
+                  properties:
+                    prefix:
+                      type: string
+                      maxLength: 1024
+                      description: "Only keys that begin with this text. Default: all keys."
+                    depth:
+                      type: integer
+                      format: int32
+                      description: "How many levels below the prefix are listed. A slash ends a level. Default: 8."
+                      minimum: 1
+                      maximum: 8
                 survivor:
                   type: string
                   maxLength: 63
@@ -567,7 +588,7 @@ spec:
                 result:
                   type: string
                   maxLength: 253
-                  description: Succeeded or Refused. A CheckPerformance with the verdict Unclear or WritesLost has Failed. Absent until the task has ended.
+                  description: Succeeded or Refused. A CheckPerformance with the verdict Unclear or WritesLost has Failed, as has an AnalyzeUsage without a report. Absent until the task has ended.
                 message:
                   type: string
                   maxLength: 4096
@@ -1012,6 +1033,312 @@ spec:
                             description: How long 99 % of the commits to the database took at most. Such as 12ms or 1.5s.
                         required:
                           - name
+                usage:
+                  description: "For the type AnalyzeUsage: the result. It has no values."
+                  type: object
+                  properties:
+                    revision:
+                      type: integer
+                      format: int64
+                      description: The last revision in the database.
+                    fileBytes:
+                      type: integer
+                      format: int64
+                      description: Size of the database file.
+                    quotaBytes:
+                      type: integer
+                      format: int64
+                      description: The quota for that size, rounded as in status.quota of the EtcdCluster.
+                    hasNoSpaceAlarm:
+                      type: boolean
+                      description: The alarm NOSPACE is raised, so etcd refuses writes.
+                    keys:
+                      type: integer
+                      format: int64
+                      description: Number of live keys.
+                    liveBytes:
+                      type: integer
+                      format: int64
+                      description: Bytes of their names and values.
+                    leasedKeys:
+                      type: integer
+                      format: int64
+                      description: Number of live keys with a lease.
+                    oldBytes:
+                      type: integer
+                      format: int64
+                      description: Bytes of the names and values in old revisions, also of deleted keys.
+                    freeBytes:
+                      type: integer
+                      format: int64
+                      description: Bytes of free pages.
+                    overheadBytes:
+                      type: integer
+                      format: int64
+                      description: "The rest of the file: metadata, partly filled pages, leases and users."
+                    leases:
+                      type: integer
+                      format: int64
+                      description: Number of leases.
+                    prefixes:
+                      type: array
+                      maxItems: 200
+                      description: "The largest prefixes as a tree: each is followed by those below it."
+                      x-kubernetes-list-type: atomic
+                      items:
+                        description: All keys with one prefix.
+                        type: object
+                        properties:
+                          name:
+                            type: string
+                            maxLength: 1024
+                            description: An unusual name is in quotes and has codes, and a long one lacks its middle.
+                          writers:
+                            type: array
+                            maxItems: 3
+                            description: Users who can write there, besides those with the role root.
+                            x-kubernetes-list-type: atomic
+                            items:
+                              type: string
+                              maxLength: 2048
+                              description: A user.
+                          moreWriters:
+                            type: integer
+                            format: int64
+                            description: Number of further such users.
+                          depth:
+                            type: integer
+                            format: int32
+                            description: The level below usage.prefix, which has 0.
+                          keys:
+                            type: integer
+                            format: int64
+                            description: Number of live keys.
+                          liveBytes:
+                            type: integer
+                            format: int64
+                            description: Bytes of their names and values.
+                          leasedKeys:
+                            type: integer
+                            format: int64
+                            description: Number of live keys with a lease.
+                          oldBytes:
+                            type: integer
+                            format: int64
+                            description: Bytes of the names and values in old revisions, also of deleted keys.
+                        required:
+                          - name
+                          - depth
+                          - keys
+                          - liveBytes
+                          - leasedKeys
+                          - oldBytes
+                    omittedPrefixes:
+                      type: integer
+                      format: int64
+                      description: At least so many smaller prefixes are not listed.
+                    largestKeys:
+                      type: array
+                      maxItems: 10
+                      description: Live keys by their bytes.
+                      x-kubernetes-list-type: atomic
+                      items:
+                        description: A key or a prefix.
+                        type: object
+                        properties:
+                          name:
+                            type: string
+                            maxLength: 1024
+                            description: An unusual name is in quotes and has codes, and a long one lacks its middle.
+                          writers:
+                            type: array
+                            maxItems: 3
+                            description: Users who can write there, besides those with the role root.
+                            x-kubernetes-list-type: atomic
+                            items:
+                              type: string
+                              maxLength: 2048
+                              description: A user.
+                          moreWriters:
+                            type: integer
+                            format: int64
+                            description: Number of further such users.
+                          amount:
+                            type: integer
+                            format: int64
+                            description: What the list is sorted by.
+                        required:
+                          - name
+                          - amount
+                    rewrittenKeys:
+                      type: array
+                      maxItems: 10
+                      description: Live keys by their writes since they were created.
+                      x-kubernetes-list-type: atomic
+                      items:
+                        description: A key or a prefix.
+                        type: object
+                        properties:
+                          name:
+                            type: string
+                            maxLength: 1024
+                            description: An unusual name is in quotes and has codes, and a long one lacks its middle.
+                          writers:
+                            type: array
+                            maxItems: 3
+                            description: Users who can write there, besides those with the role root.
+                            x-kubernetes-list-type: atomic
+                            items:
+                              type: string
+                              maxLength: 2048
+                              description: A user.
+                          moreWriters:
+                            type: integer
+                            format: int64
+                            description: Number of further such users.
+                          amount:
+                            type: integer
+                            format: int64
+                            description: What the list is sorted by.
+                        required:
+                          - name
+                          - amount
+                    oldKeys:
+                      type: array
+                      maxItems: 10
+                      description: Keys by the bytes of their old revisions.
+                      x-kubernetes-list-type: atomic
+                      items:
+                        description: A key or a prefix.
+                        type: object
+                        properties:
+                          name:
+                            type: string
+                            maxLength: 1024
+                            description: An unusual name is in quotes and has codes, and a long one lacks its middle.
+                          writers:
+                            type: array
+                            maxItems: 3
+                            description: Users who can write there, besides those with the role root.
+                            x-kubernetes-list-type: atomic
+                            items:
+                              type: string
+                              maxLength: 2048
+                              description: A user.
+                          moreWriters:
+                            type: integer
+                            format: int64
+                            description: Number of further such users.
+                          amount:
+                            type: integer
+                            format: int64
+                            description: What the list is sorted by.
+                        required:
+                          - name
+                          - amount
+                    sample:
+                      description: The puts and deletes during a short time.
+                      type: object
+                      properties:
+                        seconds:
+                          type: integer
+                          format: int32
+                          description: Length of the sample.
+                        writes:
+                          type: integer
+                          format: int64
+                          description: Number of puts and deletes.
+                        prefixes:
+                          type: array
+                          maxItems: 10
+                          description: Prefixes by their writes.
+                          x-kubernetes-list-type: atomic
+                          items:
+                            description: A key or a prefix.
+                            type: object
+                            properties:
+                              name:
+                                type: string
+                                maxLength: 1024
+                                description: An unusual name is in quotes and has codes, and a long one lacks its middle.
+                              writers:
+                                type: array
+                                maxItems: 3
+                                description: Users who can write there, besides those with the role root.
+                                x-kubernetes-list-type: atomic
+                                items:
+                                  type: string
+                                  maxLength: 2048
+                                  description: A user.
+                              moreWriters:
+                                type: integer
+                                format: int64
+                                description: Number of further such users.
+                              amount:
+                                type: integer
+                                format: int64
+                                description: What the list is sorted by.
+                            required:
+                              - name
+                              - amount
+                        keys:
+                          type: array
+                          maxItems: 10
+                          description: Keys by their writes.
+                          x-kubernetes-list-type: atomic
+                          items:
+                            description: A key or a prefix.
+                            type: object
+                            properties:
+                              name:
+                                type: string
+                                maxLength: 1024
+                                description: An unusual name is in quotes and has codes, and a long one lacks its middle.
+                              writers:
+                                type: array
+                                maxItems: 3
+                                description: Users who can write there, besides those with the role root.
+                                x-kubernetes-list-type: atomic
+                                items:
+                                  type: string
+                                  maxLength: 2048
+                                  description: A user.
+                              moreWriters:
+                                type: integer
+                                format: int64
+                                description: Number of further such users.
+                              amount:
+                                type: integer
+                                format: int64
+                                description: What the list is sorted by.
+                            required:
+                              - name
+                              - amount
+                      required:
+                        - seconds
+                        - writes
+                        - prefixes
+                        - keys
+                    isApproximate:
+                      type: boolean
+                      description: There were too many names to count each. Small prefixes can be missing, and amounts in oldKeys and in the lists of sample can be too low.
+                  required:
+                    - revision
+                    - fileBytes
+                    - hasNoSpaceAlarm
+                    - keys
+                    - liveBytes
+                    - leasedKeys
+                    - oldBytes
+                    - freeBytes
+                    - overheadBytes
+                    - leases
+                    - prefixes
+                    - omittedPrefixes
+                    - largestKeys
+                    - rewrittenKeys
+                    - oldKeys
+                    - isApproximate
                 conditions:
                   type: array
                   maxItems: 16

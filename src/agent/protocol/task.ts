@@ -3,6 +3,7 @@
 import type { Destination } from '../../crd/schema/destination.ts';
 import type { KeyChangesStatus, KeyRestoreOutcome } from '../../crd/schema/keys.ts';
 import type { Progress } from '../../crd/schema/progress.ts';
+import type { UsageReport, UsageScope } from '../../crd/schema/usage.ts';
 import type { CheckTask, CheckResult } from './check-task.ts';
 import type { RecordTask } from './record-task.ts';
 import type { KeysTask } from './keys-task.ts';
@@ -66,6 +67,26 @@ export interface SnapshotTask {
   /** RFC 3339: when the EtcdSnapshot began. What an earlier try has finished before that lacks writes. */
   readonly earliestTime: string;
 }
+
+/** The agent's task to find out what fills the database of one member, and what is written most. */
+export interface UsageTask extends Pick<SnapshotTask, 'member'> {
+  readonly kind: 'Usage';
+  /** In hexadecimal. */
+  readonly clusterID: string;
+  readonly scope: UsageScope;
+  /** How long the agent watches the writes. */
+  readonly sampleSeconds: number;
+  /** The temporary file for the snapshot. */
+  readonly path: string;
+}
+
+/** The last log line of the task Usage. The report is too large for a termination message. */
+export interface UsageLine {
+  readonly usage: UsageReport;
+}
+
+/** The most JSON in that report. The operator reads 16 KiB of a log, and container runtimes split longer lines. */
+export const maxUsageReportBytes = 16_000;
 
 /** The agent's task to delete the data and the manifest of a snapshot from the store. */
 export interface DeletionTask {
@@ -165,6 +186,7 @@ export interface ReadLogTask {
 export type AgentTask =
   | SnapshotTask
   | CheckTask
+  | UsageTask
   | DeletionTask
   | FindTask
   | InventoryTask

@@ -1,12 +1,18 @@
-// Reads the log of a running agent.
+// Reads the log of an agent.
 import { KubeError } from '../../errors.ts';
 import type { Kube } from '../../kube/kube.ts';
 import type { Pod } from '../../kube/objects.ts';
 import { currentContainer } from './state.ts';
 
-/** The last log line of the container, which has its progress. Empty unless the container runs. */
-export function readLastLogLine(kube: Kube, pod: Pod, container: string): Promise<string> {
-  if (currentContainer(pod, [container])?.state?.running === undefined) return Promise.resolve('');
+/** The last log line of the container, which has its progress. Empty unless it is in one of these states. */
+export function readLastLogLine(
+  kube: Kube,
+  pod: Pod,
+  container: string,
+  states: readonly ('running' | 'terminated')[] = ['running'],
+): Promise<string> {
+  const state = currentContainer(pod, [container])?.state;
+  if (states.every((each) => state?.[each] === undefined)) return Promise.resolve('');
   const { namespace = '', name = '' } = pod.metadata ?? {};
   return kube.log({ namespace, name }, container, 1).catch((error: unknown) => {
     // Only the progress is unknown then: the kubelet of the node does not answer, for example.

@@ -1,5 +1,5 @@
 // The controller of EtcdOperations. It reports their progress: the controller of clusters does what an operation asks for.
-// Only the types that read single keys in a history, and CheckPerformance, have an agent of their own.
+// Only the types that read single keys in a history, CheckPerformance and AnalyzeUsage have an agent of their own.
 import type { EtcdOperation } from '../../crd/schema/etcdoperation.ts';
 import { etcdOperations } from '../../crd/kinds.ts';
 import { originAnnotationToWrite } from '../../crd/helpers/origin.ts';

@@ -12,8 +12,10 @@ import { parseTimeMs } from '../../values/time.ts';
 import { readLastLogLine } from '../agent-pod/log.ts';
 import { resolveAgentProgram, type AgentImageSource } from '../agent-pod/program.ts';
 import type { ReconcileSources } from '../runtime/generic-controller.ts';
+import { listHealthyMembers } from '../shared/healthy-members.ts';
 import { currentKeysAgent } from './keys.ts';
 import type { ObservedOperation, MemberPodState } from './observed.ts';
+import { currentUsageAgent } from './usage.ts';
 
 /** What the EtcdOperation controller reads from: Kubernetes, the clock, and the source of the agent's image. */
 export interface OperationSources extends ReconcileSources {
@@ -36,7 +38,7 @@ export async function observeOperation(
     return { now: now(), operation, pods: {}, isNamespaceEnding: true };
   const mine = items.filter(({ metadata }) => metadata?.labels?.[labels.clusterUID] === cluster?.metadata?.uid);
   const seen = Object.fromEntries(mine.map((pod) => [pod.metadata?.name ?? '', toPodState(pod)]));
-  const more = await observeForType(sources, operation, at);
+  const more = await observeForType(sources, operation, at, cluster);
   return { now: now(), operation, pods: seen, ...(cluster === undefined ? {} : { cluster }), ...more };
 }
 
@@ -45,20 +47,35 @@ async function observeForType(
   { kube, agents }: OperationSources,
   operation: EtcdOperation,
   { namespace, name }: Required<Name>,
+  cluster: EtcdCluster | undefined,
 ): Promise<Partial<ObservedOperation>> {
   const { metadata, spec } = operation;
   if (spec.type === 'RotateCertificates') return readTrustingSince(kube, { namespace, name: spec.clusterName });
-  if (!['RestoreKeys', 'ListChanges', 'CheckPerformance'].includes(spec.type)) return {};
+  if (!['RestoreKeys', 'ListChanges', 'CheckPerformance', 'AnalyzeUsage'].includes(spec.type)) return {};
   const { items } = await kube.list(podKind, { namespace, labels: { [labels.operation]: name } });
   // An earlier operation can have had the same name.
   const own = items.filter((pod) => pod.metadata?.ownerReferences?.some(({ uid }) => uid === metadata?.uid));
   const formerAgents = items.filter((pod) => !own.includes(pod));
   const program = await resolveAgentProgram(kube, agents);
-  const more =
-    spec.type === 'CheckPerformance'
-      ? await observeBeforeCheckWrites(kube, operation, own)
-      : await lastLineOf(kube, currentKeysAgent(operation, own));
+  const more = await observeAgents(kube, operation, own, cluster);
   return { agents: own, formerAgents, ...(program === undefined ? {} : { program }), ...more };
+}
+
+/** Reads the log of an operation's agent, and what its type needs to start one. */
+async function observeAgents(
+  kube: Kube,
+  operation: EtcdOperation,
+  agents: readonly Pod[],
+  cluster: EtcdCluster | undefined,
+): Promise<Partial<ObservedOperation>> {
+  const { type } = operation.spec;
+  if (type === 'CheckPerformance') return observeBeforeCheckWrites(kube, operation, agents);
+  if (type !== 'AnalyzeUsage') return lastLineOf(kube, currentKeysAgent(operation, agents));
+  const pod = currentUsageAgent(agents);
+  return {
+    members: cluster === undefined ? [] : await listHealthyMembers(kube, cluster),
+    ...(pod && { lastLine: await readLastLogLine(kube, pod, agentContainer, ['running', 'terminated']) }),
+  };
 }
 
 /** Until a performance test writes: reads its agent's last log line or, without an agent, the cluster's other open operations. */

@@ -3,6 +3,7 @@ import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdOperation } from '../../crd/schema/etcdoperation.ts';
 import type { Pod } from '../../kube/objects.ts';
 import type { AgentProgram } from '../agent-pod/container.ts';
+import type { HealthyMember } from '../shared/healthy-members.ts';
 
 /** One observation of an EtcdOperation, its cluster and their Pods: everything that a decision can use. */
 export interface ObservedOperation {
@@ -25,7 +26,9 @@ export interface ObservedOperation {
   readonly program?: AgentProgram;
   /** For CheckPerformance: the other open operations of the cluster until the agent writes. */
   readonly others?: readonly EtcdOperation[];
-  /** The last log line of the running agent. */
+  /** For AnalyzeUsage: the members that can give a snapshot. */
+  readonly members?: readonly HealthyMember[];
+  /** The last log line of the running agent. For AnalyzeUsage, also of one that has succeeded. */
   readonly lastLine?: string;
 }
 

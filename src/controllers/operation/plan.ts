@@ -37,6 +37,7 @@ import {
 } from './refusals.ts';
 import { rotateCertificatesProgress } from './rotation.ts';
 import { switchProgress } from './switch.ts';
+import { usageProgress } from './usage.ts';
 
 /** What a reconcile decides for an EtcdOperation: its progress, or that it is over, or its deletion after the time to live. */
 export type OperationPlan =
@@ -50,6 +51,7 @@ type ProgressFunction = (o: ObservedOperation, cluster: EtcdCluster) => Operatio
 
 /** For each type of EtcdOperation, the function that computes its progress. */
 const progressFunctionByType: Readonly<Record<OperationType, ProgressFunction>> = {
+  AnalyzeUsage: usageProgress,
   CheckIntegrity: checkIntegrityProgress,
   CheckPerformance: checkProgress,
   Defragment: defragmentProgress,

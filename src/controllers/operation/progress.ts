@@ -16,7 +16,7 @@ export interface OperationProgress {
   /** How far the current step is. */
   readonly measured?: ProgressStatus | undefined;
   /** What an agent has found. The status keeps it. */
-  readonly found?: Pick<EtcdOperationStatus, 'preview' | 'restored' | 'changes' | 'check'>;
+  readonly found?: Pick<EtcdOperationStatus, 'preview' | 'restored' | 'changes' | 'check' | 'usage'>;
   /** The agent that the operator creates. */
   readonly starts?: PodVariants;
   /** The agents that the operator deletes. */

@@ -124,7 +124,7 @@ export const personReasons = {
   ),
   NoSpace: person(
     'The database is full.',
-    'Delete keys, or set the size that `plan.action` names. Then the operator frees the space, and etcd accepts writes again.',
+    'Delete keys, or set the size that `plan.action` names. Then the operator frees the space, and etcd accepts writes again. `kubectl etcdc usage NAME` shows what fills the database.',
   ),
   Corrupt: person(
     'The data of some members differs.',

@@ -32,7 +32,7 @@ export const warningReasons = {
   ),
   MemberCrashed: warning(
     'etcd is in a crash loop on a member. Or in the last hour it was OOM-killed, or has crashed after a restart.',
-    'After an OOM kill, raise the memory in `spec.resources`. Otherwise read the log of the previous container.',
+    'After an OOM kill, raise the memory in `spec.resources`, and look for large or busy keys with `kubectl etcdc usage NAME`. Otherwise read the log of the previous container.',
   ),
   MemberDegraded: warning(
     'One member runs, but is slow, stuck or partitioned. By default, the operator moves clients away from it.',

@@ -10,9 +10,11 @@ import { progressSchema } from './progress.ts';
 import { inPlaceRestoreSchema } from './restore.ts';
 import { choice, flag, list, object, text, time, unlessStored, openEnum, type CELRule } from './schema.ts';
 import { conditionSchema, observedGeneration } from './status.ts';
+import { usageReportSchema, usageSchema } from './usage.ts';
 
 /** The values of an EtcdOperation's `spec.type`. Each type has a line in `operationTypes` of controllers/operation/plan.ts. */
 const operationTypeNames = [
+  'AnalyzeUsage',
   'CheckIntegrity',
   'CheckPerformance',
   'Defragment',
@@ -74,7 +76,7 @@ const specRules: readonly CELRule[] = [
     rule: "(self.type == 'RestoreKeys') == has(self.restoreKeys) && (self.type == 'ListChanges') == has(self.listChanges)",
     message: messages.operationKeys,
   }),
-  ...['restoreKeys', 'listChanges'].map((field) => ({
+  ...['restoreKeys', 'listChanges', 'check', 'usage'].map((field) => ({
     rule: `!has(self.${field}) || (has(oldSelf.${field}) && self.${field} == oldSelf.${field})`,
     message: messages.operationTaskKept,
   })),
@@ -87,11 +89,11 @@ const specRules: readonly CELRule[] = [
     message: messages.operationRecovery,
   },
   { rule: "!has(self.check) || self.type == 'CheckPerformance'", message: messages.operationCheck },
-  {
-    rule: '!has(self.check) || (has(oldSelf.check) && self.check == oldSelf.check)',
+  { rule: "!has(self.usage) || self.type == 'AnalyzeUsage'", message: messages.operationUsage },
+  ...['check', 'usage'].map((field) => ({
+    rule: `!has(oldSelf.${field}) || has(self.${field})`,
     message: messages.operationTaskKept,
-  },
-  { rule: '!has(oldSelf.check) || has(self.check)', message: messages.operationTaskKept },
+  })),
 ];
 
 const operationSpecSchema = object(
@@ -102,7 +104,7 @@ const operationSpecSchema = object(
       rules: [{ rule: `self.matches('${patterns.clusterName}')`, message: messages.operationCluster }],
     }),
     type: choice(
-      'CheckIntegrity: the operator compares the data of all members now. CheckPerformance: a Pod writes to the cluster for some time, and measures. Afterwards the operator deletes what the Pod has written. Defragment: members give unused space of their databases back to the disk, one at a time, the leader last. ListChanges: the status gets the newest changes of one key in the history. MoveLeader: another member becomes the leader. RecoverQuorum: after a loss of quorum, the cluster continues with the data that is left. The old PVCs stay. ReplaceMember: a new member replaces the one that you name. Restart: the operator restarts the voters one at a time, the leader last. New members replace a single voter, and members with storage in memory. Restore: the data of a snapshot replaces the data of the cluster. The old PVCs stay. RestoreKeys: keys of an earlier point in time come back into the running cluster. Other keys stay. RotateCertificates: the cluster gets new CAs, and certificates of them. This needs two rolling restarts, in maintenance windows. Switch: the cutover of a live migration. A cluster with spec.standby stops the writes of its source, replicates the last ones, compares the data, and takes over.',
+      'AnalyzeUsage: the status gets what fills the database, and what is written most. CheckIntegrity: the operator compares the data of all members now. CheckPerformance: a Pod writes to the cluster for some time, and measures. Afterwards the operator deletes what the Pod has written. Defragment: members give unused space of their databases back to the disk, one at a time, the leader last. ListChanges: the status gets the newest changes of one key in the history. MoveLeader: another member becomes the leader. RecoverQuorum: after a loss of quorum, the cluster continues with the data that is left. The old PVCs stay. ReplaceMember: a new member replaces the one that you name. Restart: the operator restarts the voters one at a time, the leader last. New members replace a single voter, and members with storage in memory. Restore: the data of a snapshot replaces the data of the cluster. The old PVCs stay. RestoreKeys: keys of an earlier point in time come back into the running cluster. Other keys stay. RotateCertificates: the cluster gets new CAs, and certificates of them. This needs two rolling restarts, in maintenance windows. Switch: the cutover of a live migration. A cluster with spec.standby stops the writes of its source, replicates the last ones, compares the data, and takes over.',
       operationTypeNames,
     ),
     ignoreWindow: flag(
@@ -133,6 +135,7 @@ const operationSpecSchema = object(
     restoreKeys: Type.Optional(restoreKeysSchema),
     listChanges: Type.Optional(listChangesSchema),
     check: Type.Optional(checkSchema),
+    usage: Type.Optional(usageSchema),
     survivor: Type.Optional(
       text(
         'For the type RecoverQuorum: the member whose data the cluster continues with. If no member has data: the PVC in status.quorumLoss.oldPVC of the EtcdCluster. Default: the member that has most.',
@@ -166,13 +169,14 @@ const operationStatusSchema = object(
     ),
     result: Type.Optional(
       openEnum<OperationResult>(
-        'Succeeded or Refused. A CheckPerformance with the verdict Unclear or WritesLost has Failed. Absent until the task has ended.',
+        'Succeeded or Refused. A CheckPerformance with the verdict Unclear or WritesLost has Failed, as has an AnalyzeUsage without a report. Absent until the task has ended.',
       ),
     ),
     message: Type.Optional(text('The progress, and what the task waits for.', { maxLength: 4096 })),
     progress: Type.Optional(progressSchema),
     ...keysStatusFields,
     check: Type.Optional(checkStatusSchema),
+    usage: Type.Optional(usageReportSchema),
     conditions: Type.Optional(
       list('Ready, Reconciling, Stalled, Complete. ForeignEndpoint only as a warning.', conditionSchema, 16, ['type']),
     ),

@@ -172,6 +172,7 @@ export const messages = {
   keysEmptyKey: 'key must not be empty: write the whole name of a key',
   operationRecovery: 'only the type RecoverQuorum has survivor and givenUp',
   operationTaskKept: 'only ttlAfterFinished can change: create another EtcdOperation',
+  operationUsage: 'usage is only for the type AnalyzeUsage',
   operationCheck: 'check is only for the type CheckPerformance',
   checkRate: 'check.writesPerSecond must be from 1 to 1000. For more, the test would measure its own Pod',
   checkDuration: `check.duration must be from 10s to 10m, such as 90s. ${units}`,

@@ -1,5 +1,5 @@
 /**
- * The EtcdOperation CheckPerformance on a real kube-apiserver.
+ * The EtcdOperations CheckPerformance and AnalyzeUsage on a real kube-apiserver.
  *
  * @level core
  * @builds kubernetes, etcd-3.6
@@ -43,6 +43,9 @@ test.each([
   [{ check: { duration: '9s' } }, [messages.checkDuration]],
   [{ check: { duration: '60', faults: both } }, [messages.checkDuration]],
   [{ type: 'Restart', check: {} }, [messages.operationCheck]],
+  [{ type: 'AnalyzeUsage' }, []],
+  [{ type: 'AnalyzeUsage', usage: { prefix: '/a/', depth: 8 } }, []],
+  [{ usage: {} }, [messages.operationUsage]],
 ])('%j', async (spec, sentences) => {
   expect(validationMessages(await create(spec))).toEqual(sentences);
 });
@@ -53,4 +56,10 @@ test('a test that runs gets no other fault, and loses none', async () => {
     expect(validationMessages(await env.api.patch(`${operations}/kept`, { spec: { check } }))).toEqual([
       messages.operationTaskKept,
     ]);
+});
+
+test('an analysis keeps its prefix', async () => {
+  await create({ type: 'AnalyzeUsage', usage: { prefix: '/a/' } }, { name: 'usage' });
+  const answer = await env.api.patch(`${operations}/usage`, { spec: { usage: { prefix: '/b/' } } });
+  expect(validationMessages(answer)).toEqual([messages.operationTaskKept]);
 });

@@ -5,6 +5,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { usageOfMember } from '../../../src/agent/usage/from-member.ts';
 import { rootEntries } from '../../../src/controllers/cluster/assess/auth/auth.ts';
 import type { EtcdOptions } from '../../../src/etcd/arguments.ts';
 import { operatorUser, type AuthEntry } from '../../../src/etcd/auth.ts';
@@ -19,6 +20,7 @@ import { toVoidedTicket } from '../../../src/etcd/ticket.ts';
 import type { Minor } from '../../../src/etcd/versions.ts';
 import { realEtcd, type MemberSite, type RealTestEnv } from '../../support/environments/etcd.ts';
 import { secureMember, type SecureMember } from '../../support/environments/secure-member.ts';
+import { usageTaskFor, usageTools } from '../../support/environments/usage.ts';
 
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
 const user: AuthEntry = { kind: 'User', user: operatorUser };
@@ -142,6 +144,12 @@ export function loginContract(minor: Minor): void {
       await look(etcd, a);
       expect(await loginsAt(a)).toBe(before + 2);
       await restart(a, { snapshotCount: 100 });
+    });
+
+    test('the watch and the snapshot of a usage analysis have the token', async () => {
+      const task = await usageTaskFor({ etcd, folder: env.folder }, at(a));
+      const report = await usageOfMember(task, { ...usageTools, identity: async () => identityWith(() => logins) });
+      expect(report.sample).toMatchObject({ writes: 0 });
     });
 
     test('a password that Kubernetes hands over after the deadline still serves the next call', async () => {

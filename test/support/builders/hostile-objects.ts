@@ -4,6 +4,7 @@ import { CliError, Kubectl } from '../../../src/plugin/kubectl.ts';
 import { defaulted } from './cluster-specs.ts';
 import { installation } from '../move-in/installations.ts';
 import { keyChangesStatus, restoreKeysOutcome } from './outcomes.ts';
+import { tenantsReport } from './usage.ts';
 
 /** A test string with a leading `--`, quotes, terminal escapes and line breaks that forge output, also between backticks, where a line is not wrapped. */
 export const hostileText = '--a=;\'"\u001B[31m\u009B\u202E\nFORGED\u0085FORGED\u2028FORGED\rFORGED `a\nFORGED`';
@@ -84,6 +85,7 @@ const finishedOperation = {
   preview: hostileKeysOutcome,
   restored: hostileKeysOutcome,
   changes: { ...keyChangesStatus, items: keyChangesStatus.items.map((item) => ({ ...item, lease: hostileText })) },
+  usage: { ...tenantsReport, largestKeys: [{ name: hostileText, writers: [hostileText], amount: 1e9 }] },
   check: { verdict: 'Good', summary: hostileText, advice: hostileText, members: [{ name: hostileText }] },
 };
 

@@ -53,6 +53,8 @@ const showing: readonly (readonly [string, Invocation['options']])[] = [
   ['explain shop', {}],
   ['plan shop.yaml', {}],
   ['check shop', {}],
+  ['usage shop', {}],
+  ['usage shop', { output: 'json' }],
   ['history shop', {}],
   ['history shop', { key: '/a', 'decryption-secret': hostileText }],
   ['restore shop', { prefix: '/a/', at: '60', yes: true }],

@@ -81,14 +81,15 @@ const snapshotAgentsOf = ({ snapshotAgents = [] }: Observed, m: ObservedMember) 
 
 /**
  * Names the running snapshot that a defragmentation waits for: etcd would block the member until the stream ends. A
- * full database does not wait.
+ * full database does not wait, and nothing waits for a usage analysis.
  */
 function snapshotBlocker(o: Observed, m: ObservedMember): string | undefined {
-  const agent = isAlarmRaised(o, 'NOSPACE') ? undefined : snapshotAgentsOf(o, m).find(({ isRunning }) => isRunning);
+  if (isAlarmRaised(o, 'NOSPACE')) return undefined;
+  const agent = snapshotAgentsOf(o, m).find(({ isRunning, snapshot }) => isRunning && snapshot !== '');
   return agent && `it sends EtcdSnapshot ${agent.snapshot}`;
 }
 
-/** The steps that end the snapshots that nothing waits for: those of a full database, and those that have not begun. */
+/** The steps that end the snapshots that nothing waits for: of a full database, of an analysis, or not begun. */
 const cancelSnapshotSteps = (o: Observed, m: ObservedMember): readonly Step[] =>
   snapshotAgentsOf(o, m).map(({ member, pod, uid }) => ({ kind: 'CancelSnapshot', member, pod, uid }));
 

@@ -1,4 +1,4 @@
-// Reads which members are being saved by an EtcdSnapshot, while an online defragmentation is possible.
+// Reads which members are being saved by an EtcdSnapshot or an analysis, while an online defragmentation is possible.
 import { agentContainer, taskVariable, type SnapshotTask } from '../../../agent/protocol/task.ts';
 import { labels, snapshotAppName } from '../../../crd/labels.ts';
 import type { Kube } from '../../../kube/kube.ts';

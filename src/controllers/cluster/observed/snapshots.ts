@@ -4,10 +4,11 @@ import type { EtcdSnapshotSchedule } from '../../../crd/schema/etcdsnapshotsched
 import { natureOf } from '../../../crd/reasons.ts';
 import { parseTimeMs } from '../../../values/time.ts';
 
-/** The Pod of an EtcdSnapshot that saves a member, and has not ended. */
+/** The Pod of an EtcdSnapshot or of a usage analysis that saves a member, and has not ended. */
 export interface SnapshotAgent {
   readonly pod: string;
   readonly uid: string;
+  /** Empty for a usage analysis. */
   readonly snapshot: string;
   readonly member: string;
   /** False: it has not started yet. */

@@ -138,6 +138,7 @@ describe('npm test', () => {
       'boot-check-large-3-7',
       'boot-check-quiet',
       'check-performance',
+      'usage',
       'tenants',
       'tenants-restore',
       'tenants-mistakes',

@@ -42,8 +42,8 @@ const version = (is: string): MemberModifier => latched({ version: is });
 const defragmented = (ms: number) => latched({ defragmented: new Date(now - ms).toISOString() });
 
 const savedBy =
-  (name: string, isRunning: boolean): Modifier =>
-  (o) => ({ ...o, snapshotAgents: [{ pod: 'nightly-1', uid: '1', snapshot: 'nightly', member: name, isRunning }] });
+  (name: string, isRunning: boolean, snapshot = 'nightly'): Modifier =>
+  (o) => ({ ...o, snapshotAgents: [{ pod: 'nightly-1', uid: '1', snapshot, member: name, isRunning }] });
 
 testRuleTable(defragmentationRule, {
   'all databases have room': { given: observed() },
@@ -71,6 +71,14 @@ testRuleTable(defragmentationRule, {
   },
   'a snapshot that has not begun goes second': {
     given: observed(members(member('a', voter(), ...wasteful)), savedBy('shop-aaaaa', false)),
+    expected: {
+      kind: 'act',
+      reason: 'Defragmenting',
+      steps: ['CancelSnapshot shop-aaaaa', 'Defragment shop-aaaaa', 'Latch shop-aaaaa'],
+    },
+  },
+  'a usage analysis yields to a defragmentation': {
+    given: observed(members(member('a', voter(), ...wasteful)), savedBy('shop-aaaaa', true, '')),
     expected: {
       kind: 'act',
       reason: 'Defragmenting',

@@ -1,0 +1,79 @@
+// The usage report of a local file, for the kubectl plugin.
+import { randomUUID } from 'node:crypto';
+import { open, rm, writeFile, type FileHandle } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pipeline } from 'node:stream';
+import { createGunzip, createZstdDecompress } from 'node:zlib';
+import type { UsageReport, UsageScope } from '../../crd/schema/usage.ts';
+import { errorMessage } from '../../errors.ts';
+import { describeFileType, isDatabase, peek, type ByteStream } from '../formats/file-type.ts';
+import { analyzeDatabase } from './analyze.ts';
+import { KeyNames } from './key-names.ts';
+import { buildUsageReport } from './report.ts';
+
+/** The most prefixes in the report of a file. */
+const maxPrefixes = 1_000;
+
+/** Analyzes a plain or compressed database, also from a pipe. The message of an error names the cause. */
+export async function usageOfFile(
+  path: string,
+  scope: UsageScope,
+  onProgress: (fraction: number) => void = () => undefined,
+): Promise<UsageReport> {
+  await using source = await open(path);
+  const { head, whole } = await peek(chunksOf(source));
+  const isUsable = isDatabase(head) && (await source.stat()).isFile();
+  await using copy = isUsable ? undefined : await openTemporaryFile();
+  if (copy !== undefined) await writeFile(copy, databaseIn(head, whole)).catch(explainCopyError);
+  return buildUsageReport(await analyzeDatabase(copy ?? source, new KeyNames(scope), onProgress), maxPrefixes);
+}
+
+const chunkSize = 2 ** 18;
+
+/** Reads a file or a pipe. A read stream would keep the handle open unless it is read to its end. */
+async function* chunksOf(file: FileHandle): ByteStream {
+  for (;;) {
+    const { buffer, bytesRead } = await file.read(Buffer.allocUnsafe(chunkSize));
+    if (bytesRead === 0) return;
+    yield buffer.subarray(0, bytesRead);
+  }
+}
+
+/** Opens a file without a name, so that no copy of the values stays behind, however the process ends. */
+async function openTemporaryFile(): Promise<FileHandle> {
+  const path = join(tmpdir(), `etcdc-${randomUUID()}`);
+  const file = await open(path, 'wx+', 0o600);
+  await rm(path);
+  return file;
+}
+
+const decompressors = [
+  ['\x1f\x8b', createGunzip],
+  ['\x28\xb5\x2f\xfd', createZstdDecompress],
+] as const;
+
+/** Patterns for the first bytes of files that a restore can read, and this command cannot. */
+const unsupportedTypes = [
+  [/^(age-encryption|-----BEGIN AGE)/, 'encrypted with age. Decrypt it first: age --decrypt --identity KEY FILE'],
+  [/^(PK|.{257}ustar)/s, 'a zip or tar archive. Extract the snapshot first'],
+  [/^\s*\{/, 'JSON. If it is the manifest of a snapshot, use the file beside it'],
+] as const;
+
+/** Decompresses the content if necessary. Throws unless the result is a bbolt file. */
+async function* databaseIn(head: string, whole: ByteStream): ByteStream {
+  const [, create] = decompressors.find(([magic]) => head.startsWith(magic)) ?? [];
+  // The reader of the output gets the errors of the pipeline.
+  const plain = await peek(create === undefined ? whole : pipeline(whole, create({ chunkSize }), () => undefined));
+  if (create !== undefined && plain.head === '') throw new Error('it is truncated, or has no content');
+  const [, type = describeFileType(plain.head)] = unsupportedTypes.find(([form]) => form.test(plain.head)) ?? [];
+  if (!isDatabase(plain.head)) throw new Error(`it is ${type}`);
+  yield* plain.whole;
+}
+
+/** For `catch`: says what an error of the disk or of zlib means here. */
+function explainCopyError(cause: unknown): never {
+  const code = String(Object(cause).code);
+  if (code === 'ENOSPC') throw new Error(`${tmpdir()} has no room for the database. Set TMPDIR`, { cause });
+  throw code.startsWith('Z') ? new Error(`it is truncated or damaged (${errorMessage(cause)})`, { cause }) : cause;
+}

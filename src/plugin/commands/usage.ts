@@ -1,0 +1,93 @@
+// Shows what fills a database: that of a cluster through an EtcdOperation, or a local file without Kubernetes.
+import { stat, writeFile } from 'node:fs/promises';
+import { basename } from 'node:path';
+import { maxUsageDepth } from '../../crd/helpers/usage.ts';
+import type { UsageScope } from '../../crd/schema/usage.ts';
+import { errorMessage } from '../../errors.ts';
+import { printableJSON, printableLines } from '../../values/printable.ts';
+import { withFullStop } from '../../values/sentence.ts';
+import { clusterDisplayKey, namedOrOnlyCluster, type Command, type Invocation } from '../command.ts';
+import { CliError } from '../kubectl.ts';
+import { usageScreen } from '../usage/screen.ts';
+import { verdictOf, type UsageResult } from '../usage/verdict.ts';
+import { runOperation } from './follow.ts';
+
+/** `kubectl etcdc usage`. Only the report goes to standard output. */
+export const usageCommand: Command = {
+  usage: '[NAME]',
+  does: 'Shows what fills the database, and what is written most',
+  argCount: [0, 1],
+  options: {
+    file: { type: 'string', does: 'instead of a cluster: a snapshot or db file, plain, gzip or zstd' },
+    prefix: { type: 'string', does: 'list only the keys that begin with this text' },
+    depth: { type: 'string', does: `levels of prefixes, from 1 to ${maxUsageDepth}. Default: more where the data is` },
+    output: { type: 'string', short: 'o', does: 'json: print the whole report' },
+    html: { type: 'string', does: 'also write a page with a treemap to this file' },
+  },
+  async run(call) {
+    const { file, output, html } = call.options;
+    const scope = parseScope(call);
+    await checkOptions(call);
+    const result = await (file === undefined ? analyzeCluster(call, scope) : analyzeFile(call, String(file), scope));
+    const json = JSON.stringify({ verdict: verdictOf(result), ...result.report }, undefined, 2);
+    call.say(output === 'json' ? `${printableJSON(json)}\n` : usageScreen(result, scope));
+    if (html === undefined) return;
+    const { usagePage } = await import('../usage/page.ts');
+    await writeFile(String(html), usagePage(result)).catch(failWith('Cannot write the page'));
+    call.warn(printableLines([`Wrote ${String(html)}. It has names of keys and users, and no values.`]));
+  },
+};
+
+/** Reads --prefix and --depth. */
+function parseScope({ options: { prefix, depth } }: Invocation): UsageScope {
+  const scope = prefix === undefined ? {} : { prefix: String(prefix) };
+  if (depth === undefined) return scope;
+  if (/^[1-9]$/.test(String(depth)) && Number(depth) <= maxUsageDepth) return { ...scope, depth: Number(depth) };
+  throw new CliError(`--depth must be a whole number from 1 to ${maxUsageDepth}. To look deeper, add --prefix.`);
+}
+
+/** Throws a CliError for options that conflict, before any work begins. */
+async function checkOptions({ args, options: { file, output = 'json', html } }: Invocation): Promise<void> {
+  if (output !== 'json') throw new CliError('--output takes only json.');
+  if (file === undefined) return;
+  if (args.length > 0) throw new CliError('Choose one: the name of a cluster, or --file.');
+  if (html !== undefined && (await identityOf(String(file))) === (await identityOf(String(html))))
+    throw new CliError('--html would overwrite the snapshot. Choose another file.');
+}
+
+/** What all names of one file have in common. For a missing file, its path. */
+const identityOf = (path: string): Promise<string> =>
+  stat(path, { bigint: true }).then(
+    ({ dev, ino }) => `${dev}:${ino}`,
+    () => path,
+  );
+
+async function analyzeCluster(call: Invocation, usage: UsageScope): Promise<UsageResult> {
+  const cluster = await namedOrOnlyCluster(call);
+  const report = await runOperation(
+    { ...call, say: call.warn },
+    cluster,
+    { type: 'AnalyzeUsage', ignoreWindow: false, usage, ttlAfterFinished: '10m' },
+    { generateName: 'usage-', resultOf: (status) => status.usage },
+  );
+  return { title: clusterDisplayKey(cluster), report, cluster };
+}
+
+const progressIntervalMs = 2_000;
+
+/** Analyzes a local file. The code is imported on demand, because no other command needs etcd's formats. */
+async function analyzeFile({ warn }: Invocation, path: string, scope: UsageScope): Promise<UsageResult> {
+  const { usageOfFile } = await import('../../agent/usage/from-file.ts');
+  let done = 0;
+  const print = () => warn(done === 0 ? 'Reading the file.\n' : `${Math.floor(done * 100)} %\n`);
+  using _ = setInterval(print, progressIntervalMs);
+  const analyzed = usageOfFile(path, scope, (fraction) => (done = fraction));
+  return { title: basename(path), report: await analyzed.catch(failWith(`Cannot analyze ${path}`)) };
+}
+
+/** For `catch`: ends the command with what has failed, and the cause. */
+const failWith =
+  (what: string) =>
+  (cause: unknown): never => {
+    throw new CliError(withFullStop(`${what}: ${errorMessage(cause)}`), { cause });
+  };

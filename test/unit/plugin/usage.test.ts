@@ -1,0 +1,58 @@
+// `usage`: the verdict, the screen, and mistakes in the options.
+import { expect, test } from '@jest/globals';
+import { buildUsageReport } from '../../../src/agent/usage/report.ts';
+import { runPlugin } from '../../../src/plugin/run.ts';
+import { usageScreen } from '../../../src/plugin/usage/screen.ts';
+import { verdictOf } from '../../../src/plugin/usage/verdict.ts';
+import { analysisOf, keysBelow, tenantsResult, type StoredKey } from '../../support/builders/usage.ts';
+import { expectExample } from '../../support/documents/examples.ts';
+
+const reportOf = (keys: readonly StoredKey[], freeBytes = 0) => buildUsageReport(analysisOf(keys, [], freeBytes), 100);
+const live = keysBelow('/a/', 10, 1e6);
+
+test('docs/usage.md shows the real screen', () => {
+  expectExample('docs/usage.md', 'kubectl etcdc usage shop', usageScreen(tenantsResult, {}));
+});
+
+test.each([
+  ['live keys', reportOf(live), 'DeleteOrGrow'],
+  ['keys without a separator', reportOf(keysBelow('a', 10, 1e6)), 'DeleteOrGrow'],
+  ['one rewritten key', reportOf([...live, { key: '/b/hot', bytes: 1e5, version: 500 }]), 'Compact'],
+  ['free pages', reportOf(live, 1e8), 'Defragment'],
+  ['leaked leases', { ...reportOf(live), fileBytes: 1e8, overheadBytes: 9e7, leases: 1e6 }, 'DeleteOrGrow'],
+  ['much room', { ...reportOf(live), quotaBytes: 2 ** 30 }, 'None'],
+  ['no keys', reportOf([], 8_192), 'None'],
+])('the verdict for %s', (_, report, remedy) => {
+  const verdict = verdictOf({ title: 'file', report });
+  expect(verdict.remedy).toBe(remedy);
+  expect([verdict, verdictOf({ ...tenantsResult, report }).action]).toMatchSnapshot();
+});
+
+test('the verdict on live data does not name a tenant who only writes often', () => {
+  expect(
+    verdictOf(tenantsResult)
+      .causes.join()
+      .match(/EtcdUser \S+/g),
+  ).toEqual(['EtcdUser billing/app']);
+});
+
+test('the keys of Kubernetes show by resource, and the largest resource by namespace', () => {
+  const report = reportOf([
+    ...Array.from({ length: 30 }, (_, n) => ({ key: `/registry/configmaps/team-${n}/a`, bytes: 1e6 - n })),
+    ...['pods', 'secrets'].flatMap((resource) => keysBelow(`/registry/${resource}/default/`, 5, 1e4)),
+  ]);
+  const rowsOf = (scope: object) => usageScreen({ title: 'file', report }, scope).match(/(?<=^ +\/registry\/)\S+/gm);
+  expect(rowsOf({})).toEqual(['configmaps/', ...[0, 1, 2].map((n) => `configmaps/team-${n}/`), 'pods/', 'secrets/']);
+  expect(rowsOf({ depth: 3 })).toHaveLength(35);
+});
+
+test.each([
+  ['--file=a --depth=0', /--depth/],
+  ['--file=a --depth=9', /--depth/],
+  ['--file=a -o yaml', /--output/],
+  ['--file=a shop', /Choose one/],
+  ['--file=LICENSE --html=./LICENSE', /overwrite/],
+  ['--file=missing.db', /no such file/],
+])('usage %s is refused', async (args, message) => {
+  await expect(runPlugin(['usage', ...args.split(' ')], () => undefined)).rejects.toThrow(message);
+});
