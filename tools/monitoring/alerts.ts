@@ -24,6 +24,8 @@ const operatorLogCommand =
   '`kubectl -n etcd-operator-system logs -l app.kubernetes.io/name=etcd-operator --prefix --tail=-1`';
 /** The runbook sentence that tells the reader to follow `status.plan.action`. */
 const followPlanAdvice = `Follow \`status.plan.action\`: ${describeCommand} shows it.`;
+/** The runbook sentence that names the analysis of a database. */
+const usageAdvice = '`kubectl etcdc usage NAME -n NAMESPACE` shows [what fills the database](usage.md).';
 
 /** The alerts for an etcd cluster that accepts no writes, is unreachable, or has diverging data. */
 const availabilityAlerts: readonly Alert[] = [
@@ -39,7 +41,7 @@ const availabilityAlerts: readonly Alert[] = [
     summary: `etcd cluster ${clusterLabel} accepts no writes`,
     meaning: 'The quorum is lost, an alarm of etcd stops writes, or clients cannot use any member yet.',
     impact: 'Applications cannot write. Without a quorum, most reads fail too.',
-    diagnosis: `${describeCommand} names the members that are down, and why.`,
+    diagnosis: `${describeCommand} names the members that are down, and why. With the reason \`NoSpace\`, ${usageAdvice}`,
     mitigation: `${followPlanAdvice} If data is lost, see [lost quorum](lost-quorum.md). Do not delete PVCs.`,
   },
   {
@@ -184,7 +186,7 @@ const dataAlerts: readonly Alert[] = [
     summary: `The database of etcd cluster ${clusterLabel} has reached {{ $value | humanizePercentage }} of its quota`,
     meaning: 'The database file is nearly as large as etcd allows, and the operator could not free enough space.',
     impact: 'At 100 %, etcd accepts no more writes.',
-    diagnosis: `${describeCommand} shows \`dbSize\` and \`dbSizeInUse\` of each member. The difference is free space.`,
+    diagnosis: `${describeCommand} shows \`dbSize\` and \`dbSizeInUse\` of each member. The difference is free space. ${usageAdvice}`,
     mitigation: `${followPlanAdvice} Without an action, create an EtcdOperation of type Defragment. See [storage](storage.md).`,
   },
   {
@@ -195,7 +197,7 @@ const dataAlerts: readonly Alert[] = [
     summary: `etcd cluster ${clusterLabel} needs volumes of {{ $value | humanize1024 }}B`,
     meaning: 'Live keys fill most of the database quota.',
     impact: 'etcd still accepts writes.',
-    diagnosis: `${describeCommand} shows the size in \`status.neededStorageSize\`.`,
+    diagnosis: `${describeCommand} shows the size in \`status.neededStorageSize\`. ${usageAdvice}`,
     mitigation: `${followPlanAdvice} With a larger quota, the members restart one after another.`,
   },
   {

@@ -20,6 +20,12 @@ export function listBackupsCommand(o: Observed): string {
   return `\`kubectl etcdc backups ${name} -n ${namespace}\``;
 }
 
+/** The plugin command that shows what fills the database, and what is written most. */
+export function usageCommand(o: Observed): string {
+  const { namespace, name } = clusterName(o);
+  return `\`kubectl etcdc usage ${name} -n ${namespace}\``;
+}
+
 /**
  * Formats an etcdctl command that runs in the Pod of any member that serves clients. The user replaces PASSWORD: images of etcd cannot prompt for one,
  * because they have no `stty`.

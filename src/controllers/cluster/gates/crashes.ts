@@ -5,7 +5,7 @@ import { formatMemberNames } from '../assess/members.ts';
 import type { ContainerEnd, EndCause } from '../observed/container.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
-import { kubectl } from './commands.ts';
+import { kubectl, usageCommand } from './commands.ts';
 
 /** The crashes that an edit of the spec cures, in the order in which the status prefers them. */
 const curableCrashes: readonly { cause: EndCause; what: string; advise: typeof logAdvice }[] = [
@@ -43,7 +43,7 @@ function memoryAdvice(o: Observed, m: ObservedMember): string {
   const raise = `Raise \`spec.resources.${limits?.['memory'] === undefined ? 'requests' : 'limits'}.memory\``;
   return mustKeepPod(o, m)
     ? `${raise}, and resize each Pod yourself (Kubernetes 1.33 or newer): ${kubectl(o, `edit pod ${m.name} --subresource=resize`)}.`
-    : `${raise}.`;
+    : `${raise}. Then look for large or busy keys: ${usageCommand(o)}.`;
 }
 
 /** The advice for a full volume. */

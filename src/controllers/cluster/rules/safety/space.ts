@@ -14,6 +14,7 @@ import {
   roughSize,
 } from '../../assess/space.ts';
 import { isDefragmentedByPolicy } from '../../desired/arguments.ts';
+import { usageCommand } from '../../gates/commands.ts';
 import { compactableRevision, planDefragmentation, unhealthyRunningVoters } from '../../gates/defragmentation.ts';
 import { actIfAny, stalled, wait, type Rule, type RuleVerdict } from '../../gates/rule.ts';
 import type { ObservedMember } from '../../observed/member.ts';
@@ -120,7 +121,7 @@ function reportQuotaTooSmall(o: Observed, crowded: readonly ObservedMember[]): R
   const orHistory = ' Or delete the history: create an EtcdOperation of type Defragment with `compact: true`.';
   return stalled('NoSpace', `etcd refuses writes: ${what} fill ${formatQuotaUsage(o, crowded)}.`, {
     next: 'When there is room, the operator ends the alarm, and etcd accepts writes again.',
-    action: `${formatSpaceAdvice(o, needed)}${hasHistory ? orHistory : ''}`,
+    action: `${formatSpaceAdvice(o, needed)}${hasHistory ? orHistory : ''} To see what fills the database: ${usageCommand(o)}.`,
   });
 }
 

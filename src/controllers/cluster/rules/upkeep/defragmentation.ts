@@ -6,6 +6,7 @@ import { healthyVoters, isVoter, leaderOf, voterCount } from '../../assess/membe
 import { defragmentsByRestart, isDefragmentationDue } from '../../assess/restart.ts';
 import { formatSpaceAdvice, isNearlyFull, neededSpace } from '../../assess/space.ts';
 import { tasksOfEarlierSeconds } from '../../assess/wanted.ts';
+import { usageCommand } from '../../gates/commands.ts';
 import { compactableRevision, planDefragmentation } from '../../gates/defragmentation.ts';
 import { waitForMaintenanceWindow } from '../../gates/restart.ts';
 import { wait, type Rule, type RuleVerdict } from '../../gates/rule.ts';
@@ -77,6 +78,6 @@ function reportAlmostFull(o: Observed): RuleVerdict | undefined {
   const needed = isAlarmRaised(o, 'NOSPACE') ? undefined : neededSpace(o);
   if (needed === undefined) return undefined;
   return wait('AlmostFull', 'The data fills most of the database quota. When it is full, etcd accepts no writes.', {
-    action: formatSpaceAdvice(o, needed),
+    action: `${formatSpaceAdvice(o, needed)} To see what fills the database: ${usageCommand(o)}.`,
   });
 }
