@@ -221,12 +221,11 @@ If a benchmark fails, the others run, the page stays as it is, and the exit code
 
 Options
   --only NAME         only these benchmarks, separated by commas
-  --runs N            how often each time is taken (default: 3, and 7 for create). With less than 3,
-                      the figures are only printed
+  --runs N            runs of each (default: 3, and 7 for create). Fewer than 3 are only printed
   --minutes N         how long the benchmark standby replicates (default: 60)
   --clusters N        how many clusters fleet creates (default: 300)
   --replicas N        how many replicas share them, after one has carried all (default: 3)
-  --gigabytes N       the size of the database of lifecycle (default: 0.2)
+  --gigabytes N       the size of the database of lifecycle and usage (default: 0.2)
   --steps STEP        of lifecycle: migrate,restore,grow,restart,snapshot,backlog,upgrade,defragment
   --rows ROW          of degraded: its faults, such as slow-leader,cut-link. See docs/benchmarks.md
 
@@ -247,6 +246,7 @@ Benchmarks
   standby             a standby follows under 500 writes a second, and takes over. Only with --only
   large               agents under mass deletes, large values and many leases. Only with --only
   degraded            how long clients suffer from a slow, stuck or cut-off member. Only with --only
+  usage               CPU, memory and write pauses of a usage analysis. Only with --only
   lifecycle           time, write pauses and memory with a large database. Only with --only
 
 Benchmarks that are gone. The command measures nothing for them, and names the test of their subject

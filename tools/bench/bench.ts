@@ -22,6 +22,7 @@ import { measureRestore } from './restore.ts';
 import { measureSnapshot } from './snapshot.ts';
 import { measureStandby } from './standby.ts';
 import type { LocalEnv } from './trial.ts';
+import { measureUsage } from './usage.ts';
 import { measureUsers } from './users.ts';
 
 /** The path of docs/benchmarks.md, into which a full run writes its figures. */
@@ -43,6 +44,7 @@ export async function runBenchmarks(options: BenchOptions, report: Report): Prom
   await using env = lazyLocalEnv(report);
   const all: Figures[] = [];
   await measureEach(names, report, async (name) => {
+    if (name === 'usage') return report(formatTables([{ amounts: await measureUsage(options, report) }]));
     if (name === 'lifecycle') return measureLifecycle(env.get, options, report);
     if (name === 'degraded') return measureRows(await env.get(), options, report);
     const figures =
@@ -74,9 +76,9 @@ function runCountOf(name: Benchmark, { runs, minutes = 60 }: BenchOptions): numb
   return runs ?? (name === 'create' ? 7 : minRunsToWritePage);
 }
 
-/** Runs one benchmark by name, other than `fleet`, `degraded` and `lifecycle`, and resolves to its figures. */
+/** Runs one benchmark by name, other than `fleet`, `degraded`, `usage` and `lifecycle`, and resolves to its figures. */
 async function runBenchmark(
-  name: Exclude<Benchmark, 'fleet' | 'degraded' | 'lifecycle'>,
+  name: Exclude<Benchmark, 'fleet' | 'degraded' | 'usage' | 'lifecycle'>,
   env: GetEnv,
   times: number,
   report: Report,

@@ -22,7 +22,7 @@ export const defaultBenchmarks = [
 ] as const;
 
 /** The names of all benchmarks, including those that take long, and so run only if they are named. */
-const allBenchmarks = [...defaultBenchmarks, 'standby', 'large', 'degraded', 'lifecycle'] as const;
+const allBenchmarks = [...defaultBenchmarks, 'standby', 'large', 'degraded', 'usage', 'lifecycle'] as const;
 
 /** The name of a benchmark. */
 export type Benchmark = (typeof allBenchmarks)[number];
@@ -61,7 +61,7 @@ export interface BenchOptions {
   readonly clusters?: number;
   /** How many replicas share them, after one has carried all. Default: 3. */
   readonly replicas?: number;
-  /** The size of the database of `lifecycle`. Default: 0.2. */
+  /** The size of the database of `lifecycle` and `usage`. Default: 0.2. */
   readonly gigabytes?: number;
   /** Default: all. */
   readonly steps?: readonly LifecycleStep[];
