@@ -192,7 +192,7 @@ function moveLeaderProgress(o: ObservedOperation, cluster: EtcdCluster): Operati
   return isTooLate(o, progress)
     ? refusedProgress(
         'NotMoved',
-        `${member} could not take over within a minute: it was degraded, cordoned or without a quorum, or the cluster was paused`,
+        `${member} could not take over within a minute: it was down, degraded or cordoned, or the cluster was paused`,
       )
     : progress;
 }

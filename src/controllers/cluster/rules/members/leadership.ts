@@ -31,7 +31,7 @@ import { describeIncident, noteIncident } from '../../gates/degraded.ts';
 /** The rule that transfers raft leadership away from an unsuitable member, or as an EtcdOperation asks. */
 export const leadershipRule: Rule = {
   name: 'leadership',
-  does: 'Moves leadership away from wrong or unchecked data, from cordoned nodes, slow disks and partial partitions, and from a leader that takes healthy members for disconnected. Moves it as an EtcdOperation asks.',
+  does: 'Moves leadership away from wrong or unchecked data, cordoned nodes, slow disks, partial partitions, and a leader that misjudges its connections. Moves it as an EtcdOperation asks.',
   avoids: 'A drain causes an election, or etcd refuses to add or remove members.',
   decide(o) {
     const leader = reachableLeaderOf(o);

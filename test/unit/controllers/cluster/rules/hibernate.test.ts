@@ -52,6 +52,7 @@ const needsMembers = [
   'login',
   'leadership',
   'roles',
+  'stuck-member',
   'unstarted-learner',
   'budget',
   'downgrade',

@@ -25,6 +25,7 @@ const needsOneList = [
   'peer-urls',
   'login',
   'leadership',
+  'stuck-member',
   'unstarted-learner',
   'departures',
   'learners',
