@@ -14,17 +14,17 @@ export const kubectl = (o: Observed, command: string): string =>
 /** The EtcdCluster as a kubectl argument. Includes the API group, because other operators also have a kind EtcdCluster. */
 export const clusterResourceRef = (o: Observed): string => `${etcdClusters.plural}.${group}/${clusterName(o).name}`;
 
-/** The plugin command that lists what the cluster's store has. */
-export function listBackupsCommand(o: Observed): string {
+/** Formats a command of the kubectl plugin for this cluster, ready to be copied. */
+export function etcdc(o: Observed, command: string, ...args: readonly string[]): string {
   const { namespace, name } = clusterName(o);
-  return `\`kubectl etcdc backups ${name} -n ${namespace}\``;
+  return `\`kubectl etcdc ${[command, name, ...args].join(' ')} -n ${namespace}\``;
 }
 
+/** The plugin command that lists what the cluster's store has. */
+export const listBackupsCommand = (o: Observed): string => etcdc(o, 'backups');
+
 /** The plugin command that shows what fills the database, and what is written most. */
-export function usageCommand(o: Observed): string {
-  const { namespace, name } = clusterName(o);
-  return `\`kubectl etcdc usage ${name} -n ${namespace}\``;
-}
+export const usageCommand = (o: Observed): string => etcdc(o, 'usage');
 
 /**
  * Formats an etcdctl command that runs in the Pod of any member that serves clients. The user replaces PASSWORD: images of etcd cannot prompt for one,

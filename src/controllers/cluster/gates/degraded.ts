@@ -3,13 +3,13 @@ import { replaceAfterMs } from '../../../crd/helpers/recovery.ts';
 import { deepEqual } from '../../../values/same.ts';
 import { openIncidentOf, recoveryMs } from '../assess/degraded/incidents.ts';
 import { isRestartLeft, suspectOf } from '../assess/degraded/mitigation.ts';
-import { clusterName } from '../assess/identity.ts';
 import { hasTimerLasted, recoveringTimer } from '../assess/timers.ts';
 import { notedIncident, type Incident } from '../observed/degraded.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import { latchStep } from '../steps/claim.ts';
 import type { Step } from '../steps/step.ts';
+import { etcdc } from './commands.ts';
 
 /** The step that writes the incident into the member's latch, unless that has it. */
 export const noteIncident = (m: ObservedMember, incident: Incident | undefined): readonly Step[] =>
@@ -41,8 +41,7 @@ export function incidentAdvice(o: Observed, m: ObservedMember, incident: Inciden
     return `${check} The warning ends after ${String(recoveryMs(incident) / 60_000)} min without a symptom.`;
   if (incident.cause === 'SlowDisk' && incident.isOnlyReported === true)
     return 'Another member was slow before, so the cause is probably load. Write less, or give all members faster disks.';
-  const { name, namespace } = clusterName(o);
-  return `${check} To replace the member, run \`kubectl etcdc replace-member ${name} ${m.name} -n ${namespace}\`.`;
+  return `${check} To replace the member, run ${etcdc(o, 'replace-member', m.name)}.`;
 }
 
 /** What the operator does next about a member that is stuck or partitioned. */

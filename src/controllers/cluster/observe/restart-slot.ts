@@ -1,4 +1,5 @@
 // Whether the restart of a stuck member has to wait for those of other clusters.
+import { joinKey } from '../../../values/object-key.ts';
 import { suspectNeedingRestart } from '../assess/degraded/mitigation.ts';
 import { clusterName } from '../assess/identity.ts';
 import type { Observed } from '../observed/observed.ts';
@@ -11,5 +12,5 @@ export function observeRestartSlot(
 ): Pick<Observed, 'waitsForRestartSlot'> {
   if (suspectNeedingRestart(o) === undefined) return {};
   const { namespace, name } = clusterName(o);
-  return tryAcquireRestart?.(`${namespace}/${name}`) === false ? { waitsForRestartSlot: true } : {};
+  return tryAcquireRestart?.(joinKey(namespace, name)) === false ? { waitsForRestartSlot: true } : {};
 }

@@ -37,8 +37,7 @@ export const sampledVoters = ({ members, membership }: SampleInputs): readonly O
 const sampleKey = ({ pod, name }: ObservedMember): string => pod?.containerID ?? name;
 
 /** What the sample has of the member's current container. */
-export const sampleOf = (sample: Sample | undefined, m: ObservedMember): MemberSample | undefined =>
-  sample?.members[sampleKey(m)];
+export const sampleOf = (sample: Sample, m: ObservedMember): MemberSample | undefined => sample.members[sampleKey(m)];
 
 /** The remembered samples and that of this observation, the newest first. */
 export const samplesOf = memoizeByObject((o: SampleInputs): readonly [Sample, ...Sample[]] => [
