@@ -107,15 +107,15 @@ const memberAlerts: readonly Alert[] = [
   {
     name: 'EtcdMemberDegraded',
     severity: 'warning',
-    // The range bridges a short recovery, which would reset `for`.
-    expr: 'max by (namespace, name, member) (max_over_time(etcd_operator_cluster_degraded_member[2m]))',
+    // The range bridges a short recovery, which would reset `for`. So would a change of the label `cause`.
+    expr: 'max by (namespace, name, member, node) (max_over_time(etcd_operator_cluster_degraded_member[2m]))',
     for: '5m',
-    summary: `Member {{ $labels.member }} of etcd cluster ${clusterLabel} is slow, stuck or partitioned`,
+    summary: `Member {{ $labels.member }} of etcd cluster ${clusterLabel} is slow, stuck or partitioned on node {{ $labels.node }}`,
     meaning: 'A member runs, but serves much worse than its peers.',
     impact: 'Clients that are connected to it are slow or fail. If another member fails, all clients depend on it.',
     diagnosis: `${describeCommand} names the node, the cause and the figures in \`status.plan.also\`.`,
     mitigation:
-      'Repair the disk, CPU or network of that node, or replace the member. The operator [routes around it](high-availability.md#degraded-members), but never replaces a member that is only slow.',
+      'Repair the disk, CPU or network of that node. Or cordon the node, so that the new member runs elsewhere, and run `kubectl etcdc replace-member NAME MEMBER`. The operator [routes around it](high-availability.md#degraded-members), but never replaces a member that is only slow.',
   },
 ];
 

@@ -93,13 +93,13 @@ export function whyMemberTaskCannotBegin(o: ObservedOperation, cluster: EtcdClus
 
 /** Refuses an operation on a cluster that is being deleted, and makes it wait during hibernation or without quorum. */
 export function whyClusterUnavailable({ metadata, spec, status }: EtcdCluster): OperationProgress | undefined {
-  const { size = 0, readyMembers = 0 } = status ?? {};
+  const { size = 0, readyMembers = 0, plan } = status ?? {};
   if (metadata?.deletionTimestamp !== undefined)
     return refusedProgress('ClusterDeleting', 'the cluster is being deleted');
   if (spec.size === 0) return waitingProgress('ClusterHibernated', 'spec.size of the cluster is 0');
-  if (readyMembers < quorumSize(size))
-    return waitingProgress('QuorumLost', `only ${String(readyMembers)} of ${String(size)} members are healthy`);
-  return undefined;
+  if (readyMembers >= quorumSize(size)) return undefined;
+  const state = plan?.reason === 'MembersSlow' ? 'answer in time: etcd runs, but is too slow' : 'are healthy';
+  return waitingProgress('QuorumLost', `only ${String(readyMembers)} of ${String(size)} members ${state}`);
 }
 
 /** Makes an operation wait while its cluster is paused. */

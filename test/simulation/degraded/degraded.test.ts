@@ -236,13 +236,33 @@ test.each<[string, Story, string]>([
   ['MemberDegraded', always({ b: stalled }), 'is stuck: its raft log stands at index 1000'],
   ['MemberDegraded', always({ b: { cutFrom: 'a' } }), 'is partitioned: no connection to shop-aaaaa.'],
   ['MemberDegraded', always({ a: { operatorDelayMs: 900 } }), 'answers up to 900 ms late, the others 0.'],
+  ['ClusterSlow', always({ a: slow, b: { fsyncMs: 45 }, c: { fsyncMs: 45 } }), 'more than 50 ms on shop-aaaaa.'],
   ['ClusterSlow', always({ a: slow, b: slow, c: slow }), 'fsync takes more than 50 ms'],
 ])('the status warns: %s %#', (reason, story, text) => {
   const { last } = run(story);
   expect(clusterStatusOf(last, planCluster(last))).toMatchObject({
     phase: 'Degraded',
+    conditions: expect.not.arrayContaining([
+      expect.objectContaining({ message: expect.stringMatching(/are healthy/) }),
+    ]),
     plan: { also: [{ reason, message: expect.stringContaining(text) }] },
   });
+});
+
+test('a second fault is no recovery, and the advice spares the member that quorum needs', () => {
+  const { last } = run({ faults: ({ seconds }) => ({ b: slow, ...(seconds > 60 && { c: stalled }) }), seconds: 240 });
+  expect(clusterStatusOf(last, planCluster(last)).plan?.also).toContainEqual(
+    expect.objectContaining({
+      message: expect.stringContaining('shop-bbbbb on node node-b is slow'),
+      action: expect.stringContaining('quorum needs it'),
+    }),
+  );
+});
+
+test('a slow member that a rollout has restarted leaves the Service without a new detection', () => {
+  const restarted = change('b', build.pod({ resources: { asked: {}, startedAt: build.now + 75_000 } }));
+  const given: Story['given'] = (o, { seconds }) => (seconds < 75 ? cordon(seconds >= 60)(o) : restarted(o));
+  expect(actionsOf(always({ b: slow }, { given, seconds: 90 }))).toBe('close b, open b, close b');
 });
 
 const faults: readonly Fault[] = [

@@ -50,8 +50,8 @@ export const mayBeDefragmentingAtStart = ({ now }: Observed, { answer, pod, tick
   defragmentsAtStart(ticket?.data ?? {});
 
 /** Whether the etcd container runs for the first time in this Pod, and is not ready yet. */
-const isFirstProcess = ({ container, containersReady }: PodFacts): boolean =>
-  container.state === 'running' && container.end === undefined && !containersReady;
+const isFirstProcess = ({ container, containersReady, deleting }: PodFacts): boolean =>
+  !deleting && container.state === 'running' && container.end === undefined && !containersReady;
 
 /** How long a new Pod that refuses connections can count as defragmenting at startup, and not as down. */
 const maxStartupDefragmentationMs = 600_000;

@@ -26,6 +26,7 @@ export function memberProblem(m: ObservedMember): string {
 function noAnswerMessage(m: ObservedMember, answer: UnreachableAnswer, lastExit: string): string {
   if (unresolvedCrashOf(m) !== undefined) return lastExit;
   if (answer.refused === true) return 'etcd does not accept connections yet';
+  if (answer.slow === true) return tooSlowMessage;
   return answer.announcing === true ? 'it serves no clients until etcd has confirmed its address' : answer.why;
 }
 
@@ -33,8 +34,11 @@ function noAnswerMessage(m: ObservedMember, answer: UnreachableAnswer, lastExit:
 function notServingMessage(m: ObservedMember, answer: ReachableMemberAnswer): string {
   if (isHealthy(m)) return 'it answers';
   if (answer.isLearner && isVoter(m)) return 'it does not know yet that it is a voter';
-  return answer.linearizableError ?? 'it knows no leader';
+  return answer.slow === true ? tooSlowMessage : (answer.linearizableError ?? 'it knows no leader');
 }
+
+/** One text for whichever call has timed out: each change of the status is a write. */
+const tooSlowMessage = 'it accepts connections, but answers no linearizable read in time';
 
 /** Lists for a status message why each of these members does not run or serve, as `name: problem`. */
 export const formatMemberProblems = (members: readonly ObservedMember[]): string =>

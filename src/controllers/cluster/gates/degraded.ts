@@ -10,6 +10,8 @@ import type { Observed } from '../observed/observed.ts';
 import { latchStep } from '../steps/claim.ts';
 import type { Step } from '../steps/step.ts';
 import { etcdc } from './commands.ts';
+import { healthyVoters, isHealthy, presumedVoters } from '../assess/members.ts';
+import { quorumSize } from '../../../etcd/quorum.ts';
 
 /** The step that writes the incident into the member's latch, unless that has it. */
 export const noteIncident = (m: ObservedMember, incident: Incident | undefined): readonly Step[] =>
@@ -21,7 +23,7 @@ export const noteIncident = (m: ObservedMember, incident: Incident | undefined):
 const wording: Readonly<Record<Incident['cause'], { readonly state: string; readonly check: string }>> = {
   SlowAnswers: { state: 'slow', check: 'the CPU limit of the member, and CPU and packet loss on its node' },
   SlowDisk: { state: 'slow', check: 'the IOPS limit of its volume, and what else uses that disk' },
-  Stuck: { state: 'stuck', check: 'the disk and the kernel log of its node' },
+  Stuck: { state: 'stuck', check: 'disk, packet loss and kernel log of its node' },
   Partitioned: { state: 'partitioned', check: 'routes, firewalls and NetworkPolicies for port 2380 between the two' },
 };
 
@@ -41,7 +43,9 @@ export function incidentAdvice(o: Observed, m: ObservedMember, incident: Inciden
     return `${check} The warning ends after ${String(recoveryMs(incident) / 60_000)} min without a symptom.`;
   if (incident.cause === 'SlowDisk' && incident.isOnlyReported === true)
     return 'Another member was slow before, so the cause is probably load. Write less, or give all members faster disks.';
-  return `${check} To replace the member, run ${etcdc(o, 'replace-member', m.name)}.`;
+  if (isHealthy(m) && healthyVoters(o).length <= quorumSize(presumedVoters(o).length))
+    return `${check} Do not stop this member now: quorum needs it.`;
+  return `${check} Or cordon the node, and run ${etcdc(o, 'replace-member', m.name)}.`;
 }
 
 /** What the operator does next about a member that is stuck or partitioned. */

@@ -61,7 +61,7 @@ export function clusterConditions(o: Observed, plan: Plan, failure?: ReportedFai
  */
 function kstatusConditions(o: Observed, plan: Plan): KstatusConditions {
   const { kind, reason } = plan;
-  const text = reason === 'InvalidSpec' ? stalledMessage(o, plan) : reasons[reason].meaning;
+  const text = kstatusMessage(o, plan);
   const is = (isSo: boolean, otherwise: string): ConditionState => ({
     status: isSo ? 'True' : 'False',
     reason,
@@ -78,6 +78,13 @@ function kstatusConditions(o: Observed, plan: Plan): KstatusConditions {
         ? { status: 'True', reason, message: stalledMessage(o, plan) }
         : { status: 'False', reason: 'NotStalled', message: notStalledMessage(o, plan) },
   };
+}
+
+function kstatusMessage(o: Observed, plan: Plan): string {
+  if (plan.reason === 'InvalidSpec') return stalledMessage(o, plan);
+  return plan.reason === 'Settled' && slownessOf(o) !== undefined
+    ? 'All members answer, and the spec is applied. The condition Degraded names a problem.'
+    : reasons[plan.reason].meaning;
 }
 
 /** The message of the condition Stalled. It lists all mistakes in a spec, for which the message of a plan does not always have room. */

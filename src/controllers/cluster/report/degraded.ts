@@ -24,7 +24,8 @@ export const degradedMemberWarnings = (o: Observed): readonly Warning[] =>
 /** Warns of slowness that no single member explains. It has no figures: each change of them would be a write. */
 export function slowClusterWarning(o: Observed): Warning | undefined {
   const { disks, reads } = findSlowMembers(o);
-  if (disks.length > 1)
+  // One slow disk is a degraded member, unless it has too few peers, or does not stand out from them.
+  if (disks.length > 1 || (disks.length === 1 && degradedVoters(o).length === 0))
     return {
       reason: 'ClusterSlow',
       message: `Requests are slow: fsync takes more than ${String(slowFsyncMs)} ms on ${formatMemberNames(disks)}.`,

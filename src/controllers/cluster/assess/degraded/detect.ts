@@ -76,7 +76,7 @@ function medianOfOthers(o: Observed, m: ObservedMember, figureOf: (other: Observ
 }
 
 /** The figures, if the member's mean fsync in the window is slow, and stands out. */
-export function describeSlowFsync(
+function describeSlowFsync(
   o: Observed,
   m: ObservedMember,
   window: SampleWindow,
@@ -86,6 +86,18 @@ export function describeSlowFsync(
   const others = medianOfOthers(o, m, (other) => meanFsyncMs(window, other, least)) ?? Infinity;
   if (own <= aboveMs || own < outlierFactor * others) return undefined;
   return `fsync ${String(Math.round(own))} ms, the others ${String(Math.max(1, Math.round(others)))} ms`;
+}
+
+/**
+ * Whether a disk that was found slow still is, against the best of the others. That needs less proof than a new
+ * finding: a second member that stalls or is down must not look like a recovery.
+ */
+export function isDiskStillSlow(o: Observed, m: ObservedMember): boolean {
+  const [window] = windowsOf(o);
+  if (window === undefined) return false;
+  const own = meanFsyncMs(window, m, 1) ?? 0;
+  const others = sampledVoters(o).flatMap((other) => (other === m ? [] : (meanFsyncMs(window, other, 1) ?? [])));
+  return own > slowFsyncMs && (others.length === 0 || own >= outlierFactor * Math.min(...others));
 }
 
 /** Not while the member sends a snapshot: that reads its whole database, and ends by itself. */

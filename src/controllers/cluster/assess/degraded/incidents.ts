@@ -8,8 +8,7 @@ import { isConnected } from '../connections.ts';
 import { healthyVoters, isHealthy, presumedVoters, voters } from '../members.ts';
 import { failingTimer, hasTimerLasted, recoveringTimer, unappliedTimer } from '../timers.ts';
 import { isHibernated } from '../wanted.ts';
-import { describeSlowFsync, findDegradedMember } from './detect.ts';
-import { windowsOf } from './samples.ts';
+import { isDiskStillSlow, findDegradedMember } from './detect.ts';
 
 /** An incident within this time after the last one is a relapse. */
 const relapseWithinMs = 3_600_000;
@@ -86,8 +85,7 @@ export const areLinked = (o: Observed, a: ObservedMember, b: ObservedMember): bo
 function isRecovering(o: Observed, m: ObservedMember): boolean {
   if (!isHealthy(m) || symptomOf(o, m) !== undefined) return false;
   if (notedIncident(m.latch)?.cause === 'Partitioned') return healthyVoters(o).every((other) => areLinked(o, m, other));
-  const [window] = windowsOf(o);
-  return window === undefined || describeSlowFsync(o, m, window, { least: 1 }) === undefined;
+  return !isDiskStillSlow(o, m);
 }
 
 /** The timers of members that fail or recover. They run until the end of an incident is noted. */

@@ -11,7 +11,7 @@ import { healthyVoters, isHealthy, reachableAnswerOf, reachableLeaderOf, voterCo
 import { isRolling } from '../outdated.ts';
 import { failingTimer, hasTimerLasted } from '../timers.ts';
 import { doesAnotherServe } from '../withdrawal.ts';
-import { findDegradedMember } from './detect.ts';
+import { findDegradedMember, isDiskStillSlow } from './detect.ts';
 import { areLinked, degradedVoters, isFailing, openIncidentOf, symptomOf } from './incidents.ts';
 
 /** The least time between two leadership transfers. After a partition, an election can undo the last one. */
@@ -72,11 +72,17 @@ function isNeededInBudget(o: Observed, m: ObservedMember): boolean {
   return isRolling(o) || voters(o).some((other) => other !== m && mayBeDrained(other));
 }
 
+/** Whether the member has a symptom. After a restart, as in a rollout, its slow disk need not be detected again. */
+function isUnwell(o: Observed, m: ObservedMember): boolean {
+  const hasRestarted = (m.pod?.resources?.startedAt ?? 0) > (notedIncident(m.latch)?.since ?? Infinity);
+  return symptomOf(o, m) !== undefined || (hasRestarted && isDiskStillSlow(o, m));
+}
+
 /** Whether the member's readiness gate is to be closed. It takes a symptom to close, and then stays so for the incident. */
 export function isKeptFromClients(o: Observed, m: ObservedMember): boolean {
   if (suspectOf(o)?.member !== m || !doesAnotherServe(o, m)) return false;
   if (!isFailing(o, m) && isNeededInBudget(o, m)) return false;
-  return m.pod?.inQuorum !== true || (symptomOf(o, m) !== undefined && doOthersHaveQuorum(o, m));
+  return m.pod?.inQuorum !== true || (isUnwell(o, m) && doOthersHaveQuorum(o, m));
 }
 
 /** The suspect, if it has been stuck or partitioned for so long, and the cluster works without it. */

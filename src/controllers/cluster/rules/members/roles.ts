@@ -39,7 +39,11 @@ export const rolesRule: Rule = {
 function updateRolesAndGates(o: Observed): RuleVerdict | undefined {
   const steps = o.members.flatMap((m) => [...roleLabelSteps(m), ...readinessGateSteps(o, m)]);
   const names = [...new Set(steps.map(stepTargetOf))];
-  const message = `The operator updates role and readiness of ${formatShortList(names)}, as etcd reports them.`;
+  const degraded = steps.find((step) => step.kind === 'SetInQuorum' && step.reason === 'Degraded');
+  const message =
+    degraded?.kind === 'SetInQuorum'
+      ? `The operator takes ${degraded.member} out of the client Service. ${degraded.message}`
+      : `The operator updates role and readiness of ${formatShortList(names)}, as etcd reports them.`;
   return actIfAny('UpdatingPods', message, steps);
 }
 

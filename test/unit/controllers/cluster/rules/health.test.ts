@@ -287,6 +287,12 @@ test.each([
   expect(o.members.map((m) => isDown(o, m))).toEqual([false, false, is]);
 });
 
+test('a young Pod that hangs in Terminating is down', () => {
+  const terminating = pod({ containersReady: false, createdAt: now - 60_000, deleting: true });
+  const o = observed(withC(refused(), terminating), nodeIs('c', {}));
+  expect(o.members.map((m) => isDown(o, m))).toEqual([false, false, true]);
+});
+
 test.each([
   { when: 'loads a large database', gib: 8, minutes: 12, code: 0, is: false },
   { when: 'has had the time to load a large database', gib: 8, minutes: 60, code: 0, is: true },
