@@ -1107,3 +1107,5 @@ test/unit/controllers/cluster/loop/stuck-member.test.ts:
   - restarts of stuck members are rate-limited across clusters
 test/unit/controllers/cluster/rules/stuck-member.test.ts:
   - a stuck member whose PVC is being deleted is not restarted
+test/unit/controllers/cluster/loop/withdrawal.test.ts:
+  - a drain stops no second member beside one that is withdrawn for its restart

@@ -5,6 +5,7 @@ import { monotonicClock } from './clock.ts';
 import { jsonPatchType, toJSONPatch } from './json-patch.ts';
 import { KnownResourceVersions } from './known-versions.ts';
 import type {
+  EvictOptions,
   DeleteOptions,
   Kube,
   List,
@@ -208,9 +209,9 @@ class Client implements Kube {
     await this.#remove('delete', kind, at, { method: 'DELETE', path: objectPath(kind, at), body });
   }
 
-  async evict(at: Name, uid: string, gracePeriodSeconds?: number): Promise<void> {
-    const path = objectPath(podKind, at, {}, 'eviction');
-    const deleteOptions = { preconditions: { uid }, gracePeriodSeconds };
+  async evict(at: Name, uid: string, { graceSeconds, dryRun }: EvictOptions = {}): Promise<void> {
+    const path = objectPath(podKind, at, { dryRun: dryRun && 'All' }, 'eviction');
+    const deleteOptions = { preconditions: { uid }, gracePeriodSeconds: graceSeconds };
     const body = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: at, deleteOptions };
     await this.#remove('evict', podKind, at, { method: 'POST', path, body });
   }

@@ -108,9 +108,16 @@ export interface Kube {
    * Deletes the Pod with exactly this UID as `kubectl drain` does: only if its disruption budget allows it. The budget counts the
    * eviction at once. Otherwise the call fails with DisruptionBudget.
    */
-  evict(at: Name, uid: string, graceSeconds?: number): Promise<void>;
+  evict(at: Name, uid: string, options?: EvictOptions): Promise<void>;
   /** The log of a container, or its last lines, at most 16 KiB. Empty if the container has not started. */
   log(at: Name, container: string, lastLines?: number): Promise<string>;
   /** Streams changes. Ends normally with the server, after a long silence, or with the signal. Fails with Expired if the resourceVersion is too old. */
   watch<T extends KubeObject>(kind: Kind<T>, options: WatchOptions): AsyncIterable<WatchEvent<T>>;
+}
+
+/** The options of an eviction. */
+export interface EvictOptions {
+  readonly graceSeconds?: number;
+  /** Only asks whether the API server would accept it. */
+  readonly dryRun?: true;
 }

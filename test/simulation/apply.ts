@@ -190,6 +190,7 @@ const memberStepEffects: {
   // The simulated budgets do not count Pods.
   CountDisruption: () => ({}),
   DryRunPod: () => ({}),
+  DryRunEviction: () => ({}),
   EvictPod: (_, m) => (m.pod === 'none' ? {} : { pod: 'deleting', serves: 'no' }),
   ChangeImage: ({ image }, m, w) =>
     m.pod === 'none'
@@ -207,7 +208,7 @@ const memberStepEffects: {
   ResizePod: () => ({}),
   FinishResize: () => ({}),
   TouchPod: () => ({ touched: true }),
-  SetInQuorum: ({ inQuorum }) => ({ gate: inQuorum }),
+  SetInQuorum: ({ inQuorum, reason }) => ({ gate: inQuorum, stopping: reason === 'Stopping' }),
   SetRole: ({ role }) => ({ role }),
   WriteTicket: (step) => ({
     ticket: ticketOf(step),
@@ -271,6 +272,7 @@ const newPod = (w: SimState, m: SimMember, role: SimMember['role']): Changes => 
   outdated: 'no',
   tried: false,
   gate: false,
+  stopping: false,
   touched: false,
   serves: 'no',
   ...faultAfterRestart(w, m),

@@ -99,20 +99,22 @@ const membershipInvariants: StepInvariants = {
 
 const isDefragmenting = (m: SimMember): boolean => m.fault === 'defragments' && isUp(m);
 
+const getsClientsBesideOthers: StepInvariants[string] = ({ m, before }) =>
+  m.gate &&
+  voters(before).some(
+    (other) =>
+      other !== m &&
+      other.gate &&
+      other.fault === 'none' &&
+      other.pod === 'running' &&
+      other.node === 'well' &&
+      answersOperator(other),
+  );
+
 /** Invariants on defragmenting a running member, which answers no client meanwhile. */
 const defragmentInvariants: StepInvariants = {
   'defragments the leader': ({ m, before }) => voterCount(before) > 1 && before.leader === m.name,
-  'defragments a member that gets new clients, though others serve': ({ m, before }) =>
-    m.gate &&
-    voters(before).some(
-      (other) =>
-        other !== m &&
-        other.gate &&
-        other.fault === 'none' &&
-        other.pod === 'running' &&
-        other.node === 'well' &&
-        answersOperator(other),
-    ),
+  'defragments a member that gets new clients, though others serve': getsClientsBesideOthers,
   'defragments two members at once': ({ before }) => before.members.some(isDefragmenting),
   'defragments while a member joins': ({ before }) => learnerOf(before) !== undefined,
   'defragments though a voter is silent that perhaps runs': ({ m, before }) =>
@@ -327,7 +329,7 @@ const invariantsByStep: Readonly<Partial<Record<StepKind, StepInvariants>>> = {
       isUp(m) && !hasQuorum(before) && voters(before).some(lacksMemory),
     'restarts a voter that serves past the budget': (c) => isRestart(c) && healthyVoters(c.before).includes(c.m),
   },
-  EvictPod: podDeletionInvariants,
+  EvictPod: { ...podDeletionInvariants, 'evicts a member that gets new clients': getsClientsBesideOthers },
   ChangeImage: imageChangeInvariants,
   DeleteClaim: claimDeletionInvariants,
   DeleteTicket: { 'takes the ticket of a member that is listed': ({ m }) => isListed(m) },

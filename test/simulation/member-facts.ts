@@ -90,8 +90,7 @@ function podOf(m: SimMember): PodFacts {
     podHash: m.outdated === 'pod' ? 'another' : podHashesOf(spec, settings, m.image, tls).pod,
     imageHash: m.outdated === 'image' ? 'another' : podHashesOf(spec, settings, m.image).image,
     containerID: `container ${m.name}`,
-    inQuorum: m.gate,
-    ready: m.gate && probesPass(m),
+    ...readinessOf(m),
     containersReady: probesPass(m),
     finished: m.pod === 'finished',
     ...(tls && { tls }),
@@ -99,6 +98,12 @@ function podOf(m: SimMember): PodFacts {
     container: containerOf(m),
   };
 }
+
+const readinessOf = (m: SimMember) => ({
+  inQuorum: m.gate,
+  ...(m.stopping ? { stoppingSince: now - 20_000 } : {}),
+  ready: m.gate && probesPass(m),
+});
 
 const probesPass = (m: SimMember): boolean =>
   m.pod === 'running' && !['hangs', 'apart', 'unheard'].includes(m.fault) && m.node !== 'lost' && m.node !== 'gone';

@@ -60,6 +60,7 @@ export function memberKey(m: SimMember): string {
     m.data,
     m.hasRun,
     m.gate,
+    m.stopping,
     m.behind,
     m.voted,
     m.byHand,

@@ -134,6 +134,8 @@ export interface SimMember {
   readonly latch: SimLatch;
   readonly role: 'voter' | 'learner';
   readonly gate: boolean;
+  /** The gate was closed before a restart or removal, and proxies have followed. */
+  readonly stopping: boolean;
   /**
    * A lasting fault: its Pod stays `pending`, etcd `crashes` at every start (`unfit`: because of the spec) or `differs` from the others and
    * ends at the check at boot, it `hangs`, never catches up (`slow`), is reached by others but not by us (`unseen`) nor by its kubelet
@@ -242,6 +244,7 @@ const memberDefaults: Omit<SimMember, 'name'> = {
   latch: noLatch,
   role: 'learner',
   gate: false,
+  stopping: false,
   fault: 'none',
   serves: 'no',
   node: 'well',

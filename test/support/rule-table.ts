@@ -6,6 +6,7 @@ import type { Rule } from '../../src/controllers/cluster/gates/rule.ts';
 import { rulesBlockedBy } from '../../src/controllers/cluster/plan.ts';
 import { stepTargetOf } from '../../src/controllers/cluster/steps/step.ts';
 import { commandsIn, lintMessages, membersIn, textOf } from './wording.ts';
+import { afterWithdrawal } from './builders/withdrawal.ts';
 
 /** A reconcile rule's verdict without its messages: kind, reason, and its steps or the rules that it blocks. */
 interface VerdictSummary {
@@ -40,7 +41,8 @@ export interface RuleCase extends VerdictValues {
 
 /** Defines one Jest test for each case, which checks the rule's verdict and lints its messages. */
 export function testRuleTable(rule: Rule, cases: Readonly<Record<string, RuleCase>>): void {
-  test.each(Object.entries(cases))('%s', (_, { given, expected, printed, ...values }) => {
+  test.each(Object.entries(cases))('%s', (_, { given: before, expected, printed, ...values }) => {
+    const given = afterWithdrawal(before, rule.decide(before));
     expect(summarizeVerdict(rule, given)).toEqual(expected);
     expect(valuesOf(rule, given, values)).toMatchObject(values);
     expect(lintMessages(rule.decide(given))).toEqual([]);
@@ -62,7 +64,7 @@ function valuesOf(rule: Rule, o: Observed, { mentions = [] }: VerdictValues) {
 
 /** Runs the rule, and returns its verdict without the messages. */
 export function summarizeVerdict(rule: Rule, o: Observed): VerdictSummary | undefined {
-  const verdict = rule.decide(o);
+  const verdict = rule.decide(afterWithdrawal(o, rule.decide(o)));
   if (verdict === undefined) return undefined;
   const { kind, reason } = verdict;
   return verdict.kind === 'act'

@@ -4,11 +4,12 @@ import { needsRaftMetrics } from '../../../src/controllers/cluster/assess/degrad
 import { departureOf } from '../../../src/controllers/cluster/gates/leaving.ts';
 import { needsPeerConnections } from '../../../src/controllers/cluster/observe/what-to-read.ts';
 import type { EarlierObservation, Observed } from '../../../src/controllers/cluster/observed/observed.ts';
-import { planBackgroundAct, planCluster, type Plan } from '../../../src/controllers/cluster/plan.ts';
+import { planBackgroundAct, type Plan } from '../../../src/controllers/cluster/plan.ts';
 import type { Step } from '../../../src/controllers/cluster/steps/step.ts';
 import { nameOf, type Modifier } from '../../support/builders/observed.ts';
 import { lintMessages } from '../../support/wording.ts';
 import { World, type Fault, type Member } from './world.ts';
+import { planAfterWithdrawal } from '../../support/builders/withdrawal.ts';
 
 export interface Story {
   /** By the letter of the member. */
@@ -38,7 +39,7 @@ export function run(story: Story, mutant: Modifier = (o) => o): Outcome {
   while (world.seconds < seconds && !outcome.actions.some((action) => action.startsWith('replace'))) {
     advance(world, story);
     const o = mutant(observe(world, story, earlier, outcome));
-    const plan = planCluster(o);
+    const plan = planAfterWithdrawal(o);
     outcome.last = o;
     carryOut(world, o, plan, outcome);
     earlier = story.forgets === true && plan.kind === 'act' ? undefined : toEarlierObservation(o);

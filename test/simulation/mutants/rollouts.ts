@@ -78,6 +78,12 @@ export const rolloutMutants: readonly Mutant[] = [
     found: 'restarts a voter that serves past the budget',
   },
   {
+    breaks: 'a member leaves the Service before its restart',
+    by: replaceSteps('rollout', 'DryRunEviction', (step) => [{ ...step, kind: 'EvictPod' }]),
+    in: 'changed',
+    found: 'evicts a member that gets new clients',
+  },
+  {
     breaks: 'the leader restarts last',
     by: leaderFirst,
     in: 'changed',

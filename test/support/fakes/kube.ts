@@ -2,6 +2,7 @@
 // and acts as everybody else (kubelet, users) through asOther(), which counts as nobody's write.
 import { KubeError } from '../../../src/errors.ts';
 import type {
+  EvictOptions,
   DeleteOptions,
   Kube,
   List,
@@ -173,8 +174,8 @@ export class FakeKube implements Kube {
     return this.#view.delete(kind, at, uid, how);
   }
 
-  evict(at: Name, uid: string): Promise<void> {
-    return this.#view.evict(at, uid);
+  evict(at: Name, uid: string, options?: EvictOptions): Promise<void> {
+    return this.#view.evict(at, uid, options);
   }
 
   log(at: Name, container: string, lastLines?: number): Promise<string> {
@@ -277,7 +278,8 @@ function clientForManager(server: FakeServer, manager: string, pass: CallInterce
       ),
     log: async (at, container, lastLines) =>
       through(call('log', podKind, at), () => server.log(at, container, lastLines)),
-    evict: async (at, uid) => through(call('evict', podKind, at), () => server.evict(at, uid)),
+    evict: async (at, uid, options) =>
+      through(call('evict', podKind, at), () => server.evict(at, uid, options?.dryRun)),
     watch: (kind, options) =>
       events(options.signal, (emit) => through(call('watch', kind, {}), () => server.watch(kind, options, emit))),
   };

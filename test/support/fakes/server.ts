@@ -158,10 +158,11 @@ export class FakeServer {
     this.#releaseClaims();
   }
 
-  evict(at: Name, uid: string): void {
+  evict(at: Name, uid: string, dryRun = false): void {
     const { item } = this.#find(podKind, at);
     checkPreconditions(item, { uid });
     const counted = applyEviction(jsonClone(this.list(disruptionBudgetKind, {}).items), jsonClone(item));
+    if (dryRun) return;
     if (counted !== undefined)
       this.patch(disruptionBudgetKind, { ...at, name: counted.name }, jsonClone(counted), 'status');
     this.delete(podKind, at, uid);

@@ -277,7 +277,8 @@ export function interceptedKube(kube: () => Kube, around: WriteInterceptor): Kub
       around(`patch ${kind.kind}${subresource === undefined ? '' : '/status'}`, () =>
         kube().patch(kind, name, patch, subresource),
       ),
-    evict: (name, uid) => around('evict Pod', () => kube().evict(name, uid)),
+    evict: (name, uid, how) =>
+      around(how?.dryRun === true ? 'dry run of an eviction' : 'evict Pod', () => kube().evict(name, uid, how)),
     delete: (kind, name, uid, grace) => around(`delete ${kind.kind}`, () => kube().delete(kind, name, uid, grace)),
   };
 }

@@ -20,6 +20,7 @@ import {
   uncomparedTimer,
   unstartedTimer,
   unhealthyTimer,
+  unreadyTimer,
 } from './timers.ts';
 import { volumeTimers } from './volumes.ts';
 import { isPaused } from './wanted.ts';
@@ -42,6 +43,7 @@ export function runningTimers(o: Observed): readonly Timer[] {
     ...o.members.filter((m) => isAwaitedAfterRollout(o, m)).map(unstartedTimer),
     ...o.members.filter((m) => isVoter(m) && m.answer.reachable && !isHealthy(m)).map(unhealthyTimer),
     ...o.members.flatMap(volumeTimers),
+    ...o.members.filter((m) => isVoter(m) && isHealthy(m) && m.pod?.ready === false).map(unreadyTimer),
     ...o.foreign.filter(isStrayLearner).map(strayTimer),
     ...(o.comparison === undefined ? [] : o.members.filter((m) => m === leaderOf(o)).map(leadsTimer)),
     ...uncomparedVoters(o)

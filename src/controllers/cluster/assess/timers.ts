@@ -25,6 +25,8 @@ export const divergedTimer: Timer = 'diverged';
 export const downTimer = (m: ObservedMember): Timer => `down ${listedMemberID(m)}`;
 /** The key of the timer that runs while a voter answers, but serves no clients. */
 export const unhealthyTimer = (m: ObservedMember): Timer => `unwell ${listedMemberID(m)}`;
+/** The key of the timer that runs while the Pod of a healthy voter is not Ready. */
+export const unreadyTimer = (m: ObservedMember): Timer => `unready ${listedMemberID(m)}`;
 /** The key of the timer that runs while a voter fails reads, and applies no entry. Restarts with each new index. */
 export const unappliedTimer = (m: ObservedMember): Timer =>
   `unapplied ${listedMemberID(m)} ${String(m.answer.raft?.applied)}`;

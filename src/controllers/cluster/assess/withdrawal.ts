@@ -9,12 +9,12 @@ import { readAllowanceMs } from './space.ts';
 /** Time for EndpointSlices and proxies to follow a member's closed readiness gate. The time of the gate is in whole seconds. */
 const propagationMs = 3_000;
 /** The longest wait for the kubelet to mark the Pod as not ready. A silent kubelet must not keep a database full. */
-const kubeletTimeoutMs = 15_000;
-/** A member whose defragmentation has not begun after this time gets clients again. */
-const withdrawalExpiryMs = 60_000;
+export const kubeletTimeoutMs = 15_000;
+/** A member whose defragmentation, restart or removal has not begun after this time gets clients again. */
+export const withdrawalExpiryMs = 60_000;
 
 /** Whether the client Service sends clients to the member: its Pod is ready, in quorum and not terminating. */
-const isInService = ({ pod }: ObservedMember): boolean => pod?.inQuorum === true && pod.ready && !pod.deleting;
+export const isInService = ({ pod }: ObservedMember): boolean => pod?.inQuorum === true && pod.ready && !pod.deleting;
 
 /** When the member was last defragmented, in milliseconds since the epoch. Zero if it never was. */
 const defragmentedAt = ({ latch }: ObservedMember): number =>

@@ -1,6 +1,6 @@
-// Why the restart of a member waits: the PodDisruptionBudget, a cordoned node, a maintenance window, or a wrong image. Pure.
+// Which member restarts next, and why it waits: the PodDisruptionBudget, a cordoned node, a maintenance window, or a wrong image. Pure.
 import { rfc3339 } from '../../../values/time.ts';
-import { reachableAnswerOf, isOnCordonedNode, isVoter } from '../assess/members.ts';
+import { reachableAnswerOf, isOnCordonedNode, isVoter, leaderOf } from '../assess/members.ts';
 import { isOutdated, needsNewPod } from '../assess/outdated.ts';
 import { windowClosedNow, type WindowInputs } from '../assess/wanted.ts';
 import type { ObservedMember } from '../observed/member.ts';
@@ -10,6 +10,23 @@ import { deletePod, evictPod } from '../steps/pod.ts';
 import { kubectl } from './commands.ts';
 import { wait, waitUntil, type Held, type RuleVerdict } from './rule.ts';
 import { versionAllowedNow } from './version-gate.ts';
+import { isResizable } from '../assess/resize.ts';
+import { awaitsNewPod } from '../assess/volumes.ts';
+
+/** The outdated voter that a rollout updates next. The leader is last. */
+export function nextToUpdate(o: Observed): ObservedMember | undefined {
+  const leader = leaderOf(o);
+  // First a member that the budget has counted: for two minutes, Kubernetes allows no other one.
+  // Then a member whose file system grows with its new Pod: the next volume waits for that.
+  // Resizes are last: the kubelet can still apply a lower limit that the operator has given up.
+  const turnOf = (each: ObservedMember) =>
+    16 * Number(isResizable(o, each)) +
+    Number(each === leader) -
+    4 * Number(isOnlyDisruptedPod(o, each)) -
+    2 * Number(awaitsNewPod(each)) +
+    4 * Number(isRestartBlockedByCordon(o, each));
+  return o.members.filter((m) => isVoter(m) && isOutdated(o, m)).sort((a, b) => turnOf(a) - turnOf(b))[0];
+}
 
 // Whether the PodDisruptionBudget allows the restart of a member that works, and how its Pod ends.
 //
@@ -45,7 +62,7 @@ const isBudgetExhausted = ({ budget }: Observed): boolean => budget?.status?.dis
 const disruptedPodNames = ({ budget }: Observed): readonly string[] => Object.keys(budget?.status?.disruptedPods ?? {});
 
 /** Whether the PodDisruptionBudget counts this member, and no other, as disrupted. */
-export const isOnlyDisruptedPod = (o: Observed, m: ObservedMember): boolean => disruptedPodNames(o).join() === m.name;
+const isOnlyDisruptedPod = (o: Observed, m: ObservedMember): boolean => disruptedPodNames(o).join() === m.name;
 
 /** Whether only an unready Pod exhausts the budget: no eviction is under way, and clients still reach another member. */
 function isBudgetExhaustedByUnreadyPod(o: Observed, m: ObservedMember): boolean {
@@ -56,11 +73,21 @@ function isBudgetExhaustedByUnreadyPod(o: Observed, m: ObservedMember): boolean 
   return disruptedPodNames(o).length === 0 && ready.length < voters.length && healthy >= ready.length && !isAlone;
 }
 
-/** Evicts the Pod. If the budget is exhausted, first counts the disruption in it, and deletes the Pod at the next observation. */
+/**
+ * Whether the API server accepts an eviction of the member, and no second one beyond the budget. It does not count that
+ * of a Pod that is not Ready, so the budget must have stopped counting that Pod as healthy.
+ */
+function isEvictable(o: Observed, m: ObservedMember): boolean {
+  if (m.pod?.ready === true) return !isBudgetExhausted(o);
+  const { currentHealthy = 0, desiredHealthy = 0 } = o.budget?.status ?? {};
+  return currentHealthy >= desiredHealthy && currentHealthy <= o.members.filter(({ pod }) => pod?.ready).length;
+}
+
+/** Evicts the Pod. If that is not possible, first counts the disruption in the budget, and deletes the Pod at the next observation. */
 export const endPodWithinBudget =
   (o: Observed): EndPod =>
   (m) => {
-    if (!isBudgetExhausted(o)) return evictPod(m);
+    if (isEvictable(o, m)) return evictPod(m);
     if (isOnlyDisruptedPod(o, m)) return deletePod(m);
     const { metadata: { resourceVersion = '' } = {}, status: { currentHealthy = 1 } = {} } = o.budget ?? {};
     return [
@@ -71,7 +98,7 @@ export const endPodWithinBudget =
 // Restarts wait for cordoned nodes. A new Pod of the member gets no node if its volume belongs to this one.
 
 /** Whether the member needs a new Pod while its node is cordoned. */
-export function isRestartBlockedByCordon(o: Observed, m: ObservedMember): boolean {
+function isRestartBlockedByCordon(o: Observed, m: ObservedMember): boolean {
   const version = versionAllowedNow(o, m);
   return version !== undefined && isOnCordonedNode(o, m) && needsNewPod(o, m, version);
 }

@@ -158,6 +158,7 @@ export type Timer = keyof Timers;
 export type TimerKind =
   | 'down' // A voter is down.
   | 'unwell' // A voter answers, but serves no clients.
+  | 'unready' // A voter is healthy, and its Pod is not Ready.
   | 'unapplied' // A voter fails reads, and applies no entry.
   | 'failing' // A voter is stuck or partitioned.
   | 'recovering' // A degraded voter works well.

@@ -36,6 +36,8 @@ export interface PodFacts {
   readonly inQuorum: boolean;
   /** When the operator closed the readiness gate for a defragmentation; milliseconds since the epoch. */
   readonly withdrawnAt?: number;
+  /** The same, for a restart or removal. */
+  readonly stoppingSince?: number;
   readonly ready: boolean;
   /** The probes of the container succeed. Does not depend on the readiness gate. */
   readonly containersReady: boolean;
@@ -83,7 +85,8 @@ export function podFacts(pod: Pod): PodFacts {
     needsProbes: needsProbes(pod),
     finished: hasEnded(pod),
     inQuorum: findPodCondition(pod, inQuorumGate)?.status === 'True',
-    withdrawnAt: withdrawnAt(pod),
+    withdrawnAt: gateClosedAt(pod, withdrawalReason),
+    stoppingSince: gateClosedAt(pod, stoppingReason),
     ready: findPodCondition(pod, 'Ready')?.status === 'True',
     containersReady: probes?.status === 'True',
     failsReadiness: failsReadiness(pod),
@@ -101,11 +104,13 @@ export function podFacts(pod: Pod): PodFacts {
 
 /** The reason of a readiness gate that is closed for a defragmentation. */
 export const withdrawalReason = 'Defragmenting';
+/** The reason of a readiness gate that is closed before a restart or removal. */
+export const stoppingReason = 'Stopping';
 
-/** When the Pod's readiness gate was closed for a defragmentation, in milliseconds since the epoch. Undefined if it is not closed for that. */
-function withdrawnAt(pod: Pod): number | undefined {
+/** When the Pod's readiness gate was closed, in milliseconds since the epoch. Undefined if it has another reason. */
+function gateClosedAt(pod: Pod, wanted: string): number | undefined {
   const { reason, lastTransitionTime: since } = findPodCondition(pod, inQuorumGate) ?? {};
-  return reason === withdrawalReason && since !== undefined ? parseTimeMs(since) : undefined;
+  return reason === wanted && since !== undefined ? parseTimeMs(since) : undefined;
 }
 
 /** True if the etcd container of the Pod has started and is not ready, else undefined. */

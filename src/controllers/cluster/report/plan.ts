@@ -188,8 +188,12 @@ const degradedReasonOf = (status: EtcdClusterStatus | undefined): string | undef
 
 /** Whether the status differs enough for an Event and a line in the log. */
 export const isNotableStatusChange = (before: EtcdClusterStatus | undefined, status: EtcdClusterStatus): boolean =>
-  planKindAndReason(before) !== planKindAndReason(status) ||
+  (planKindAndReason(before) !== planKindAndReason(status) && !isWaitForLastAct(before?.plan, status.plan)) ||
   (degradedReasonOf(status) !== undefined && degradedReasonOf(status) !== degradedReasonOf(before));
+
+/** Whether a wait only repeats the words of the act before it. */
+const isWaitForLastAct = (before: EtcdClusterStatus['plan'], plan: EtcdClusterStatus['plan']): boolean =>
+  before?.kind === 'Act' && plan?.kind === 'Wait' && before.message === plan.message;
 
 /** Kind and reason of `status.plan` as one string, to see whether the plan has changed. */
 const planKindAndReason = (status: EtcdClusterStatus | undefined): string =>

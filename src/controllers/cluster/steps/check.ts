@@ -28,7 +28,8 @@ export const checkSteps: StepDefinitions<CheckStep> = {
     target: ({ left }) => `${String(left)} keys`,
   },
   KillPod: {
-    execute: ({ kube }, o, { member, uid }) => kube.evict(namespacedName(o, member), uid, killGraceSeconds),
+    execute: ({ kube }, o, { member, uid }) =>
+      kube.evict(namespacedName(o, member), uid, { graceSeconds: killGraceSeconds }),
     describe: ({ uid }) => `evicts the Pod with UID ${uid} within a second, if the disruption budget allows it`,
   },
 };

@@ -39,6 +39,8 @@ export type PodStep =
   | { readonly kind: 'DeletePod'; readonly member: string; readonly uid: string }
   /** For a member that works: the PodDisruptionBudget decides. */
   | { readonly kind: 'EvictPod'; readonly member: string; readonly uid: string }
+  /** Fails if Kubernetes would refuse the eviction. */
+  | { readonly kind: 'DryRunEviction'; readonly member: string; readonly uid: string }
   /** Adopts a Pod of an earlier cluster with the same name. */
   | { readonly kind: 'AdoptPod'; readonly member: string; readonly uid: string; readonly metadata: ObjectMeta }
   /** The Pod of a member that a person gave up. No Service selects the Pod any more, and the operator does not wait for its end. */
@@ -73,6 +75,10 @@ export const podSteps: StepDefinitions<PodStep> = {
   EvictPod: {
     execute: ({ kube }, o, { member, uid }) => kube.evict(namespacedName(o, member), uid),
     describe: ({ uid }) => `evicts the Pod with UID ${uid}, if the disruption budget allows it`,
+  },
+  DryRunEviction: {
+    execute: ({ kube }, o, { member, uid }) => kube.evict(namespacedName(o, member), uid, { dryRun: true }),
+    describe: () => 'evicts the Pod as a dry run',
   },
   AdoptPod: {
     execute: ({ kube }, o, { member, uid, metadata }) =>

@@ -62,6 +62,17 @@ export function evictionCases(tools: Tools): void {
       await expect(evict(other)).rejects.toMatchObject(held(/Cannot evict pod as it would violate/));
     });
 
+    test('as a dry run is refused like a real one, and otherwise changes nothing', async () => {
+      const dryRun = (pod: Pod) => tools.kube.evict(identity(pod), uidOf(pod), { dryRun: true });
+      const [free, kept] = [await running(), await running()];
+      const budget = await budgetOver(free, counts(1));
+      await budgetOver(kept, counts(0));
+      await dryRun(free);
+      expect(await tools.kube.get(podKind, identity(free))).toEqual(free);
+      expect(await tools.kube.get(disruptionBudgetKind, identity(budget))).toEqual(budget);
+      await expect(dryRun(kept)).rejects.toMatchObject(held(/Cannot evict pod as it would violate/));
+    });
+
     test('is refused under a budget that was not counted yet, or not since it was changed', async () => {
       const pod = await running();
       const budget = await budgetOver(pod);

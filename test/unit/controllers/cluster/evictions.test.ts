@@ -20,21 +20,14 @@ const planOf = async (env: TestEnv) => (await env.cluster()).status?.plan;
 const stopped = async (env: TestEnv) =>
   (await listAll(env, podKind)).filter(({ metadata }) => metadata?.deletionTimestamp !== undefined).length;
 
-/** Just before the operator evicts a member, another tool evicts another member. */
+/** Just before the operator evicts a member, another tool tries to evict another member. */
 function overtaken(env: TestEnv, seen: { most: number; refused: number }): WriteInterceptor {
-  let isDone = false;
   return async (write, go) => {
     if (write !== 'evict Pod') return go();
-    if (!isDone) await evictAnother(env);
-    isDone = true;
-    try {
-      return await go();
-    } catch (error) {
-      seen.refused += 1;
-      throw error;
-    } finally {
-      seen.most = Math.max(seen.most, await stopped(env));
-    }
+    await evictAnother(env).catch(() => (seen.refused += 1));
+    const written = await go();
+    seen.most = Math.max(seen.most, await stopped(env));
+    return written;
   };
 }
 
@@ -44,14 +37,14 @@ async function evictAnother(env: TestEnv): Promise<void> {
   await env.others.evict({ ...at, name: other?.metadata?.name ?? '' }, other?.metadata?.uid ?? '');
 }
 
-test('one that somebody else evicts at the same moment is waited for, and nothing is shouted', async () => {
+test('nobody else can evict a member at the same moment', async () => {
   const env = await begun(3);
   const before = await uidsOf(env, podKind);
   const seen = { most: 0, refused: 0 };
   const operator = new TestOperator(env, overtaken(env, seen));
   await reconcileUntil(env, operator, () => isSettled(env));
   await expectCompleteCluster(env, 3);
-  expect({ ...seen, errors: operator.errors }).toEqual({ most: 1, refused: 1, errors: [] });
+  expect({ ...seen, errors: operator.errors }).toEqual({ most: 1, refused: 3, errors: [] });
   expect((await uidsOf(env, podKind)).filter((uid) => before.includes(uid))).toEqual([]);
 });
 
@@ -78,7 +71,7 @@ test('if another PodDisruptionBudget refuses the eviction, the plan has the word
   }
   const { step, conditions } = (await env.cluster()).status ?? {};
   expect(await planOf(env)).toMatchObject({
-    reason: 'RestartingMember',
+    reason: 'WithdrawingMember',
     next:
       `The last attempt failed, and the operator tries again: evict Pod prod/${step?.target ?? ''}: Cannot evict pod as it would ` +
       "violate the pod's disruption budget. The disruption budget theirs needs 3 healthy pods and has 3 currently.",
@@ -139,7 +132,8 @@ test('a member that is not Ready yet, and that somebody else evicts at that mome
   const before = await uidsOf(env, podKind);
   const seen = { most: 0, evicted: 0 };
   const evictOnce: WriteInterceptor = async (write, go) => {
-    if (write === counting && seen.evicted === 0) {
+    const isLast = (await planOf(env))?.reason === 'WithdrawingMember' && !(await listAll(env, podKind)).every(isReady);
+    if (write === 'apply Pod/status' && isLast && seen.evicted === 0) {
       await evictFirst(env, (pod) => !isReady(pod));
       seen.evicted += 1;
     }

@@ -10,7 +10,7 @@
 // 4. The steps before another version, the check of images, and the snapshot before (gates/version-gate.ts, gates/images.ts).
 // 5. A quorum without the member, and the connections of the others (below).
 // 6. A cordoned node, the PodDisruptionBudget (gates/restart.ts), and the transfer of leadership (gates/leader-transfer.ts).
-// 7. A dry run of the new Pod (steps/member.ts).
+// 7. A dry run of the new Pod (steps/member.ts), and the withdrawal from the client Service (gates/withdrawal.ts).
 //
 // A resize waits only for 1 and for `rollout.paused`, unless it lowers the memory limit (gates/resize.ts).
 //
@@ -30,7 +30,6 @@ import {
   isOnDeadNode,
   isVoter,
   lagOf,
-  leaderOf,
   formatMemberNames,
   voterCount,
 } from '../../assess/members.ts';
@@ -42,7 +41,6 @@ import { downTimer, hasTimerLasted, unhealthyTimer } from '../../assess/timers.t
 import { formatChangedFields, trialOf } from '../../assess/trial.ts';
 import { detailedMemberProblem } from '../../assess/member-problems.ts';
 import { downgradeTo, nextVersionOf } from '../../assess/upgrade-path.ts';
-import { awaitsNewPod } from '../../assess/volumes.ts';
 import { wantedSize } from '../../assess/wanted.ts';
 import { transferLeadershipBefore } from '../../gates/leader-transfer.ts';
 import { imageGate, formatImageTrial } from '../../gates/images.ts';
@@ -51,8 +49,7 @@ import { finishResize, startSafeResize, startDisruptiveResize } from '../../gate
 import {
   waitForBudget,
   endPodWithinBudget,
-  isOnlyDisruptedPod,
-  isRestartBlockedByCordon,
+  nextToUpdate,
   waitForMaintenanceWindow,
   waitForUncordon,
   diagnoseWrongImage,
@@ -66,6 +63,7 @@ import { stepsToUpdate, type EndPod, dryRunNextPod } from '../../steps/member.ts
 import { deletePod } from '../../steps/pod.ts';
 import type { Step } from '../../steps/step.ts';
 import { isStartAwaited } from '../../assess/starts.ts';
+import { isWithdrawnToStop, withdrawBeforeStop } from '../../gates/withdrawal.ts';
 
 /** The rule for the rolling update of members to the current spec and etcd version. */
 export const rolloutRule: Rule = {
@@ -217,8 +215,8 @@ const areContainersReady = (m: ObservedMember): boolean => m.pod?.containersRead
 /** Whether the member is healthy, in quorum, compared, caught up and on the right version, as etcd reports it. The kubelet can still say that the Pod is not ready. */
 const isServingAndCaughtUp = (o: Observed, m: ObservedMember): boolean =>
   isHealthy(m) &&
-  m.pod?.inQuorum === true &&
-  !m.pod.deleting &&
+  m.pod?.deleting === false &&
+  (m.pod.inQuorum || isWithdrawnToStop(o, m)) &&
   !isPodChanging(m) &&
   !isStartAwaited(o, m) &&
   describeVersionMismatch(o, m) === undefined &&
@@ -289,17 +287,7 @@ const unhealthyBeforeRestartMs = 30_000;
 
 /** Chooses the next member, and updates it if the others keep a connected quorum. */
 function updateNextMember(o: Observed, behind: readonly ObservedMember[]): RuleVerdict | undefined {
-  const leader = leaderOf(o);
-  // First a member that the budget has counted: for two minutes, Kubernetes allows no other one.
-  // Then a member whose file system grows with its new Pod: the next volume waits for that.
-  // Resizes are last: the kubelet can still apply a lower limit that the operator has given up.
-  const turnOf = (each: ObservedMember) =>
-    16 * Number(isResizable(o, each)) +
-    Number(each === leader) -
-    4 * Number(isOnlyDisruptedPod(o, each)) -
-    2 * Number(awaitsNewPod(each)) +
-    4 * Number(isRestartBlockedByCordon(o, each));
-  const [m] = [...behind].sort((a, b) => turnOf(a) - turnOf(b));
+  const m = nextToUpdate(o);
   if (m === undefined) return undefined;
   const count = { voters: voterCount(o), healthy: healthyVoters(o).length };
   // During a downgrade no replacement can join, so the only voter restarts.
@@ -341,10 +329,12 @@ function restartNow(o: Observed, m: ObservedMember, behind: readonly ObservedMem
   const message = `The operator restarts ${m.name} (${nth})${why === undefined ? ` ${describeRestartPurpose(o, m)}` : `, because ${why}`}.`;
   const steps = memberUpdateSteps(o, m, endPodWithinBudget(o));
   if (steps.length === 0) return undefined;
-  return actIfAny(
-    'RestartingMember',
-    message,
-    [...dryRunNextPod(o, m, nextVersionOf(o, m)), ...steps],
-    withoutUndefined({ next: formatImageTrial(o, [m]) }),
+  const dryRun = dryRunNextPod(o, m, nextVersionOf(o, m));
+  const eviction = steps.flatMap((step) =>
+    step.kind === 'EvictPod' ? { ...step, kind: 'DryRunEviction' as const } : [],
+  );
+  return (
+    withdrawBeforeStop(o, [m], 'restart', [...dryRun, ...eviction]) ??
+    actIfAny('RestartingMember', message, [...dryRun, ...steps], withoutUndefined({ next: formatImageTrial(o, [m]) }))
   );
 }

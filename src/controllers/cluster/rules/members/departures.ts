@@ -48,6 +48,7 @@ import type { Observed } from '../../observed/observed.ts';
 import { latchStep } from '../../steps/claim.ts';
 import { setRole } from '../../steps/pod.ts';
 import type { Step } from '../../steps/step.ts';
+import { withdrawBeforeStop } from '../../gates/withdrawal.ts';
 
 /** The rule that removes lost, corrupt, replaced and surplus voters from the membership. */
 export const departuresRule: Rule = {
@@ -203,7 +204,13 @@ function removeServingVoter(o: Observed): RuleVerdict | undefined {
   if (first === undefined) return undefined;
   if (voterCount(o) <= wantedSize(o))
     return waitForReplacement(o, first, others, `${first.name} stays a member until the replacement is a voter.`);
-  return waitIfRemovalUnsafe(o, first) ?? transferLeadershipBefore(o, first, 'is removed') ?? removeVoter(o, first);
+  const surplus = serving.slice(0, voterCount(o) - wantedSize(o));
+  return (
+    waitIfRemovalUnsafe(o, first) ??
+    transferLeadershipBefore(o, first, 'is removed') ??
+    withdrawBeforeStop(o, surplus, 'removal') ??
+    removeVoter(o, first)
+  );
 }
 
 /** Says why a voter must leave, and under which condition the operator removes it. */

@@ -26,6 +26,7 @@ import { staysWithdrawn } from '../../assess/withdrawal.ts';
 import { updatedIncident } from '../../assess/degraded/incidents.ts';
 import { isKeptFromClients } from '../../assess/degraded/mitigation.ts';
 import { describeIncident, noteIncident } from '../../gates/degraded.ts';
+import { isWithdrawnToStop } from '../../gates/withdrawal.ts';
 
 /** The rule that keeps the role label (voter or learner) and the readiness gate of each member Pod up to date. */
 export const rolesRule: Rule = {
@@ -71,7 +72,7 @@ function roleLabelSteps(m: ObservedMember): Step[] {
 
 /** The step that opens or closes the readiness gate of the member's Pod, if it must change. */
 function readinessGateSteps(o: Observed, m: ObservedMember): Step[] {
-  if (m.pod === undefined || m.pod.deleting || staysWithdrawn(o, m)) return [];
+  if (m.pod === undefined || m.pod.deleting || staysWithdrawn(o, m) || isWithdrawnToStop(o, m)) return [];
   const { inQuorum, reason, message } = readinessGateOf(o, m);
   if (inQuorum === m.pod.inQuorum) return [];
   const { uid } = m.pod;

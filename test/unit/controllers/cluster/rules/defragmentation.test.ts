@@ -30,6 +30,7 @@ import {
 import { inMemory } from '../../../../support/builders/observed.ts';
 import { withFixedQuota } from '../../../../support/builders/on-volumes.ts';
 import { summarizeVerdict, testRuleTable } from '../../../../support/rule-table.ts';
+import { planAfterWithdrawal } from '../../../../support/builders/withdrawal.ts';
 
 const hour = 3_600_000;
 const three = (...is: readonly MemberModifier[]): Modifier =>
@@ -192,7 +193,7 @@ describe('a restart gives space back', () => {
     });
     const verdicts = clusterConditions(o, planCluster(o)).filter(({ type }) => type === 'UpToDate');
     expect(verdicts).toMatchObject([{ status: 'False' }]);
-    expect([rolloutRule.decide(o)?.message, verdicts[0]?.message]).toMatchSnapshot();
+    expect([planAfterWithdrawal(o).message, verdicts[0]?.message]).toMatchSnapshot();
   });
 
   test.each<[string, boolean, readonly Modifier[]]>([

@@ -1,0 +1,77 @@
+// A member leaves the client Service before the operator restarts or removes it. Pure.
+// Danger avoided: a proxy sends a connection to a member that has stopped, and the refused client backs off for seconds.
+import { rfc3339 } from '../../../values/time.ts';
+import { formatMemberNames, healthyVoters, isVoter, voterCount, voters } from '../assess/members.ts';
+import { hasTimerLasted, timerStartedAt, unreadyTimer } from '../assess/timers.ts';
+import { wantedSize } from '../assess/wanted.ts';
+import { doesAnotherServe, isInService, kubeletTimeoutMs, withdrawalExpiryMs } from '../assess/withdrawal.ts';
+import type { ObservedMember } from '../observed/member.ts';
+import type { Observed } from '../observed/observed.ts';
+import { stoppingReason } from '../observed/pod.ts';
+import type { Step } from '../steps/step.ts';
+import { leavingMembers } from './leaving.ts';
+import { nextToUpdate } from './restart.ts';
+import { actIfAny, wait, type RuleVerdict } from './rule.ts';
+
+/** Time for EndpointSlices and proxies to follow a Pod that is not Ready. kube-proxy syncs once a second. */
+const propagationMs = 2_000;
+/** The longest wait for the kubelet to report the only remaining member as Ready. */
+const successorTimeoutMs = 5_000;
+
+const isClosedWithin = ({ now }: Observed, { pod }: ObservedMember, ms: number): boolean =>
+  pod?.stoppingSince !== undefined && Math.abs(now - pod.stoppingSince) < ms;
+
+/** Whether no voter has failed or is being evicted. Otherwise clients need every member that serves. */
+const areAllVotersUp = (o: Observed): boolean =>
+  healthyVoters(o).filter(({ pod }) => pod?.deleting === false).length === voters(o).length;
+
+const isNextToStop = (o: Observed, m: ObservedMember): boolean =>
+  voterCount(o) === wantedSize(o)
+    ? nextToUpdate(o) === m && !o.cluster.spec.rollout.paused && leavingMembers(o).size === 0
+    : voterCount(o) > wantedSize(o) && leavingMembers(o).has(m);
+
+/** The one condition for closing a gate and for keeping it closed, so that two rules cannot undo each other. */
+const isToBeWithdrawn = (o: Observed, m: ObservedMember): boolean =>
+  isVoter(m) && areAllVotersUp(o) && doesAnotherServe(o, m) && isNextToStop(o, m);
+
+/** Whether the member's readiness gate stays closed, because it is about to stop. The gate is the only record. */
+export const isWithdrawnToStop = (o: Observed, m: ObservedMember): boolean =>
+  isClosedWithin(o, m, withdrawalExpiryMs) &&
+  (m.pod?.changing === true ? doesAnotherServe(o, m) : isToBeWithdrawn(o, m));
+
+/**
+ * Takes these members out of the client Service, and waits until proxies have followed. Undefined once they can stop.
+ * `dryRuns` go first, so that a stop that Kubernetes would refuse takes no member from clients.
+ */
+export function withdrawBeforeStop(
+  o: Observed,
+  members: readonly ObservedMember[],
+  stop: 'restart' | 'removal',
+  dryRuns: readonly Step[] = [],
+): RuleVerdict | undefined {
+  const remaining = healthyVoters(o).filter((m) => !members.includes(m));
+  if (!remaining.some(isInService)) return waitForSuccessor(o, remaining);
+  const message = `The operator takes ${formatMemberNames(members)} out of the client Service before the ${stop}.`;
+  const steps = members.filter((m) => isToBeWithdrawn(o, m)).flatMap((m) => closeGate(o, m));
+  if (steps.length > 0) return actIfAny('WithdrawingMember', message, [...dryRuns, ...steps]);
+  return members.some((m) => mayStillGetClients(o, m)) ? wait('WithdrawingMember', message) : undefined;
+}
+
+function closeGate({ now }: Observed, { name, pod }: ObservedMember): readonly Step[] {
+  const gate = { inQuorum: false, reason: stoppingReason, message: 'The operator is about to stop the member.' };
+  return pod?.inQuorum === true ? [{ kind: 'SetInQuorum', member: name, uid: pod.uid, ...gate, at: rfc3339(now) }] : [];
+}
+
+/** A silent kubelet delays the stop, but does not prevent it. */
+const mayStillGetClients = (o: Observed, m: ObservedMember): boolean =>
+  isClosedWithin(o, m, kubeletTimeoutMs) &&
+  (m.pod?.ready === true || !hasTimerLasted(o, unreadyTimer(m), propagationMs));
+
+/** Waits for a member whose gate has just opened, as the replacement of an only member: the Service would be empty. */
+function waitForSuccessor(o: Observed, remaining: readonly ObservedMember[]): RuleVerdict | undefined {
+  const isNew = (m: ObservedMember) => o.now - (timerStartedAt(o, unreadyTimer(m)) ?? 0) < successorTimeoutMs;
+  const next = remaining.find((m) => m.pod?.inQuorum === true && isNew(m));
+  return (
+    next && wait('WithdrawingMember', `The operator stops no member before ${next.name} is in the client Service.`)
+  );
+}
