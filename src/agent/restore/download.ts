@@ -1,7 +1,7 @@
 // Downloads a snapshot to a file, and checks it against its manifest.
 import { createHash } from 'node:crypto';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
-import { Readable, pipeline, type Transform } from 'node:stream';
+import { Readable, pipeline } from 'node:stream';
 import { createZstdDecompress } from 'node:zlib';
 import { StoreError, errorMessage } from '../../errors.ts';
 import { AgentError, catchStoreError } from '../failure.ts';
@@ -77,14 +77,11 @@ async function* decryptAndDecompress(
   yield* compression === 'Zstd' ? decompress(compressed) : compressed;
 }
 
-/** Decompresses a stream, with zstd unless another transform is given. */
-export function decompress(
-  source: AsyncIterable<Uint8Array>,
-  through: Transform = createZstdDecompress({ chunkSize: 1024 * 1024 }),
-): AsyncIterable<Uint8Array> {
+/** Decompresses a snapshot of this operator, which is one frame of zstd. */
+function decompress(source: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
   const input = Readable.from(source, { objectMode: false, highWaterMark: 256 * 1024 });
   // The reader of the output gets the errors.
-  return pipeline(input, through, () => undefined);
+  return pipeline(input, createZstdDecompress({ chunkSize: 1024 * 1024 }), () => undefined);
 }
 
 /** The bytes of the SHA-256 at the end of an etcd snapshot. */

@@ -1,14 +1,14 @@
 // Downloads a database that another tool has stored: a snapshot, or the file member/snap/db of a data directory. No manifest says what it is.
 // Danger avoided: a cluster starts with a part of a file, or etcd's tool panics where a sentence would help.
 import { open, stat, writeFile } from 'node:fs/promises';
-import { createGunzip } from 'node:zlib';
 import { StoreError } from '../../errors.ts';
 import { restorePaths } from '../../etcd/restore.ts';
 import { formatBytes } from '../../values/quantity.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
+import { decompressFile } from '../formats/compression.ts';
 import { inspectDatabaseFile } from '../formats/database-contents.ts';
 import { startFileReports } from '../progress.ts';
-import { decompress, recreateFolder, type FetchTools } from './download.ts';
+import { recreateFolder, type FetchTools } from './download.ts';
 import { AgentError, catchStoreError, errorClause } from '../failure.ts';
 import type { ArchiveSpace } from '../formats/archive.ts';
 import { describeFileType, isDatabase, peek, type ByteStream } from '../formats/file-type.ts';
@@ -68,14 +68,12 @@ async function downloadFile(name: string, path: string, tools: DecodeTools): Pro
 /** The dependencies for decrypting, decompressing and unpacking a downloaded database file. */
 type DecodeTools = FetchTools & ArchiveSpace;
 
-/** The decoders for gzip, zstd, age, tar and zip, each with its magic bytes and their offset. */
+/** The decoders for age, tar and zip, each with its magic bytes and their offset. */
 const decoders: readonly (readonly [
   string,
   number,
   (content: ByteStream, tools: DecodeTools) => ByteStream | Promise<ByteStream>,
 ])[] = [
-  ['\x1f\x8b', 0, (content) => decompress(content, createGunzip({ chunkSize: 128 * 1024 }))],
-  ['\x28\xb5\x2f\xfd', 0, (content) => decompress(content)],
   ['ustar', 257, async (content, space) => (await import('../formats/archive.ts')).databaseInTar(content, space)],
   ['PK', 0, async (content, space) => (await import('../formats/archive.ts')).databaseInZip(content, space)],
   [
@@ -85,6 +83,12 @@ const decoders: readonly (readonly [
   ],
 ];
 
+/** Removes the outermost encoding of a file. Undefined if it has no known one. */
+function decodeLayer(head: string, whole: ByteStream, tools: DecodeTools) {
+  const [, , decode] = decoders.find(([magic, offset]) => head.startsWith(magic, offset)) ?? [];
+  return decompressFile(head, whole) ?? decode?.(whole, tools);
+}
+
 /** How many nested encodings of a database file are decoded: archived, compressed and encrypted, and once more by a tool on the way. */
 const maxEncodingLayers = 4;
 
@@ -92,11 +96,10 @@ const maxEncodingLayers = 4;
 async function* decodeLayers(source: ByteStream, tools: DecodeTools, depth = 0): AsyncGenerator<Uint8Array> {
   try {
     const { head, whole } = await peek(source);
-    const [, , unwrap] = decoders.find(([magic, offset]) => head.startsWith(magic, offset)) ?? [];
-    if (isDatabase(head)) yield* whole;
-    else if (unwrap !== undefined && depth < maxEncodingLayers)
-      yield* decodeLayers(await unwrap(whole, tools), tools, depth + 1);
-    else throw new AgentError('SnapshotDamaged', `The file is ${describeFileType(head)}.`);
+    if (isDatabase(head)) return yield* whole;
+    const inner = depth < maxEncodingLayers ? await decodeLayer(head, whole, tools) : undefined;
+    if (inner === undefined) throw new AgentError('SnapshotDamaged', `The file is ${describeFileType(head)}.`);
+    return yield* decodeLayers(inner, tools, depth + 1);
   } catch (error) {
     if (error instanceof AgentError || error instanceof StoreError || tools.stopping.aborted) throw error;
     throw damagedFileError(errorClause(error));

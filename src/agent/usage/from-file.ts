@@ -3,10 +3,9 @@ import { randomUUID } from 'node:crypto';
 import { open, rm, writeFile, type FileHandle } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { pipeline } from 'node:stream';
-import { createGunzip, createZstdDecompress } from 'node:zlib';
 import type { UsageReport, UsageScope } from '../../crd/schema/usage.ts';
 import { errorMessage } from '../../errors.ts';
+import { decompressFile } from '../formats/compression.ts';
 import { describeFileType, isDatabase, peek, type ByteStream } from '../formats/file-type.ts';
 import { analyzeDatabase } from './analyze.ts';
 import { KeyNames } from './key-names.ts';
@@ -48,11 +47,6 @@ async function openTemporaryFile(): Promise<FileHandle> {
   return file;
 }
 
-const decompressors = [
-  ['\x1f\x8b', createGunzip],
-  ['\x28\xb5\x2f\xfd', createZstdDecompress],
-] as const;
-
 /** Patterns for the first bytes of files that a restore can read, and this command cannot. */
 const unsupportedTypes = [
   [/^(age-encryption|-----BEGIN AGE)/, 'encrypted with age. Decrypt it first: age --decrypt --identity KEY FILE'],
@@ -62,10 +56,8 @@ const unsupportedTypes = [
 
 /** Decompresses the content if necessary. Throws unless the result is a bbolt file. */
 async function* databaseIn(head: string, whole: ByteStream): ByteStream {
-  const [, create] = decompressors.find(([magic]) => head.startsWith(magic)) ?? [];
-  // The reader of the output gets the errors of the pipeline.
-  const plain = await peek(create === undefined ? whole : pipeline(whole, create({ chunkSize }), () => undefined));
-  if (create !== undefined && plain.head === '') throw new Error('it is truncated, or has no content');
+  const plain = await peek(decompressFile(head, whole) ?? whole);
+  if (head !== '' && plain.head === '') throw new Error('it is truncated, or has no content');
   const [, type = describeFileType(plain.head)] = unsupportedTypes.find(([form]) => form.test(plain.head)) ?? [];
   if (!isDatabase(plain.head)) throw new Error(`it is ${type}`);
   yield* plain.whole;
@@ -75,5 +67,7 @@ async function* databaseIn(head: string, whole: ByteStream): ByteStream {
 function explainCopyError(cause: unknown): never {
   const code = String(Object(cause).code);
   if (code === 'ENOSPC') throw new Error(`${tmpdir()} has no room for the database. Set TMPDIR`, { cause });
+  if (code.endsWith('windowTooLarge'))
+    throw new Error('it needs a large window of zstd. Decompress it first: zstd -d --long=31 FILE', { cause });
   throw code.startsWith('Z') ? new Error(`it is truncated or damaged (${errorMessage(cause)})`, { cause }) : cause;
 }

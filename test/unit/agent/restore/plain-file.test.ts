@@ -11,6 +11,7 @@ import { failureAnswer } from '../../../../src/agent/failure.ts';
 import { fetchSnapshot } from '../../../../src/agent/fetch-snapshot.ts';
 import type { FetchTask } from '../../../../src/agent/protocol/task.ts';
 import { databaseFile, databaseOf, databaseWithAuth } from '../../../support/builders/databases.ts';
+import { inTwoFrames, skippableFrame } from '../../../support/builders/zstd.ts';
 import { MemoryStore } from '../../../support/fakes/memory-store.ts';
 
 let volume: string;
@@ -48,6 +49,8 @@ test.each<[string, Buffer]>([
   ['a snapshot', snapshot],
   ['with gzip', gzipSync(snapshot)],
   ['with zstd', zstdCompressSync(snapshot)],
+  ['with several frames of zstd', inTwoFrames(snapshot)],
+  ['with the skippable frames of pzstd', inTwoFrames(snapshot, skippableFrame(4))],
   ['a tar archive', tar],
   ['an archive as k0s makes it', gzipSync(tar)],
   ['an archive as k3s makes it', zip],
@@ -92,6 +95,7 @@ test.each<[string, Buffer, string]>([
   ['a file that is cut at a page', snapshot.subarray(0, 5 * 4096), 'ends after'],
   ['a file that is cut in its digest', snapshot.subarray(0, -1), 'its end'],
   ['gzip that is cut', gzipSync(snapshot).subarray(0, 4000), 'damaged'],
+  ['zstd that is cut', zstdCompressSync(snapshot).subarray(0, 100), 'unexpected end'],
   ['a changed byte', changed(snapshot.length - 100), 'digest'],
   [
     'the database of another program',
