@@ -1,6 +1,15 @@
 // The file format of bbolt, the database of etcd. A file consists of pages. A page has a header, then its elements, and then their keys and
 // values. A branch page lists other pages. A leaf page lists keys, or buckets. A small bucket stands inside the page that lists it.
 
+/** Says why the content of a database file cannot be used, as a clause for people. */
+export class DatabaseFileError extends Error {
+  override readonly name = 'DatabaseFileError';
+}
+
+/** The error for a page that cannot be part of a tree. The page of an inline bucket has the number zero. */
+export const damagedPageError = (number: number): DatabaseFileError =>
+  new DatabaseFileError(`${number === 0 ? 'a page' : `page ${number}`} of the database is damaged`);
+
 /** The fields of a bbolt meta page. */
 export interface BoltMeta {
   readonly pageSize: number;
@@ -43,6 +52,14 @@ export const readPageHeader = (page: Buffer): PageHeader => ({
   more: page.readUInt32LE(12),
 });
 
+/** Parses the header of the page to which a tree points with this number. Throws if it is no such page. */
+export function readTreePageHeader(page: Buffer, number: number, pages: number): PageHeader {
+  const header = readPageHeader(page);
+  const isValid = header.kind === 'leaf' || (header.kind === 'branch' && header.elements > 0);
+  if (!isValid || header.number !== number || number + header.more >= pages) throw damagedPageError(number);
+  return header;
+}
+
 /** The kind of a bbolt page, by the flags in its header. */
 const pageKindByFlag: Readonly<Record<number, 'branch' | 'leaf'>> = { 1: 'branch', 2: 'leaf' };
 
@@ -63,14 +80,20 @@ export const keyOffsetOf = (page: Buffer, element: number): number => element + 
 /** Whether an element of a bbolt leaf page is a nested bucket, and not a plain key. */
 export const isBucket = (page: Buffer, element: number): boolean => page.readUInt32LE(element) === 1;
 
-/** The keys and values of a bbolt leaf page, in the order of the keys. */
+/** The keys and values of a bbolt leaf page, in the order of the keys. Throws if they overlap or exceed the page. */
 export function leafEntries(page: Buffer): readonly (readonly [key: Buffer, value: Buffer])[] {
   const entries: [Buffer, Buffer][] = [];
-  for (let index = 0, { elements } = readPageHeader(page); index < elements; index += 1) {
+  const { number, elements } = readPageHeader(page);
+  let end = elementOffset(elements);
+  if (end > page.length) throw damagedPageError(number);
+  for (let index = 0; index < elements; index += 1) {
     const element = elementOffset(index);
     const key = keyOffsetOf(page, element);
     const value = key + page.readUInt32LE(element + 8);
-    entries.push([page.subarray(key, value), page.subarray(value, value + page.readUInt32LE(element + 12))]);
+    const previousEnd = end;
+    end = value + page.readUInt32LE(element + 12);
+    if (key < previousEnd || end > page.length) throw damagedPageError(number);
+    entries.push([page.subarray(key, value), page.subarray(value, end)]);
   }
   return entries;
 }

@@ -42,7 +42,6 @@ async function lastRevisionBelow(file: FileHandle, meta: BoltMeta, root: number)
     const { bytes } = await readPage(file, meta, number);
     const { kind, elements } = readPageHeader(bytes);
     if (kind === 'leaf') return leafEntries(bytes).at(-1)?.[0].readBigInt64BE(0);
-    if (kind === 'other') break;
     number = childPageOf(bytes, elementOffset(elements - 1));
   }
   throw new Error('its pages form no tree');

@@ -2,12 +2,14 @@
 import type { FileHandle } from 'node:fs/promises';
 import {
   childPageOf,
+  damagedPageError,
   elementOffset,
   leafEntries,
   metaBytes,
   readBucket,
   readPageHeader,
   readMeta,
+  readTreePageHeader,
   type BoltMeta,
 } from './bbolt.ts';
 
@@ -44,22 +46,28 @@ export async function readBucketEntries(
   return root === 0 ? entries : (await readLeafPages(file, meta, root)).flatMap(({ bytes }) => leafEntries(bytes));
 }
 
-/** Reads all bbolt leaf pages in the subtree under this page, in the order of their keys. */
-export async function readLeafPages(file: FileHandle, meta: BoltMeta, number: number): Promise<readonly BoltPage[]> {
+/** Reads all bbolt leaf pages in the subtree under this page, in the order of their keys. `seen` detects a cycle. */
+export async function readLeafPages(
+  file: FileHandle,
+  meta: BoltMeta,
+  number: number,
+  seen = new Set<number>(),
+): Promise<readonly BoltPage[]> {
+  if (seen.has(number)) throw damagedPageError(number);
+  seen.add(number);
   const page = await readPage(file, meta, number);
   const { kind, elements } = readPageHeader(page.bytes);
   if (kind === 'leaf') return [page];
-  if (kind === 'other') throw new Error(`page ${number} of the database is damaged`);
   const children = Array.from({ length: elements }, (_, index) => childPageOf(page.bytes, elementOffset(index)));
-  return (await Promise.all(children.map((child) => readLeafPages(file, meta, child)))).flat();
+  return (await Promise.all(children.map((child) => readLeafPages(file, meta, child, seen)))).flat();
 }
 
-/** Reads one page of a bbolt file, with its overflow pages. */
+/** Reads one branch or leaf page of a bbolt file, with its overflow pages. */
 export async function readPage(file: FileHandle, { pageSize, pages }: BoltMeta, number: number): Promise<BoltPage> {
+  if (number >= pages) throw damagedPageError(number);
   const at = number * pageSize;
   const first = await readBytes(file, at, pageSize);
-  const { more } = readPageHeader(first);
-  if (number + more >= pages) throw new Error(`page ${number} of the database is damaged`);
+  const { more } = readTreePageHeader(first, number, pages);
   return { at, bytes: more === 0 ? first : await readBytes(file, at, (1 + more) * pageSize) };
 }
 

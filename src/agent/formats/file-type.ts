@@ -5,8 +5,8 @@ export type ByteStream = AsyncIterable<Uint8Array>;
 /** Whether the first bytes of a file have the magic number of a bbolt database. */
 export const isDatabase = (head: string): boolean => head.startsWith('\xed\xda\x0c\xed', 16);
 
-/** How many bytes at the start of a file are read to detect its type. */
-const headSize = 512;
+/** How many bytes at the start of a file are read to detect its type: up to the magic number of a second page. */
+const headSize = 4_096 + 20;
 
 /** Reads the first bytes of a stream, and returns them with a stream that still has everything. */
 export async function peek(source: ByteStream): Promise<{ readonly head: string; readonly whole: ByteStream }> {
@@ -27,6 +27,8 @@ export async function peek(source: ByteStream): Promise<{ readonly head: string;
 /** Patterns for the first bytes of files that are no etcd database, each with its description for the error message. */
 const otherFileTypes: readonly (readonly [RegExp, string])[] = [
   [/^$/, 'empty'],
+  [/^.{4112}\xed\xda\f\xed/s, 'a database whose first page is damaged'],
+  [/^\0{512}/, 'damaged, or no database of etcd: it begins with zeros'],
   [/^(BZh|.7zXZ)/s, 'compressed with bzip2 or xz. Decompress it, or use gzip or zstd'],
   [/^\s*</, 'a page of HTML or XML. Probably its download has failed'],
   [/^\s*\{/, 'JSON, and no database. For a manifest, set `location.manifest` instead'],

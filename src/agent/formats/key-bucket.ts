@@ -3,7 +3,7 @@
 import { readSync } from 'node:fs';
 import type { FileHandle } from 'node:fs/promises';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { childPageOf, elementOffset, leafEntries, readBucket, readPageHeader } from './bbolt.ts';
+import { childPageOf, elementOffset, leafEntries, readBucket, readPageHeader, readTreePageHeader } from './bbolt.ts';
 import type { BoltBucket, BoltMeta } from './bbolt.ts';
 import { keyBucket } from './bucket-facts.ts';
 import { readBuckets, readNewestMeta } from './database-file.ts';
@@ -68,8 +68,7 @@ function pageReaderOf({ fd }: FileHandle, { pageSize, pages }: BoltMeta): (numbe
   };
   return (number) => {
     const page = read(number, 1);
-    const { kind, more } = readPageHeader(page);
-    if (kind === 'other' || number + more >= pages) throw new Error(`page ${number} of the database is damaged`);
+    const { more } = readTreePageHeader(page, number, pages);
     return more === 0 ? page : read(number, 1 + more);
   };
 }

@@ -2,6 +2,7 @@
 import type { FileHandle } from 'node:fs/promises';
 import { storedBytesOf } from '../../crd/helpers/usage.ts';
 import { formatBytes } from '../../values/quantity.ts';
+import { DatabaseFileError } from '../formats/bbolt.ts';
 import { bucketFacts, keyBucket, maxRevision, mergeFacts } from '../formats/bucket-facts.ts';
 import { readBuckets, readNewestMeta, readRootBucketPages } from '../formats/database-file.ts';
 import { readKeyPages } from '../formats/key-bucket.ts';
@@ -16,13 +17,14 @@ export type Analysis = Awaited<ReturnType<typeof analyzeDatabase>>;
 export async function analyzeDatabase(file: FileHandle, names: KeyNames, onProgress: (fraction: number) => void) {
   const { size } = await file.stat();
   const meta = await readNewestMeta(file).catch((cause: unknown) => {
-    throw new Error('it is truncated or damaged in its first two pages', { cause });
+    throw new DatabaseFileError('it is truncated or damaged in its first two pages', { cause });
   });
   const fileBytes = meta.pages * meta.pageSize;
   if (size < fileBytes)
-    throw new Error(`it is truncated, and ends after ${formatBytes(size)} of ${formatBytes(fileBytes)}`);
+    throw new DatabaseFileError(`it is truncated, and ends after ${formatBytes(size)} of ${formatBytes(fileBytes)}`);
   const buckets = await readBuckets(file, meta);
-  if (!buckets.has(keyBucket) || !buckets.has('meta')) throw new Error('it is a database of another program than etcd');
+  if (!buckets.has(keyBucket) || !buckets.has('meta'))
+    throw new DatabaseFileError('it is a database of another program than etcd');
   const { compactRevision, contains = [] } = mergeFacts([...buckets].map(([name, value]) => bucketFacts(name, value)));
   const others = await measureOtherBuckets(file, buckets.keys());
   const { counts, tree } = await countKeys(file, names, onProgress);
@@ -31,6 +33,7 @@ export async function analyzeDatabase(file: FileHandle, names: KeyNames, onProgr
     (sum, { bytes }) => sum + bytes.length,
     2 * meta.pageSize + others.bytes + tree.bytes,
   );
+  if (usedBytes > fileBytes) throw new DatabaseFileError('it is damaged: its pages overlap');
   const totals = {
     revision: Number(maxRevision(tree.lastRevision, compactRevision, 1n)),
     fileBytes,

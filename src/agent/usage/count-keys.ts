@@ -68,6 +68,7 @@ function readEntry(keyValue: Buffer, names: KeyNames): Entry {
   const entry: Entry = { name: undefined, bytes: 0, version: 0, hasLease: false };
   for (const reader = readerOf(keyValue); reader.pos < reader.len;) {
     const tag = reader.uint32();
+    if (tag === 0) throw new Error('an entry of the database has zeros instead of a field');
     entry.hasLease ||= tag === varintTag(6);
     if (tag === bytesTag(1) || tag === bytesTag(5)) {
       const end = readFieldEnd(reader);

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { UsageReport, UsageScope } from '../../crd/schema/usage.ts';
 import { errorMessage } from '../../errors.ts';
+import { DatabaseFileError } from '../formats/bbolt.ts';
 import { decompressFile } from '../formats/compression.ts';
 import { describeFileType, isDatabase, peek, type ByteStream } from '../formats/file-type.ts';
 import { analyzeDatabase } from './analyze.ts';
@@ -25,7 +26,8 @@ export async function usageOfFile(
   const isUsable = isDatabase(head) && (await source.stat()).isFile();
   await using copy = isUsable ? undefined : await openTemporaryFile();
   if (copy !== undefined) await writeFile(copy, databaseIn(head, whole)).catch(explainCopyError);
-  return buildUsageReport(await analyzeDatabase(copy ?? source, new KeyNames(scope), onProgress), maxPrefixes);
+  const analysis = await analyzeDatabase(copy ?? source, new KeyNames(scope), onProgress).catch(explainParseError);
+  return buildUsageReport(analysis, maxPrefixes);
 }
 
 const chunkSize = 2 ** 18;
@@ -70,4 +72,10 @@ function explainCopyError(cause: unknown): never {
   if (code.endsWith('windowTooLarge'))
     throw new Error('it needs a large window of zstd. Decompress it first: zstd -d --long=31 FILE', { cause });
   throw code.startsWith('Z') ? new Error(`it is truncated or damaged (${errorMessage(cause)})`, { cause }) : cause;
+}
+
+/** For `catch`: pages have no checksums, so damage can show as any error of the parsers for their content. */
+function explainParseError(cause: unknown): never {
+  if (cause instanceof DatabaseFileError || 'syscall' in Object(cause)) throw cause;
+  throw new Error('it is damaged: the content of a page cannot be decoded', { cause });
 }

@@ -96,6 +96,7 @@ test.each<[string, Buffer, string]>([
   ['a file that is cut in its digest', snapshot.subarray(0, -1), 'its end'],
   ['gzip that is cut', gzipSync(snapshot).subarray(0, 4000), 'damaged'],
   ['zstd that is cut', zstdCompressSync(snapshot).subarray(0, 100), 'unexpected end'],
+  ['a zeroed first page', Buffer.from(snapshot).fill(0, 0, 4096), 'first page'],
   ['a changed byte', changed(snapshot.length - 100), 'digest'],
   [
     'the database of another program',
