@@ -22,8 +22,10 @@ export async function usageOfFile(
   onProgress: (fraction: number) => void = () => undefined,
 ): Promise<UsageReport> {
   await using source = await open(path);
+  const stats = await source.stat();
+  if (stats.isDirectory()) throw new Error('it is a folder. In a data directory, the database is member/snap/db');
   const { head, whole } = await peek(chunksOf(source));
-  const isUsable = isDatabase(head) && (await source.stat()).isFile();
+  const isUsable = isDatabase(head) && stats.isFile();
   await using copy = isUsable ? undefined : await openTemporaryFile();
   if (copy !== undefined) await writeFile(copy, databaseIn(head, whole)).catch(explainCopyError);
   const analysis = await analyzeDatabase(copy ?? source, new KeyNames(scope), onProgress).catch(explainParseError);

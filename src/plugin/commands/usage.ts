@@ -1,6 +1,7 @@
 // Shows what fills a database: that of a cluster through an EtcdOperation, or a local file without Kubernetes.
 import { stat, writeFile } from 'node:fs/promises';
 import { basename } from 'node:path';
+import { getSystemErrorMap } from 'node:util';
 import { maxUsageDepth } from '../../crd/helpers/usage.ts';
 import type { UsageScope } from '../../crd/schema/usage.ts';
 import { errorMessage } from '../../errors.ts';
@@ -33,7 +34,7 @@ export const usageCommand: Command = {
     call.say(output === 'json' ? `${printableJSON(json)}\n` : usageScreen(result, scope));
     if (html === undefined) return;
     const { usagePage } = await import('../usage/page.ts');
-    await writeFile(String(html), usagePage(result)).catch(failWith('Cannot write the page'));
+    await writeFile(String(html), usagePage(result)).catch(failWith('write', String(html)));
     call.warn(printableLines([`Wrote ${String(html)}. It has names of keys and users, and no values.`]));
   },
 };
@@ -63,7 +64,7 @@ const identityOf = (path: string): Promise<string> =>
   );
 
 async function analyzeCluster(call: Invocation, usage: UsageScope): Promise<UsageResult> {
-  const cluster = await namedOrOnlyCluster(call);
+  const cluster = await namedOrOnlyCluster(call).catch((cause: unknown) => suggestFileOption(call, cause));
   const report = await runOperation(
     { ...call, say: call.warn },
     cluster,
@@ -71,6 +72,15 @@ async function analyzeCluster(call: Invocation, usage: UsageScope): Promise<Usag
     { generateName: 'usage-', resultOf: (status) => status.usage },
   );
   return { title: clusterDisplayKey(cluster), report, cluster };
+}
+
+/** Rethrows why no cluster was found, with a hint if its name is that of a file. A cluster can have such a name too. */
+async function suggestFileOption({ args: [name = ''] }: Invocation, cause: unknown): Promise<never> {
+  // Mostly there is no such file.
+  const stats = await stat(name).catch(() => undefined);
+  if (stats === undefined || stats.isDirectory()) throw cause;
+  const hint = `To analyze the file ${name}, put --file before its name.`;
+  throw new CliError(cause instanceof CliError ? [...cause.message.split('\n'), hint] : hint, { cause });
 }
 
 const progressIntervalMs = 2_000;
@@ -82,12 +92,14 @@ async function analyzeFile({ warn }: Invocation, path: string, scope: UsageScope
   const print = () => warn(done === 0 ? 'Reading the file.\n' : `${Math.floor(done * 100)} %\n`);
   using _ = setInterval(print, progressIntervalMs);
   const analyzed = usageOfFile(path, scope, (fraction) => (done = fraction));
-  return { title: basename(path), report: await analyzed.catch(failWith(`Cannot analyze ${path}`)) };
+  return { title: basename(path), report: await analyzed.catch(failWith('analyze', path)) };
 }
 
-/** For `catch`: ends the command with what has failed, and the cause. */
+/** For `catch`: ends the command with what has failed, and the cause. That can be about another path, as in TMPDIR. */
 const failWith =
-  (what: string) =>
-  (cause: unknown): never => {
-    throw new CliError(withFullStop(`${what}: ${errorMessage(cause)}`), { cause });
+  (verb: string, path: string) =>
+  (cause: NodeJS.ErrnoException): never => {
+    const [, text = errorMessage(cause)] = getSystemErrorMap().get(cause.errno ?? 0) ?? [];
+    const other = (cause.path ?? path) === path ? '' : ` (${cause.path})`;
+    throw new CliError(withFullStop(`Cannot ${verb} ${path}: ${text}${other}`), { cause });
   };

@@ -52,7 +52,11 @@ test.each([
   ['--file=a -o yaml', /--output/],
   ['--file=a shop', /Choose one/],
   ['--file=LICENSE --html=./LICENSE', /overwrite/],
-  ['--file=missing.db', /no such file/],
+  ['--file=missing.db', /missing.db: no such file or directory\.$/],
+  ['--file=src', /folder.*member\/snap\/db/],
+  ['--file=test/fixtures/databases/3.6.db.zst --html=src', /write src: [a-z ]+ directory\.$/],
+  ['./LICENSE', /--file/],
+  ['./missing', /no name of an object.*$/],
 ])('usage %s is refused', async (args, message) => {
   await expect(runPlugin(['usage', ...args.split(' ')], () => undefined)).rejects.toThrow(message);
 });
