@@ -46,6 +46,7 @@ export function verdictOf({ report, cluster }: UsageResult): Verdict {
   return {
     size: `database ${formatBytes(fileBytes)}${quota}${alarm}`,
     causes: [
+      ...unmatchedPrefixOf(report),
       `The file has ${formatBytes(report[part])} of ${partNames[part]}.`,
       ...originOf(report, part),
       ...overheadOf(report),
@@ -53,7 +54,7 @@ export function verdictOf({ report, cluster }: UsageResult): Verdict {
       ...(remedy === 'DeleteOrGrow' ? [] : hotKeyOf(report)),
     ],
     remedy,
-    action: remedy === 'None' ? 'Nothing to do about the size.' : actionsFor(cluster)[remedy],
+    action: remedy === 'None' ? 'Nothing to do about the size.' : actionsFor(report, cluster)[remedy],
   };
 }
 
@@ -65,6 +66,12 @@ function mainPartOf(report: UsageReport): MainPart {
   return oldBytes * withOverhead > freeBytes ? 'oldBytes' : 'freeBytes';
 }
 
+/** Says that no key has the chosen prefix, because the empty tables alone look like an empty database. */
+const unmatchedPrefixOf = ({ prefixes: [root] }: UsageReport): readonly string[] =>
+  root !== undefined && root.name !== '' && storedBytesOf(root) === 0
+    ? [`No key begins with ${root.name}: check --prefix.`]
+    : [];
+
 /** Names the key, or else the longest prefix, that has most of this part among the listed keys. */
 function originOf(report: UsageReport, part: MainPart): readonly string[] {
   if (part === 'freeBytes') return ['Deleted keys and compacted revisions have left it behind.'];
@@ -72,7 +79,7 @@ function originOf(report: UsageReport, part: MainPart): readonly string[] {
   const isMost = ({ amount }: RankedName): boolean => amount > (root?.amount ?? 0) / 2;
   const key = (part === 'liveBytes' ? report.largestKeys : report.oldKeys).find(isMost);
   const origin = key ?? below.findLast(isMost) ?? root;
-  if (origin === undefined || report[part] === 0) return [];
+  if (origin === undefined || origin.amount === 0) return [];
   if (origin.name === '') return ['No single prefix has most of it.'];
   const where = key === undefined ? 'below' : 'in the key';
   return [`${formatShare(origin.amount, report[part])} of it is ${where} ${withWriters(origin)}.`];
@@ -97,18 +104,21 @@ const withWriters = (row: RankedName): string =>
   row.writers === undefined ? row.name : `${row.name}, where ${formatWriters(row)} can write`;
 
 /** What to do for each remedy: with this operator for a cluster, and with etcd's own tools for a file. */
-function actionsFor(cluster: EtcdCluster | undefined) {
+function actionsFor({ revision, prefixes }: UsageReport, cluster: EtcdCluster | undefined) {
+  // A delete in etcd bypasses the finalizers and the admission of Kubernetes.
+  const kubernetes = prefixes.some(({ name }) => name.startsWith('/registry/'))
+    ? ' Keys below /registry/ are Kubernetes objects: delete them with `kubectl delete`, not with etcdctl.'
+    : '';
   if (cluster === undefined)
     return {
-      DeleteOrGrow: 'If space is short, delete keys, or raise `--quota-backend-bytes`.',
-      Compact:
-        'Run `etcdctl compact REVISION`, and then `etcdctl defrag` on one member at a time. Set a shorter `--auto-compaction-retention`.',
+      DeleteOrGrow: `If space is short, delete keys, or raise \`--quota-backend-bytes\`.${kubernetes}`,
+      Compact: `Run \`etcdctl compact ${revision}\`, and then \`etcdctl defrag\` on one member at a time. Set a shorter \`--auto-compaction-retention\`.`,
       Defragment: 'Run `etcdctl defrag` on one member at a time.',
     };
   const defragment = pluginCommandFor(cluster, 'defragment');
   const quota = cluster.spec.etcd.backendQuota === undefined ? '' : '`spec.etcd.backendQuota`, and if needed ';
   return {
-    DeleteOrGrow: `Delete keys, or raise ${quota}\`spec.storage.size\`.`,
+    DeleteOrGrow: `Delete keys, or raise ${quota}\`spec.storage.size\`.${kubernetes}`,
     Compact: `Run \`${defragment} --compact\`. Then write less, or keep less in \`spec.etcd.autoCompaction\`.`,
     Defragment: `Run \`${defragment}\`.`,
   };

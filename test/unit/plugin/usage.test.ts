@@ -36,6 +36,20 @@ test('the verdict on live data does not name a tenant who only writes often', ()
   ).toEqual(['EtcdUser billing/app']);
 });
 
+test('objects of Kubernetes are to be deleted with kubectl', () => {
+  const report = reportOf(keysBelow('/registry/configmaps/a/', 10, 1e6));
+  for (const result of [{ title: 'file' }, tenantsResult])
+    expect(verdictOf({ ...result, report }).action).toContain('`kubectl delete`');
+});
+
+test('the verdict says that a prefix matches nothing, and gives it no share', async () => {
+  let said = '';
+  const args = ['usage', '--file=test/fixtures/databases/3.6.db.zst', '--prefix=/typo/', '--output=json'];
+  await runPlugin(args, (text) => (said += text));
+  const causes: string[] = JSON.parse(said).verdict.causes;
+  expect(causes.filter((cause) => cause.includes('/typo/'))).toEqual([expect.stringMatching(/^No key/)]);
+});
+
 test('the keys of Kubernetes show by resource, and the largest resource by namespace', () => {
   const report = reportOf([
     ...Array.from({ length: 30 }, (_, n) => ({ key: `/registry/configmaps/team-${n}/a`, bytes: 1e6 - n })),
