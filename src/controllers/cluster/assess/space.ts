@@ -7,6 +7,7 @@ import { parseTimeMs } from '../../../values/time.ts';
 import { minReclaimBytes, quotaOf } from '../desired/arguments.ts';
 import type { ObservedMember } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
+import { isAlarmRaised } from './alarms.ts';
 import { reachableAnswerOf, isHealthy, isVoter, type ReachableMemberAnswer } from './members.ts';
 import { databaseReadAllowanceMs } from '../../../etcd/read-allowance.ts';
 
@@ -115,14 +116,16 @@ export function formatSpaceAdvice({ cluster: { spec } }: Observed, { storageSize
 export const sizeUpdateIntervalMs = 60_000;
 
 /**
- * The database size for the status: keeps the old number until it is wrong by 5 %, and a minute has passed. After a defragmentation, the new size counts at
- * once.
+ * The database size for the status: keeps the old number until it is wrong by 5 %, and a minute has passed. It does not
+ * wait after a defragmentation, or while space is short: the old number would contradict the reason in the status.
  */
 export function throttledSize(o: Observed, before: string | undefined, next: string): string {
-  const isDue = o.now - (o.earlier?.numbersAt ?? 0) >= sizeUpdateIntervalMs;
+  const isDue = isSpaceShort(o) || o.now - (o.earlier?.numbersAt ?? 0) >= sizeUpdateIntervalMs;
   const isFreed = before !== undefined && 2 * (wholeQuantity(next) ?? 0) < (wholeQuantity(before) ?? 0);
   return before === undefined || isDue || isFreed ? roughSize(before, next) : before;
 }
+
+const isSpaceShort = (o: SpaceInputs): boolean => isAlarmRaised(o, 'NOSPACE') || o.members.some(isNearlyFull);
 
 /** The size to report in the status: keeps the old number until it is wrong by 5 %. */
 export function roughSize(before: string | undefined, next: string): string {

@@ -6,6 +6,7 @@ import { formatBytes } from '../../../../src/values/quantity.ts';
 import { clusterStatusOf } from '../../../../src/controllers/cluster/report/status.ts';
 import { reasons } from '../../../../src/crd/reasons.ts';
 import { act, stalled, wait } from '../../../../src/controllers/cluster/gates/rule.ts';
+import { noSpaceAlarms } from '../../../support/builders/full-databases.ts';
 import {
   bootstrapStatus,
   down,
@@ -211,8 +212,8 @@ test('the size of the smallest volume is the size that the spec can be set back 
 });
 
 describe('numbers', () => {
-  const sized = (dbSize: number, numbersAt: number) =>
-    observed(members(member('a', voter(), running({ dbSize }))), withStatus({ dbSize: '100Mi' }), (o) => ({
+  const sized = (dbSize: number, numbersAt: number, more: Parameters<typeof running>[0] = {}) =>
+    observed(members(member('a', voter(), running({ dbSize, ...more }))), withStatus({ dbSize: '100Mi' }), (o) => ({
       ...o,
       earlier: { now: now - 250, numbersAt, learners: {}, since: {} },
     }));
@@ -226,6 +227,14 @@ describe('numbers', () => {
     ['change after a minute by 5 % and more', 105 * mebi, minuteAgo, '105Mi'],
   ])('%s', (_, size, at, expected) => {
     expect(clusterStatusOf(sized(size, at), settled).dbSize).toBe(expected);
+  });
+
+  test.each([
+    ['under NOSPACE', { alarms: noSpaceAlarms('a1') }],
+    ['near the quota', { quota: 125 * mebi }],
+  ])('change at once %s, but only by 5 percent and more', (_, more) => {
+    const sizes = [104, 120].map((size) => clusterStatusOf(sized(size * mebi, now, more), settled).dbSize);
+    expect(sizes).toEqual(['100Mi', '120Mi']);
   });
 
   test.each([
