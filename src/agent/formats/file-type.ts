@@ -2,8 +2,8 @@
 
 export type ByteStream = AsyncIterable<Uint8Array>;
 
-/** Whether the first bytes of a file have the magic number of a bbolt database. */
-export const isDatabase = (head: string): boolean => head.startsWith('\xed\xda\x0c\xed', 16);
+/** Whether a file begins with page 0 of bbolt. Compression can leave the magic number alone at the same offset. */
+export const isDatabase = (head: string): boolean => head.startsWith('\0\0') && head.startsWith('\xed\xda\x0c\xed', 16);
 
 /** How many bytes at the start of a file are read to detect its type: up to the magic number of a second page. */
 const headSize = 4_096 + 20;
