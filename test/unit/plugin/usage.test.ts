@@ -2,6 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { buildUsageReport } from '../../../src/agent/usage/report.ts';
 import { runPlugin } from '../../../src/plugin/run.ts';
+import { usagePage } from '../../../src/plugin/usage/page.ts';
 import { usageScreen } from '../../../src/plugin/usage/screen.ts';
 import { verdictOf } from '../../../src/plugin/usage/verdict.ts';
 import { analysisOf, keysBelow, tenantsResult, type StoredKey } from '../../support/builders/usage.ts';
@@ -50,6 +51,17 @@ test('the verdict says that a prefix matches nothing, and gives it no share', as
   expect(causes.filter((cause) => cause.includes('/typo/'))).toEqual([expect.stringMatching(/^No key/)]);
 });
 
+test.each([
+  [100, false],
+  [30_000, true],
+])('with %i rewritten keys without a separator, the output is short, and says if it is approximate', (count, says) => {
+  const result = { title: 'file', report: reportOf(keysBelow('a', count, 100, { version: 2 })) };
+  for (const output of [usageScreen(result, {}), usagePage(result)]) {
+    expect(output.length).toBeLessThan(20_000);
+    expect(output.includes('approximate')).toBe(says);
+  }
+});
+
 test('the keys of Kubernetes show by resource, and the largest resource by namespace', () => {
   const report = reportOf([
     ...Array.from({ length: 30 }, (_, n) => ({ key: `/registry/configmaps/team-${n}/a`, bytes: 1e6 - n })),
@@ -58,6 +70,7 @@ test('the keys of Kubernetes show by resource, and the largest resource by names
   const rowsOf = (scope: object) => usageScreen({ title: 'file', report }, scope).match(/(?<=^ +\/registry\/)\S+/gm);
   expect(rowsOf({})).toEqual(['configmaps/', ...[0, 1, 2].map((n) => `configmaps/team-${n}/`), 'pods/', 'secrets/']);
   expect(rowsOf({ depth: 3 })).toHaveLength(35);
+  expect(verdictOf({ title: 'file', report }).causes.join()).toContain('below /registry/configmaps/.');
 });
 
 test.each([
