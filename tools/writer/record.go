@@ -24,6 +24,15 @@ type attempt struct {
 	End      int64  `json:"end"`
 	Revision int64  `json:"revision,omitempty"`
 	Maybe    string `json:"maybe,omitempty"` // the error of an attempt that was not acknowledged
+	// The client's dials that have ended since its last attempt. gRPC repeats a failed one without telling the caller.
+	Dials []dialResult `json:"dials,omitempty"`
+}
+
+// dialResult is one try to open a TCP connection, with the lookup of the name.
+type dialResult struct {
+	Start int64  `json:"start"`
+	End   int64  `json:"end"`
+	Error string `json:"error,omitempty"`
 }
 
 // recorder appends; a line is with the kernel before its client goes on, so a killed writer keeps what it recorded.

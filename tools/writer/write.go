@@ -79,7 +79,7 @@ func (w *writer) progress() progress {
 }
 
 func (w *writer) runClient(ctx context.Context, client int, interval time.Duration) {
-	etcd := &connection{endpoints: w.endpoints}
+	etcd := &connection{endpoints: w.endpoints, now: w.now}
 	if startAddresses != nil {
 		etcd.startAddress = startAddresses[client]
 	}
@@ -110,6 +110,7 @@ func (w *writer) attempt(etcd *connection, client, n int) error {
 	answer, err := etcd.put(ctx, one.Key, one.Value)
 	cancel()
 	one.End = w.now()
+	one.Dials = etcd.takeDials()
 	if err == nil {
 		one.Revision = answer.Header.Revision
 		etcd.hasWritten.Store(true)
@@ -144,20 +145,43 @@ type connection struct {
 	// If set, it replaces the endpoints until a write is acknowledged.
 	startAddress string
 	hasWritten   atomic.Bool
+
+	// The clock of the record. Without one, dials are not recorded.
+	now   func() int64
+	mutex sync.Mutex
+	dials []dialResult
 }
 
-// dialTCP lets a client of a Service begin on a chosen member.
+// dialTCP records each dial, and lets a client of a Service begin on a chosen member.
 func (c *connection) dialTCP(ctx context.Context, address string) (net.Conn, error) {
-	if !c.hasWritten.Load() {
+	if c.startAddress != "" && !c.hasWritten.Load() {
 		address = c.startAddress
 	}
-	return new(net.Dialer).DialContext(ctx, "tcp", address)
+	result := dialResult{Start: c.now()}
+	conn, err := new(net.Dialer).DialContext(ctx, "tcp", address)
+	result.End = c.now()
+	if err != nil {
+		result.Error = err.Error()
+	}
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	c.dials = append(c.dials, result)
+	return conn, err
+}
+
+// takeDials returns the dials that have ended since the last call.
+func (c *connection) takeDials() []dialResult {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	dials := c.dials
+	c.dials = nil
+	return dials
 }
 
 func (c *connection) open() (err error) {
 	if c.client == nil {
 		config := clientConfig(c.endpoints)
-		if c.startAddress != "" {
+		if c.now != nil {
 			config.DialOptions = append(config.DialOptions, grpc.WithContextDialer(c.dialTCP))
 		}
 		c.client, err = clientv3.New(config)

@@ -23,6 +23,7 @@ interface Attempt {
   end: number;
   revision?: number;
   maybe?: string;
+  dials?: { error?: string }[];
 }
 
 interface Verdict {
@@ -74,6 +75,13 @@ describe('what was acknowledged while each member was killed in turn', () => {
     expect(verdict.acknowledged + verdict.maybe).toBe(attempts.length);
     expect(attempts.every(({ revision, maybe }) => (revision === undefined) !== (maybe === undefined))).toBe(true);
   });
+});
+
+test('the record has refused connections that no write has failed for', async () => {
+  const acknowledged = (await attemptsOf(record)).filter(({ revision }) => revision !== undefined);
+  const errors = acknowledged.flatMap(({ dials = [] }) => dials.map(({ error }) => error));
+  expect(errors).toContainEqual(expect.stringContaining('connection refused'));
+  expect(errors).toContain(undefined);
 });
 
 test('the time before the first acknowledged write is no gap', async () => {

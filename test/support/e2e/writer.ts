@@ -49,6 +49,10 @@ export interface WriteAttempt {
   readonly start: number;
   readonly end: number;
   readonly failed: boolean;
+  /** Why it has failed. */
+  readonly error?: string | undefined;
+  /** The client's tries to open a TCP connection since its last write, also those that gRPC repeats silently. */
+  readonly dials?: readonly { readonly error?: string }[];
 }
 
 /** Controls a client Pod that writes to etcd continuously, and verifies afterwards that no acknowledged write was lost. */
@@ -166,6 +170,7 @@ function parseWriteRecord(record: string): readonly (Write & WriteAttempt)[] {
       start: started + start / 1e6,
       end: started + end / 1e6,
       failed: maybe !== undefined,
+      error: maybe,
     }));
 }
 
