@@ -12,16 +12,18 @@ import { inNamespace, type LocalEnv, type LocalTrial } from './trial.ts';
 export function measureCheck(env: LocalEnv, runs: number, report: (line: string) => void): Promise<Measurement[]> {
   return inNamespace(env, 'bench-check', report, async (scenarioRun) => {
     await applyCluster(scenarioRun, clusterName, { size: 3, tls: requireTLS });
-    const measure = async (figure: 'p99' | 'longestGap', ...faults: readonly Fault[]): Promise<number[]> => {
-      const values: number[] = [];
-      for (let run = 0; run < runs; run += 1)
-        values.push(parseMilliseconds((await runCheckOperation(scenarioRun, faults))[figure]));
-      return values;
+    const measure = async (title: string, figure: 'p99' | 'longestGap', most: number, ...faults: readonly Fault[]) => {
+      const all: CheckStatus[] = [];
+      for (let run = 0; run < runs; run += 1) all.push(await runCheckOperation(scenarioRun, faults));
+      return [
+        { title, values: all.map((one) => parseMilliseconds(one[figure])), most },
+        { title: 'the same: failed writes', values: all.flatMap(({ unanswered }) => unanswered ?? []) },
+      ];
     };
     return [
-      { title: 'check: p99 latency, ms', values: await measure('p99'), most: 100 },
-      { title: 'longest gap with StopLeader, ms', values: await measure('longestGap', 'StopLeader'), most: 5_000 },
-      { title: 'longest gap with KillLeader, ms', values: await measure('longestGap', 'KillLeader'), most: 5_000 },
+      ...(await measure('check: p99 latency, ms', 'p99', 100)),
+      ...(await measure('longest gap with StopLeader, ms', 'longestGap', 5_000, 'StopLeader')),
+      ...(await measure('longest gap with KillLeader, ms', 'longestGap', 5_000, 'KillLeader')),
     ];
   });
 }

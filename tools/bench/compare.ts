@@ -73,7 +73,7 @@ export async function compare(
       await inNamespace(env, namespace, report, async (scenarioRun) => {
         await runnersByBenchmark[name]({ ...scenarioRun, by }, note);
         if (by === 'hand' || longestGap < unusualGapMs) return;
-        const why = new Error(`no write was acknowledged for ${longestGap.toFixed(0)} ms`);
+        const why = new Error(`a connection could not write for ${longestGap.toFixed(0)} ms`);
         report(`${namespace}: ${why.message}: see ${await saveDiagnostics(scenarioRun, namespace, why)}`);
       });
     }
@@ -90,8 +90,8 @@ export function rowsOf(all: readonly (StepTiming & { readonly by: Actor })[]): r
   }));
 }
 
-/** Formats a benchmark step's duration, and its longest write gap if it has one. */
-function formatMeasured({ ms, gapMs }: StepTiming): string {
+/** Formats a benchmark step's duration, and what clients have noticed if any wrote. */
+function formatMeasured({ ms, gapMs, failedWrites }: StepTiming): string {
   const seconds = `${(ms / 1000).toFixed(1)} s`;
-  return gapMs === undefined ? seconds : `${seconds}, longest gap ${gapMs.toFixed(0)} ms`;
+  return gapMs === undefined ? seconds : `${seconds}, longest gap ${gapMs} ms, ${failedWrites} failed writes`;
 }

@@ -8,6 +8,7 @@ import {
   verifyWrites,
   type ClientGroup,
 } from '../../test/support/degraded/subject.ts';
+import { clientImpact } from '../../test/support/e2e/client-impact.ts';
 import type { ScenarioRun } from '../../test/support/e2e/scenario.ts';
 import { formatMeasurement, type Measurement } from './page.ts';
 import { inNamespace, type LocalEnv } from './trial.ts';
@@ -59,6 +60,14 @@ async function measureOnce(run: ScenarioRun, name: RowName): Promise<Measurement
       note(groupTitles[group], await expectWell(subject, group, { faulty, since, limitMs }), { most });
   }
   note('reported', await expectReported(subject, faulty));
+  const span = { from: since, to: Date.now() };
+  for (const [clients, writer] of Object.entries({ new: subject.connecting, open: subject.connected })) {
+    const { failedWrites, gapMs } = clientImpact(await writer.attempts(), span);
+    figures.push(
+      { title: `${title}: failed writes, ${clients} connections`, values: [failedWrites] },
+      { title: `${title}: longest gap, ${clients} connections, s`, values: [gapMs / 1000] },
+    );
+  }
   await fault.end();
   await verifyWrites(subject);
   return figures;

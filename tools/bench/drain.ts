@@ -4,7 +4,7 @@ import { podKind } from '../../test/support/e2e/kinds.ts';
 import { drain, nodeNames, setCordoned } from '../../test/support/e2e/nodes.ts';
 import { clusterName, memberPod } from './manifests.ts';
 import { measureCreation, type RecordMeasured } from './steps.ts';
-import { waitUntilIdle, longestWriteGapSince, withWriter, type ComparedTrial } from './trial.ts';
+import { waitUntilIdle, clientImpactSince, withWriter, type ComparedTrial } from './trial.ts';
 
 /** One run of the benchmark `drain`: drains each node in turn under writes, and records the times and the longest write gap. */
 export async function drainNodes(run: ComparedTrial, note: RecordMeasured): Promise<void> {
@@ -20,7 +20,7 @@ export async function drainNodes(run: ComparedTrial, note: RecordMeasured): Prom
   }
   const ms = Date.now() - from;
   await waitUntilIdle(run);
-  note({ title: 'all three nodes drained, under writes', ms, gapMs: await longestWriteGapSince(busy, from) });
+  note({ title: 'all three nodes drained, under writes', ms, ...(await clientImpactSince(busy.writer, from)) });
 }
 
 /** Drains a node and recreates its member Pods, as a person must without the operator. Such a Pod waits until its node is uncordoned. */

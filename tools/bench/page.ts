@@ -1,12 +1,11 @@
 // How measurements become the figures of docs/benchmarks.md. Pure.
+import type { ClientImpact } from '../../test/support/e2e/client-impact.ts';
 import type { IdleCosts } from './idle.ts';
 import type { Actor } from './probing.ts';
 
-/** The duration of a benchmarked action, and the longest write gap during it. */
-export interface Timing {
+/** The duration of a benchmarked action, and what clients have noticed if any wrote. */
+export interface Timing extends Partial<ClientImpact> {
   readonly ms: number;
-  /** The longest time without an acknowledged write, in milliseconds. Absent: nothing wrote. */
-  readonly gapMs?: number;
 }
 
 /** A row of the benchmark table: the timings of one action, done several times by the operator and by hand. */
@@ -42,7 +41,7 @@ export function replaceFigures(page: string, figures: string): string {
 /** Formats benchmark results as Markdown tables: timings against the baseline, resource costs, and figures with targets. */
 export function formatTables(all: readonly Figures[]): string {
   const times = table(
-    ['', 'runs', 'operator, s', 'by hand, s', 'ratio', 'longest gap, ms', 'gap by hand, ms'],
+    ['', 'runs', 'operator, s', 'by hand, s', 'ratio', 'gap, ms', 'gap by hand, ms', 'failed writes', 'failed by hand'],
     all.flatMap(({ compared = [] }) => compared.map(timeCells)),
   );
   const costs = table(
@@ -75,6 +74,7 @@ export const formatMeasurement = ({ title, values, most }: Measurement): string 
 function timeCells({ title, operator, hand }: ComparisonRow): readonly string[] {
   const seconds = (all: readonly Timing[]) => all.map(({ ms }) => ms / 1000);
   const gaps = (all: readonly Timing[]) => all.flatMap(({ gapMs }) => gapMs ?? []);
+  const failures = (all: readonly Timing[]) => all.flatMap(({ failedWrites }) => failedWrites ?? []);
   return [
     title,
     String(operator.length),
@@ -83,6 +83,8 @@ function timeCells({ title, operator, hand }: ComparisonRow): readonly string[] 
     hand.length === 0 ? '' : (median(seconds(operator)) / median(seconds(hand))).toFixed(2),
     formatMedianAndRange(gaps(operator), 0),
     formatMedianAndRange(gaps(hand), 0),
+    formatMedianAndRange(failures(operator), 0),
+    formatMedianAndRange(failures(hand), 0),
   ];
 }
 

@@ -43,6 +43,7 @@ export async function measureStandby(minutes: number, report: (line: string) => 
   await move.takeOver('bench', revision);
   await move.put('first', {}, move.member);
   const gapMs = performance.now() - writer.acknowledged.time;
+  const failedWrites = writer.countFailed();
   await move.endFeeder();
   if (writer.acknowledged.revision > BigInt(revision)) throw new Error('the standby lacks an acknowledged write');
   const rate = Math.round(count / seconds);
@@ -54,6 +55,7 @@ export async function measureStandby(minutes: number, report: (line: string) => 
     { title: 'feeder, % of a core', values: [cpuPercent], most: 20 },
     { title: 'feeder at its peak, MB', values: [await peakMB], most: 200 },
     { title: 'from the last write of the source to the first of the standby, s', values: [gapMs / 1000], most: 2 },
+    { title: 'failed writes until then', values: [failedWrites] },
   ];
 }
 
@@ -75,6 +77,7 @@ function startWrites(move: Migration) {
   const began = performance.now();
   let sent = 0;
   let waiting = 0;
+  let failed = 0;
   async function put(number: number): Promise<void> {
     const key = Buffer.from(`/registry/leases/${number % keyCount}`);
     const value = Buffer.from(randomBytes(32).toString('hex').padEnd(330, 'x'));
@@ -89,9 +92,9 @@ function startWrites(move: Migration) {
       if (waiting >= maxPendingWrites) continue;
       waiting += 1;
       void put(sent)
-        .catch(() => undefined)
+        .catch(() => (failed += 1))
         .finally(() => (waiting -= 1));
     }
   }, 5);
-  return { acknowledged, [Symbol.dispose]: () => (clearInterval(timer), connection.client.close()) };
+  return { acknowledged, countFailed: () => failed, [Symbol.dispose]: () => (clearInterval(timer), connection.client.close()) };
 }

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Timing } from './page.ts';
 import { runProbe, type ProbeAction } from './probing.ts';
-import { waitUntilIdle, longestWriteGapSince, type ComparedTrial } from './trial.ts';
+import { waitUntilIdle, clientImpactSince, type ComparedTrial } from './trial.ts';
 
 /** One step of a comparison benchmark: an action on the cluster, and the title of its table row. */
 export interface Step {
@@ -34,7 +34,7 @@ async function timeAct(run: ComparedTrial, act: ProbeAction): Promise<Timing> {
   const { from, ms } = await runProbe(local, { namespace, by, act });
   if (writer === undefined) return { ms };
   await waitUntilIdle(run);
-  return { ms, gapMs: await longestWriteGapSince({ ...run, writer }, from) };
+  return { ms, ...(await clientImpactSince(writer, from)) };
 }
 
 /** Times the creation of a new cluster with three members. */

@@ -1,5 +1,7 @@
 // A measured run has a namespace of its own. If something writes meanwhile, the run ends with a proof that no acknowledged write was lost:
 // figures of a run that lost one would be worth nothing.
+import { setTimeout as sleep } from 'node:timers/promises';
+import { clientImpact, type ClientImpact } from '../../test/support/e2e/client-impact.ts';
 import { saveDiagnostics } from '../../test/support/e2e/diagnostics.ts';
 import { waitUntilSettled } from '../../test/support/e2e/etcdcluster.ts';
 import { isReady, memberPods, namesOf } from '../../test/support/e2e/members.ts';
@@ -8,7 +10,6 @@ import type { TestEnv, ScenarioRun } from '../../test/support/e2e/scenario.ts';
 import { until } from '../../test/support/e2e/wait.ts';
 import { startWriter, type Writer } from '../../test/support/e2e/writer.ts';
 import type { Cluster } from '../cluster/cluster.ts';
-import { longestGap } from './gap.ts';
 import { clientURL, clusterName } from './manifests.ts';
 import type { Actor } from './probing.ts';
 
@@ -86,14 +87,13 @@ export async function waitUntilIdle(run: ComparedTrial): Promise<void> {
   });
 }
 
-/** The longest time without an acknowledged write between `from` and now, in milliseconds. */
-export async function longestWriteGapSince(
-  run: ScenarioRun & { readonly writer: Writer },
-  from: number,
-): Promise<number> {
-  const window = { from, to: Date.now() };
-  // Two seconds more, so that the record also has what the last step does to clients.
-  await run.writer.waitForWrites(400);
-  const record = `/api/v1/namespaces/${run.namespace}/pods/${clusterName}-writer:8080/proxy/record`;
-  return longestGap(await run.api.raw('GET', record), window).ms;
+/** How long clients are observed after a step: the deadline of a write that was sent at its end. */
+export const writeDeadlineMs = 2_000;
+
+/** The failed writes and the longest gap of any one connection, between `from` and now. */
+export async function clientImpactSince(writer: Writer, from: number): Promise<ClientImpact> {
+  const span = { from, to: Date.now() };
+  await sleep(writeDeadlineMs);
+  await writer.waitForWrites(1);
+  return clientImpact(await writer.attempts(), span);
 }

@@ -5,7 +5,7 @@ import { createManyUsers, manyUsersCount } from '../../test/support/tenants/many
 import { requireTLS, authDelegatingTo } from '../../test/support/tenants/scenario.ts';
 import { clusterName } from './manifests.ts';
 import type { ComparisonRow, Timing } from './page.ts';
-import { longestWriteGapSince, inNamespace, type LocalEnv, type LocalTrial } from './trial.ts';
+import { clientImpactSince, inNamespace, type LocalEnv, type LocalTrial } from './trial.ts';
 
 /** Runs the benchmark `users`: how long many EtcdUsers with certificates, created at once under writes, take to become ready. */
 export async function measureUsers(
@@ -26,5 +26,5 @@ async function measureOnce(run: LocalTrial): Promise<Timing> {
   const writer = await startWriter(run, clusterName, { rate: 200 });
   const from = Date.now();
   const { ms } = await createManyUsers(run, 'crowd');
-  return { ms, gapMs: await longestWriteGapSince({ ...run, writer }, from) };
+  return { ms, ...(await clientImpactSince(writer, from)) };
 }

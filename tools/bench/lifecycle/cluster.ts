@@ -1,6 +1,7 @@
 // The cluster of the benchmark `lifecycle`: its spec and data, and the steps that take only one request.
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { connectionGaps, failedWritesIn, type Span } from '../../../test/support/e2e/client-impact.ts';
 import { applyCluster, getCluster, isSettled, type ClusterSpecInput } from '../../../test/support/e2e/etcdcluster.ts';
 import { etcdctl } from '../../../test/support/e2e/etcdctl.ts';
 import { assertInvariant } from '../../../test/support/e2e/failures.ts';
@@ -11,7 +12,7 @@ import { ensureBinaries } from '../../build/binaries.ts';
 import { runFolder } from '../../cluster/layout.ts';
 import type { LocalTrial } from '../trial.ts';
 import type { Monitor } from './monitor.ts';
-import { formatLongest, pausesIn, type Span } from './pauses.ts';
+import { formatLongest } from './pauses.ts';
 import { tlsSecret, tlsSpec } from './tls.ts';
 
 /** The context of the benchmark `lifecycle`: its scenario run, the size of the database, and the monitor that measures each step. */
@@ -77,20 +78,21 @@ export async function measureUnderWriter(run: LifecycleRun, step: string, work: 
   await writer.verify((await getCluster(run, clusterName)).spec.size);
 }
 
-/** Returns a function that describes the longest pause between two acknowledged writes from now on. */
+/** Returns a function that describes the longest pause of any one connection, and the failed writes, from now on. */
 export function describePause(writer: Writer): () => Promise<string> {
   const from = Date.now();
-  return async () => `longest write pause ${formatLongest(await pausesSince(writer, from))}`;
+  return async () => {
+    const longest = formatLongest(await pausesSince(writer, from));
+    const failed = failedWritesIn(await writer.attempts(), { from, to: Date.now() });
+    return `longest write pause ${longest}, ${failed.length} failed writes`;
+  };
 }
 
-/** The pauses of a writer from this time on, until it has had some more writes acknowledged. */
+/** The pauses of each connection of a writer from this time on, until it has had some more writes acknowledged. */
 export async function pausesSince(writer: Writer, from: number): Promise<readonly Span[]> {
   await writer.waitForWrites(5);
   const span = { from, to: Date.now() };
-  return pausesIn(
-    span,
-    (await writer.acknowledged()).map(({ time }) => time),
-  );
+  return connectionGaps(await writer.attempts(), span);
 }
 
 /** Lets the writers work for a minute, and describes their longest pause. */

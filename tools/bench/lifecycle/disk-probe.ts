@@ -2,8 +2,8 @@
 import { open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Span } from '../../../test/support/e2e/client-impact.ts';
 import { cacheFolder } from '../../build/catalog.mjs';
-import type { Span } from './pauses.ts';
 
 const intervalMs = 50;
 

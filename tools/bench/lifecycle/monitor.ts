@@ -1,6 +1,7 @@
 // Observes the namespace of the benchmark: prints new status messages, measures each step, and ends a wait that makes no progress.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorMessage } from '../../../src/errors.ts';
+import type { Span } from '../../../test/support/e2e/client-impact.ts';
 import { assertInvariant } from '../../../test/support/e2e/failures.ts';
 import { etcdClusters, etcdOperations, etcdSnapshots, podKind } from '../../../test/support/e2e/kinds.ts';
 import type { MemberPod } from '../../../test/support/e2e/members.ts';
@@ -8,7 +9,7 @@ import type { ScenarioRun } from '../../../test/support/e2e/scenario.ts';
 import { until } from '../../../test/support/e2e/wait.ts';
 import { probeDisk } from './disk-probe.ts';
 import { countOOMKills, sampleMemory } from './memory.ts';
-import { formatLongest, type Span } from './pauses.ts';
+import { formatLongest } from './pauses.ts';
 
 const pollIntervalMs = 1_000;
 /** How often the memory of the processes in Pods is sampled. */

@@ -1,6 +1,7 @@
 // The steps `restart`, `snapshot` and `backlog`: routine work that must stall no client, with a writer on each member.
 import { agentContainer } from '../../../src/agent/protocol/task.ts';
 import { errorMessage } from '../../../src/errors.ts';
+import type { Span } from '../../../test/support/e2e/client-impact.ts';
 import { etcdctl } from '../../../test/support/e2e/etcdctl.ts';
 import { assertInvariant } from '../../../test/support/e2e/failures.ts';
 import { containerSignaller } from '../../../test/support/e2e/histories.ts';
@@ -20,7 +21,7 @@ import {
   runOperation,
   type LifecycleRun,
 } from './cluster.ts';
-import { formatLongest, overlapsAny, type Span } from './pauses.ts';
+import { formatLongest, overlapsAny } from './pauses.ts';
 import { untilRestorable } from './restore.ts';
 
 /** The step `restart`: a rolling restart of a cluster that has compacted before, as each does after five minutes. */

@@ -26,7 +26,7 @@ describe('the figures', () => {
     { by: 'hand', title: 'from nothing', ms: 6000 },
     { by: 'operator', title: 'from nothing', ms: 7000 },
     { by: 'operator', title: 'from nothing', ms: 9000 },
-    { by: 'operator', title: 'under writes', ms: 1000, gapMs: 90 },
+    { by: 'operator', title: 'under writes', ms: 1000, gapMs: 90, failedWrites: 2 },
   ]);
   const replicas = [{ leads: true, rssMB: [80.4, 90, 84.1], cpuPercent: 0.5, requestsPerMinute: 30 }];
   const amounts = [{ title: 'recorder, MB', values: [110, 120, 100], most: 160 }];
@@ -39,7 +39,7 @@ describe('the figures', () => {
 
   test.each([
     ['the median, the best, the worst, and the ratio', '| from nothing | 2 | **8.0** (7.0 to 9.0) | **6.0** | 1.33 |'],
-    ['no ratio for what only the operator did', '| under writes | 1 | **1.0** |  |  | **90** |'],
+    ['no ratio for what only the operator did', '| under writes | 1 | **1.0** |  |  | **90** |  | **2** |  |'],
     ['the costs of each replica', '| one cluster, leader | **84** (80 to 90) | 0.5 | 30 |'],
     ['a target beside its figure', '| recorder, MB | **110.0** (100.0 to 120.0) | at most 160 |'],
     ['the memory of the agent', '| agent of a snapshot, at its peak | **140** |'],
