@@ -18,9 +18,8 @@ const sampleCount = 12;
 /** The Kubernetes namespace of the benchmark `idle`. */
 const namespace = 'bench-idle';
 
-/** One operator replica's memory, CPU and rate of API requests during a measurement, and whether it leads. */
+/** One operator replica's memory, CPU and rate of API requests during a measurement. */
 interface ReplicaCosts {
-  readonly leads: boolean;
   /** One for each observation. */
   readonly rssMB: readonly number[];
   /** Of one core. */
@@ -97,7 +96,6 @@ function replicaCostsOf(pages: readonly string[], inMinutes: number): ReplicaCos
     throw new Error('a replica was started anew meanwhile');
   const growth = (metric: string): number => sumMetric(after, metric) - sumMetric(before, metric);
   return {
-    leads: sumMetric(after, 'etcd_operator_leading') === 1,
     rssMB: pages.map((page) => sumMetric(page, 'process_resident_memory_bytes') / 1e6),
     cpuPercent: (growth('process_cpu_seconds_total') / (inMinutes * 60)) * 100,
     requestsPerMinute: growth(requestsMetric) / inMinutes,

@@ -90,8 +90,8 @@ function timeCells({ title, operator, hand }: ComparisonRow): readonly string[] 
 
 /** The table rows of idle costs: memory, CPU and API requests of each operator replica. */
 const costCells = ({ title, replicas }: IdleCosts): readonly (readonly string[])[] =>
-  replicas.map(({ leads, rssMB, cpuPercent, requestsPerMinute }) => [
-    `${title}, ${leads ? 'leader' : 'stand-by'}`,
+  replicas.map(({ rssMB, cpuPercent, requestsPerMinute }, index) => [
+    `${title}, replica ${index + 1}`,
     formatMedianAndRange(rssMB, 0),
     cpuPercent.toFixed(1),
     requestsPerMinute.toFixed(0),

@@ -28,7 +28,7 @@ describe('the figures', () => {
     { by: 'operator', title: 'from nothing', ms: 9000 },
     { by: 'operator', title: 'under writes', ms: 1000, gapMs: 90, failedWrites: 2 },
   ]);
-  const replicas = [{ leads: true, rssMB: [80.4, 90, 84.1], cpuPercent: 0.5, requestsPerMinute: 30 }];
+  const replicas = [{ rssMB: [80.4, 90, 84.1], cpuPercent: 0.5, requestsPerMinute: 30 }];
   const amounts = [{ title: 'recorder, MB', values: [110, 120, 100], most: 160 }];
   const text = formatTables([
     { compared },
@@ -40,7 +40,7 @@ describe('the figures', () => {
   test.each([
     ['the median, the best, the worst, and the ratio', '| from nothing | 2 | **8.0** (7.0 to 9.0) | **6.0** | 1.33 |'],
     ['no ratio for what only the operator did', '| under writes | 1 | **1.0** |  |  | **90** |  | **2** |  |'],
-    ['the costs of each replica', '| one cluster, leader | **84** (80 to 90) | 0.5 | 30 |'],
+    ['the costs of each replica', '| one cluster, replica 1 | **84** (80 to 90) | 0.5 | 30 |'],
     ['a target beside its figure', '| recorder, MB | **110.0** (100.0 to 120.0) | at most 160 |'],
     ['the memory of the agent', '| agent of a snapshot, at its peak | **140** |'],
   ])('have %s', (_, row) => {
@@ -62,13 +62,12 @@ describe('metrics', () => {
       `process_cpu_seconds_total ${cpu}`,
       `process_start_time_seconds ${started}`,
       `process_resident_memory_bytes ${80 + count / 10}e6 1700000000`,
-      'etcd_operator_leading 1',
     ].join('\n');
 
   test('become the costs of a replica per minute and per core', () => {
     const seen = [text(10, 1), text(50, 2), text(100, 2.8)].map((page) => new Map([['a', page]]));
     const [replica] = allReplicaCosts(seen, 3);
-    expect(replica).toMatchObject({ leads: true, rssMB: [81, 85, 90] });
+    expect(replica).toMatchObject({ rssMB: [81, 85, 90] });
     expect(replica?.cpuPercent).toBeCloseTo(1);
     expect(replica?.requestsPerMinute).toBe(30);
   });
