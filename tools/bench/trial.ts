@@ -75,12 +75,9 @@ export async function withWriter<T extends ComparedTrial>(run: T): Promise<T & {
   return { ...run, writer: await startWriter(run, clusterName, { rate: 200, ...endpoint }) };
 }
 
-/** Waits until the operator has settled the benchmark's etcd cluster, or until all Pods are Ready if the cluster is made by hand. */
+/** Waits until the operator, if it acts, has settled the benchmark's etcd cluster, and until all Pods are Ready. */
 export async function waitUntilIdle(run: ComparedTrial): Promise<void> {
-  if (run.by === 'operator') {
-    await waitUntilSettled(run, clusterName);
-    return;
-  }
+  if (run.by === 'operator') await waitUntilSettled(run, clusterName);
   await until('all Pods to be Ready', async () => {
     const waiting = (await memberPods(run, clusterName)).filter((pod) => !isReady(pod));
     return waiting.length === 0 ? { is: true } : { seen: `${namesOf(waiting).join()} not Ready` };
