@@ -1,7 +1,7 @@
 // The baseline: the quickest script that does the same as the operator. The script knows at once what happened, and waits only for etcd.
 import { randomUUID } from 'node:crypto';
 import type { Api } from '../../test/support/e2e/api.ts';
-import { disruptionBudgetKind, claimKind, podKind, serviceKind } from '../../test/support/e2e/kinds.ts';
+import { disruptionBudgetKind, claimKind, configMapKind, podKind, serviceKind } from '../../test/support/e2e/kinds.ts';
 import type { MemberPod } from '../../test/support/e2e/members.ts';
 import { callGateway, isLeader, listMembers, retryUntilSuccess, readKey } from './gateway.ts';
 import { loseVolume } from './lose-volume.ts';
@@ -87,22 +87,35 @@ async function makeMembers(
   await Promise.all(objects);
 }
 
-/** Adds members to the baseline cluster: all join as learners just before they start, and each is promoted as soon as etcd accepts that. */
+/**
+ * Adds members to the baseline cluster, one learner at a time, and promotes each as soon as etcd accepts that.
+ * All Pods and volumes are prepared at once, as the operator does it.
+ */
 async function addMembers(script: ScriptContext, added: readonly string[], others: readonly string[]): Promise<void> {
   const { api, namespace } = script;
-  await makeMembers(script, added, { state: 'existing', members: [...others, ...added] });
+  await Promise.all(
+    added.map((name, index) => {
+      const members = [...others, ...added.slice(0, index + 1)];
+      return makeMembers(script, [name], { state: 'existing', members, waits: index > 0 });
+    }),
+  );
   // Members that are asked for a name too early get no address from DNS for 30 s. Volumes take longer than DNS.
-  await retryUntilSuccess('volumes', async () => {
-    const found = await Promise.all(added.map((name) => api.get(podKind, { namespace, name })));
-    if (found.some(({ spec }) => spec?.nodeName === undefined)) throw new Error('a Pod has no node');
+  await retryUntilSuccess('a volume', async () => {
+    const { spec } = await api.get(podKind, { namespace, name: added[0] ?? '' });
+    if (spec?.nodeName === undefined) throw new Error('the Pod has no node');
   });
   const address = await addressOf(script, others[0] ?? '');
-  const ids: string[] = [];
-  for (const name of added) {
-    const url = peerURL({ namespace, name });
-    ids.push(await retryUntilSuccess(`${name} joins`, () => addLearner(address, url)));
+  for (const [index, name] of added.entries()) {
+    const id = await retryUntilSuccess(`${name} joins`, () => addLearner(address, peerURL({ namespace, name })));
+    if (index > 0) await startWaitingPod(script, name);
+    await retryUntilSuccess(`${name} votes`, () => promote(address, id));
   }
-  await Promise.all(ids.map((ID) => retryUntilSuccess('a learner votes', () => promote(address, ID))));
+}
+
+/** Creates the ConfigMap that a Pod waits for. A change of the Pod makes the kubelet try again at once. */
+async function startWaitingPod({ api, namespace }: ScriptContext, name: string): Promise<void> {
+  await api.create(configMapKind, { metadata: { namespace, name } });
+  await api.patch(podKind, { namespace, name }, { metadata: { annotations: { joined: 'true' } } });
 }
 
 /** Adds a learner unless it is listed already: the response to an earlier try can be lost. */

@@ -64,10 +64,12 @@ export interface ManualPodOptions {
   readonly members: readonly string[];
   readonly args?: readonly string[];
   readonly snapshot?: SnapshotFile;
+  /** The kubelet starts etcd only when a ConfigMap with the name of the member exists. */
+  readonly waits?: boolean;
 }
 
 /** Builds the etcd Pod of a member of the baseline cluster, as a person would write it without the operator. */
-export function memberPod(member: MemberName, { state, members, args = [] }: ManualPodOptions): Pod {
+export function memberPod(member: MemberName, { state, members, args = [], waits = false }: ManualPodOptions): Pod {
   const { namespace, name } = member;
   const list = members.map((one) => `${one}=${peerURL({ namespace, name: one })}`).join();
   return {
@@ -107,8 +109,7 @@ export function memberPod(member: MemberName, { state, members, args = [] }: Man
             `--initial-cluster-state=${state}`,
             ...args,
           ],
-          // Two new members can join at the same time.
-          env: [{ name: 'ETCD_MAX_LEARNERS', value: '2' }],
+          envFrom: waits ? [{ configMapRef: { name } }] : [],
           readinessProbe: { httpGet: { path: '/readyz', port: 2379 }, periodSeconds: 1, timeoutSeconds: 5 },
           resources: { requests: { cpu: '100m', memory: '256Mi' } },
           securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } },
