@@ -26,6 +26,8 @@ type attempt struct {
 	Maybe    string `json:"maybe,omitempty"` // the error of an attempt that was not acknowledged
 	// The client's dials that have ended since its last attempt. gRPC repeats a failed one without telling the caller.
 	Dials []dialResult `json:"dials,omitempty"`
+	// Whether a dial was still without an answer at the end of the attempt.
+	Dialing bool `json:"dialing,omitempty"`
 }
 
 // dialResult is one try to open a TCP connection, with the lookup of the name.

@@ -110,6 +110,7 @@ func (w *writer) attempt(etcd *connection, client, n int) error {
 	answer, err := etcd.put(ctx, one.Key, one.Value)
 	cancel()
 	one.End = w.now()
+	one.Dialing = etcd.pendingDials.Load() > 0
 	one.Dials = etcd.takeDials()
 	if err == nil {
 		one.Revision = answer.Header.Revision
@@ -150,6 +151,8 @@ type connection struct {
 	now   func() int64
 	mutex sync.Mutex
 	dials []dialResult
+
+	pendingDials atomic.Int32
 }
 
 // dialTCP records each dial, and lets a client of a Service begin on a chosen member.
@@ -157,6 +160,8 @@ func (c *connection) dialTCP(ctx context.Context, address string) (net.Conn, err
 	if c.startAddress != "" && !c.hasWritten.Load() {
 		address = c.startAddress
 	}
+	c.pendingDials.Add(1)
+	defer c.pendingDials.Add(-1)
 	result := dialResult{Start: c.now()}
 	conn, err := new(net.Dialer).DialContext(ctx, "tcp", address)
 	result.End = c.now()

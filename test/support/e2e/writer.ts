@@ -53,6 +53,8 @@ export interface WriteAttempt {
   readonly error?: string | undefined;
   /** The client's tries to open a TCP connection since its last write, also those that gRPC repeats silently. */
   readonly dials?: readonly { readonly error?: string }[];
+  /** Whether a dial was still without an answer at the end. */
+  readonly dialing?: boolean;
 }
 
 /** Controls a client Pod that writes to etcd continuously, and verifies afterwards that no acknowledged write was lost. */
