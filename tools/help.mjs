@@ -1,6 +1,6 @@
 // @ts-check
 // The help of every command, in one place, as plain text: it works in a fresh clone, before anything is installed.
-import { goneBenchmarks } from './bench/gone.mjs';
+import { benchUsage } from './bench/help.mjs';
 
 /** @typedef {'check' | 'test' | 'mutants' | 'robustness' | 'explain' | 'demo' | 'cluster' | 'operator' | 'bench' | 'plugin' | 'release' | 'docs' | 'etcd-versions'} Command */
 
@@ -212,45 +212,7 @@ Examples
   },
   bench: {
     summary: 'measures time, memory and CPU, and writes docs/benchmarks.md',
-    text: `Usage: npm run bench [-- --only NAME[,NAME...]] [--runs N] [--minutes N] [--clusters N]
-                     [--replicas N] [--gigabytes N] [--steps STEP[,STEP...]] [--rows ROW[,ROW...]]
-
-Measures on a local cluster, and prints the figures. Run it on a machine that does nothing else.
-docs/benchmarks.md holds one run on one machine, so only a run of all benchmarks writes that page.
-If a benchmark fails, the others run, the page stays as it is, and the exit code is 1.
-
-Options
-  --only NAME         only these benchmarks, separated by commas
-  --runs N            runs of each (default: 3, and 7 for create). Fewer than 3 are only printed
-  --minutes N         how long the benchmark standby replicates (default: 60)
-  --clusters N        how many clusters fleet creates (default: 300)
-  --replicas N        how many replicas share them, after one has carried all (default: 3)
-  --gigabytes N       the size of the database of lifecycle and usage (default: 0.2)
-  --steps STEP        of lifecycle: migrate,restore,grow,restart,snapshot,backlog,upgrade,defragment
-  --rows ROW          of degraded: its faults, such as slow-leader,cut-link. See docs/benchmarks.md
-
-Benchmarks
-  create              three members from nothing
-  repair              the Pod of the leader deleted, and the volume of a follower lost
-  pods                runs repair
-  drain               every node drained in turn at full speed
-  change              a change that needs new Pods
-  scale               from three members to five, and back
-  users               200 EtcdUsers with certificates at once, under writes
-  check               the test that users run, without a fault and with each one
-  snapshot            a snapshot, the memory of its agent, and a restore
-  restore             runs snapshot
-  history             what a recorder costs and loses, and how long a restore replays
-  idle                memory, CPU and API requests of the operator when nothing happens
-  fleet               300 simulated clusters: creation, repairs meanwhile, idle, a killed replica
-  standby             a standby follows under 500 writes a second, and takes over. Only with --only
-  large               agents under mass deletes, large values and many leases. Only with --only
-  degraded            how long clients suffer from a slow, stuck or cut-off member. Only with --only
-  usage               CPU, memory and write pauses of a usage analysis. Only with --only
-  lifecycle           time, write pauses and memory with a large database. Only with --only
-
-Benchmarks that are gone. The command measures nothing for them, and names the test of their subject
-${[...goneBenchmarks].map(([name, test]) => `  ${name.padEnd(20)}${test}`).join('\n')}
+    text: `${benchUsage}
 
 ${localClusterNeeds}
 

@@ -16,8 +16,9 @@ import { measureHistory } from './history.ts';
 import { measureIdle } from './idle.ts';
 import { measureLarge } from './large.ts';
 import { measureLifecycle } from './lifecycle.ts';
-import { defaultBenchmarks, type Benchmark, type BenchOptions } from './options.ts';
+import { chosenRows, defaultBenchmarks, fleetRows, type Benchmark, type BenchOptions } from './options.ts';
 import { replaceFigures, formatTables, type Figures } from './page.ts';
+import { measureRelease } from './release.ts';
 import { measureRestore } from './restore.ts';
 import { measureSnapshot } from './snapshot.ts';
 import { measureStandby } from './standby.ts';
@@ -46,6 +47,7 @@ export async function runBenchmarks(options: BenchOptions, report: Report): Prom
   await measureEach(names, report, async (name) => {
     if (name === 'usage') return report(formatTables([{ amounts: await measureUsage(options, report) }]));
     if (name === 'lifecycle') return measureLifecycle(env.get, options, report);
+    if (name === 'release') return measureRelease(await env.get(), options, report);
     if (name === 'degraded') return measureRows(await env.get(), options, report);
     const figures =
       name === 'fleet'
@@ -55,7 +57,10 @@ export async function runBenchmarks(options: BenchOptions, report: Report): Prom
     report(`\n${formatTables([figures])}\n`);
   });
   report(machine);
-  if (defaultBenchmarks.some((name) => !names.includes(name)) || (runs ?? minRunsToWritePage) < minRunsToWritePage) {
+  const isComplete =
+    defaultBenchmarks.every((name) => names.includes(name)) &&
+    chosenRows(fleetRows, options).length === fleetRows.length;
+  if (!isComplete || (runs ?? minRunsToWritePage) < minRunsToWritePage) {
     return report(`${pageFile} stays as it is: it needs all benchmarks, with at least ${minRunsToWritePage} runs`);
   }
   await writeFile(pageFile, replaceFigures(await readFile(pageFile, 'utf8'), `${machine}\n\n${formatTables(all)}`));
@@ -65,7 +70,7 @@ export async function runBenchmarks(options: BenchOptions, report: Report): Prom
 /** Runs the rows of `degraded`. Prints the table also if some of them fail. */
 async function measureRows(env: LocalEnv, options: BenchOptions, report: Report): Promise<void> {
   const all: Figures[] = [];
-  await measureEach(options.rows ?? rowNames, report, async (row) => {
+  await measureEach(chosenRows(rowNames, options), report, async (row) => {
     all.push({ amounts: await measureDegraded(env, row, runCountOf('degraded', options), report) });
   }).finally(() => report(`\n${formatTables(all)}\n`));
 }
@@ -76,9 +81,9 @@ function runCountOf(name: Benchmark, { runs, minutes = 60 }: BenchOptions): numb
   return runs ?? (name === 'create' ? 7 : minRunsToWritePage);
 }
 
-/** Runs one benchmark by name, other than `fleet`, `degraded`, `usage` and `lifecycle`, and resolves to its figures. */
+/** Runs one benchmark that takes no option but a count, and resolves to its figures. */
 async function runBenchmark(
-  name: Exclude<Benchmark, 'fleet' | 'degraded' | 'usage' | 'lifecycle'>,
+  name: Exclude<Benchmark, 'release' | 'fleet' | 'degraded' | 'usage' | 'lifecycle'>,
   env: GetEnv,
   times: number,
   report: Report,

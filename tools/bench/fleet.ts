@@ -4,8 +4,10 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
+import type { FleetTask } from './fleet/fleet.ts';
 import { figuresFile } from './fleet/layout.ts';
-import type { BenchOptions } from './options.ts';
+import { loadOperators } from './operators.ts';
+import { chosenRows, fleetRows, type BenchOptions } from './options.ts';
 import type { Measurement } from './page.ts';
 import type { LocalEnv } from './trial.ts';
 
@@ -17,12 +19,16 @@ const fleetScriptPath = fileURLToPath(new URL('fleet/process.ts', import.meta.ur
  * The clusters stay, without a member that answers: nothing is measured after them.
  */
 export async function measureFleet(
-  { local }: LocalEnv,
-  { clusters = 300, replicas = 3 }: BenchOptions,
+  env: LocalEnv,
+  options: BenchOptions,
   report: (line: string) => void,
 ): Promise<Measurement[]> {
+  const { local } = env;
+  const { clusters = 300, replicas = 3, idle = 1, by = [] } = options;
+  const images = by.includes('previous') ? await loadOperators(env, report) : undefined;
+  const task: FleetTask = { clusters, replicas, idleMinutes: idle, rows: chosenRows(fleetRows, options), images };
   const node = [process.execPath, '--disable-warning=ExperimentalWarning'] as const;
-  const command = [...node, fleetScriptPath, local.name, String(clusters), String(replicas)] as const;
+  const command = [...node, fleetScriptPath, local.name, JSON.stringify(task)] as const;
   const { child, exited } = local.run(command, { stdio: ['ignore', 'pipe', 'inherit'] });
   if (child.stdout !== null) for await (const line of createInterface(child.stdout)) report(`fleet: ${line}`);
   const code = await exited;

@@ -10,10 +10,8 @@ import { inNamespace, type LocalEnv } from './trial.ts';
 
 /** The wait before idle costs are measured, so that the activity after the cluster's creation has ended and the garbage is collected. */
 const settleMs = 60_000;
-/** For how many minutes the idle operator is measured. */
-const minutes = 1;
 
-/** How often memory is sampled: one sample may be just before or just after a garbage collection. */
+/** How often memory is sampled in a minute: one sample may be just before or just after a garbage collection. */
 const sampleCount = 12;
 /** The Kubernetes namespace of the benchmark `idle`. */
 const namespace = 'bench-idle';
@@ -38,20 +36,40 @@ export async function measureIdle(env: LocalEnv, report: (line: string) => void)
   return inNamespace(env, namespace, report, async (run) => {
     await applyCluster(run, clusterName, { size: 3 });
     await waitUntilSettled(run, clusterName);
-    return measureCosts(run, 'one cluster', report);
+    report('one cluster: waiting until all is calm, then measuring');
+    return { title: 'one cluster', replicas: await measureCosts(run, settleMs, 1) };
   });
 }
 
-/** Waits until the operator is idle, scrapes its replicas for a minute, and resolves to their memory, CPU and API requests. */
-async function measureCosts(env: TestEnv, title: string, report: (line: string) => void): Promise<IdleCosts> {
-  report(`${title}: waiting until all is calm, then measuring`);
-  await sleep(settleMs);
+/** Waits, scrapes the operator's replicas for some minutes, and resolves to their memory, CPU and API requests. */
+export async function measureCosts(env: TestEnv, waitMs: number, minutes: number): Promise<ReplicaCosts[]> {
+  await sleep(waitMs);
   const seen = [await scrapeReplicas(env)];
-  for (let index = 0; index < sampleCount; index++) {
-    await sleep((minutes * 60_000) / sampleCount);
+  const from = performance.now();
+  for (let index = 0; index < sampleCount * minutes; index++) {
+    await sleep(60_000 / sampleCount);
     seen.push(await scrapeReplicas(env));
   }
-  return { title, replicas: allReplicaCosts(seen, minutes) };
+  return allReplicaCosts(seen, (performance.now() - from) / 60_000);
+}
+
+/** What all replicas of the operator have used together. */
+export interface OperatorUsage {
+  readonly cpuSeconds: number;
+  readonly requests: number;
+}
+
+/** Resolves to a function that reads what the operator has used from now on. It throws if a replica has restarted. */
+export async function meterOperator(env: TestEnv): Promise<() => Promise<OperatorUsage>> {
+  const before = await scrapeReplicas(env);
+  return async () => {
+    // The rates over one minute give the totals.
+    const replicas = allReplicaCosts([before, await scrapeReplicas(env)], 1);
+    return {
+      cpuSeconds: replicas.reduce((sum, { cpuPercent }) => sum + (cpuPercent / 100) * 60, 0),
+      requests: replicas.reduce((sum, { requestsPerMinute }) => sum + requestsPerMinute, 0),
+    };
+  };
 }
 
 /** The metrics of each replica, by the name of its Pod. */

@@ -1,6 +1,6 @@
 // The benchmarks, and the words after `npm run bench --`.
 import { parseArgs } from 'node:util';
-import { rowNames, type RowName } from '../../test/support/degraded/rows.ts';
+import { rowNames } from '../../test/support/degraded/rows.ts';
 import { goneBenchmarks } from './gone.mjs';
 
 /**
@@ -22,7 +22,7 @@ export const defaultBenchmarks = [
 ] as const;
 
 /** The names of all benchmarks, including those that take long, and so run only if they are named. */
-const allBenchmarks = [...defaultBenchmarks, 'standby', 'large', 'degraded', 'usage', 'lifecycle'] as const;
+const allBenchmarks = ['release', ...defaultBenchmarks, 'standby', 'large', 'degraded', 'usage', 'lifecycle'] as const;
 
 /** The name of a benchmark. */
 export type Benchmark = (typeof allBenchmarks)[number];
@@ -42,6 +42,26 @@ export const lifecycleSteps = [
 /** The name of a step of the benchmark `lifecycle`. */
 export type LifecycleStep = (typeof lifecycleSteps)[number];
 
+/** The rows of the benchmark `release`, in run order. */
+export const releaseRows = ['create', 'idle', 'scale', 'leader', 'volume', 'rollout'] as const;
+export type ReleaseRow = (typeof releaseRows)[number];
+
+/** The rows of the benchmark `fleet` after its creation, in run order. */
+export const fleetRows = ['idle', 'detection', 'rebalance', 'failover'] as const;
+export type FleetRow = (typeof fleetRows)[number];
+
+const allRows = [...new Set([...rowNames, ...releaseRows, ...fleetRows])];
+
+/** Who acts: the operator of the previous release, that of this checkout, or a script. */
+export const sides = ['previous', 'current', 'hand'] as const;
+export type Side = (typeof sides)[number];
+
+/** Those of a benchmark's rows that `--rows` names, or all if it names none of them. */
+export function chosenRows<T extends string>(own: readonly T[], { rows = [] }: BenchOptions): readonly T[] {
+  const named = own.filter((row) => rows.includes(row));
+  return named.length > 0 ? named : own;
+}
+
 /** Other names that `--only` accepts, each with the benchmark that it stands for. */
 const benchmarkAliases = new Map<string, Benchmark>([
   ['pods', 'repair'],
@@ -57,6 +77,8 @@ export interface BenchOptions {
   readonly runs?: number;
   /** How long the standby cluster of `standby` follows. Default: an hour. */
   readonly minutes?: number;
+  /** For how many minutes `release` and `fleet` measure an idle operator. Default: 1. */
+  readonly idle?: number;
   /** How many clusters `fleet` creates. Default: 300. */
   readonly clusters?: number;
   /** How many replicas share them, after one has carried all. Default: 3. */
@@ -65,8 +87,12 @@ export interface BenchOptions {
   readonly gigabytes?: number;
   /** Default: all. */
   readonly steps?: readonly LifecycleStep[];
-  /** The faults of `degraded`. Default: all. */
-  readonly rows?: readonly RowName[];
+  /** Of `degraded`, `release` and `fleet`. Default: all. */
+  readonly rows?: readonly string[];
+  /** How many rollouts each operator does in `release`. Default: 10. */
+  readonly rollouts?: number;
+  /** The sides of `release`. Default: all. With `previous`, `fleet` also measures that operator's idle costs. */
+  readonly by?: readonly Side[];
 }
 
 /** Parses the command line of `npm run bench`. Throws a sentence for the user if it does not understand an argument. */
@@ -80,6 +106,9 @@ export function parseBenchArguments(args: readonly string[]): BenchOptions {
     gigabytes: { type: 'string' },
     steps: { type: 'string' },
     rows: { type: 'string' },
+    rollouts: { type: 'string' },
+    idle: { type: 'string' },
+    by: { type: 'string' },
   } as const;
   const { values } = parseArgs({ args: [...args], options });
   const words = values.only?.flatMap((word) => word.split(',')) ?? [...defaultBenchmarks];
@@ -93,13 +122,14 @@ export function parseBenchArguments(args: readonly string[]): BenchOptions {
     gone,
     ...(values.gigabytes === undefined ? {} : { gigabytes: parseGigabytes(values.gigabytes) }),
     ...(values.steps === undefined ? {} : { steps: parseChoices('step', lifecycleSteps, values.steps) }),
-    ...(values.rows === undefined ? {} : { rows: parseChoices('row', rowNames, values.rows) }),
+    ...(values.rows === undefined ? {} : { rows: parseChoices('row', allRows, values.rows) }),
+    ...(values.by === undefined ? {} : { by: parseChoices('side', sides, values.by) }),
     ...Object.fromEntries(numericOptions.flatMap((option) => parseCountOption(option, values[option]))),
   };
 }
 
 /** The command line options of the benchmarks that take a positive integer. */
-const numericOptions = ['runs', 'minutes', 'clusters', 'replicas'] as const;
+const numericOptions = ['runs', 'minutes', 'clusters', 'replicas', 'rollouts', 'idle'] as const;
 
 /** Parses an option's value as a positive integer. Returns one `[option, number]` entry, or none if the option is absent. */
 function parseCountOption(option: string, word: string | undefined): [string, number][] {
@@ -114,7 +144,7 @@ function parseGigabytes(word: string): number {
   throw new Error(`--gigabytes needs a number above 0, not "${word}"`);
 }
 
-/** Validates the names in `--steps` or `--rows`, and returns them in run order. */
+/** Validates the names in `--steps`, `--rows` or `--by`, and returns them in run order. */
 function parseChoices<T extends string>(noun: string, choices: readonly T[], list: string): T[] {
   const words = list.split(',');
   const unknown = words.find((word) => !choices.some((choice) => choice === word));

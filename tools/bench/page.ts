@@ -98,7 +98,7 @@ const costCells = ({ title, replicas }: IdleCosts): readonly (readonly string[])
   ]);
 
 /** Formats a Markdown table. Empty without rows. */
-function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
+export function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
   if (rows.length === 0) return '';
   return [head, head.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
 }
@@ -110,7 +110,7 @@ export function median(values: readonly number[]): number {
 }
 
 /** `**7.0** (6.6 to 7.8)`: median, least and most. Empty without values, and without brackets for one. */
-function formatMedianAndRange(values: readonly number[], digits: number): string {
+export function formatMedianAndRange(values: readonly number[], digits: number): string {
   if (values.length === 0) return '';
   if (values.length === 1) return `**${median(values).toFixed(digits)}**`;
   const least = Math.min(...values);

@@ -1,17 +1,20 @@
 // Runs inside the local cluster, where Pods can be dialled. The probe does one thing to an etcd cluster, and prints how long that took.
 // It asks every member of etcd itself, and never looks at the status of the operator.
+import { setTimeout as sleep } from 'node:timers/promises';
 import { openApi, type Api } from '../../test/support/e2e/api.ts';
 import { etcdClusters, podKind, serviceKind } from '../../test/support/e2e/kinds.ts';
-import { isReady, clusterSelector, uidsOf, type MemberPod } from '../../test/support/e2e/members.ts';
+import { isReady, clusterSelector, namesOf, uidsOf, type MemberPod } from '../../test/support/e2e/members.ts';
 import { runByHand } from './by-hand.ts';
 import { listMembers, retryUntilSuccess, readKey, isLeader, callGateway } from './gateway.ts';
 import { loseVolume } from './lose-volume.ts';
 import { clusterName } from './manifests.ts';
-import type { ProbeAction, ProbeResult, ProbeTask, MemberRole } from './probing.ts';
+import type { ProbeAction, ProbeResult, ProbeTask, MemberRole, Voters } from './probing.ts';
 
 /** The action that this benchmark probe performs and times, parsed from its command line. */
 const task: ProbeTask = JSON.parse(process.argv[2] ?? '');
-const { namespace, by, act } = task;
+const { namespace, by, act, recordsVoters = false } = task;
+/** The error that makes the probe's retry loop try again while the cluster is not in the expected state. */
+const notYetError = new Error('not yet');
 await using api = await openApi('kubectl', process.env['KUBECONFIG'] ?? '');
 console.log(JSON.stringify(await probe(api)));
 
@@ -21,7 +24,10 @@ async function probe(api: Api): Promise<ProbeResult> {
   const voters = 'size' in act ? act.size : before.length;
   const chosen = 'who' in act ? await chooseMember(before, act.who) : [];
   const replaced = act.kind === 'newArgument' ? uidsOf(before) : [];
+  const [leader] = recordsVoters ? await chooseMember(before, 'leader') : [];
   const from = Date.now();
+  const served = new AbortController();
+  const changes = leader === undefined ? Promise.resolve([]) : recordVoters(before, leader, served.signal);
   await (by === 'hand' ? runByHand({ api, namespace, before }, act, chosen) : runByOperator(api, act, chosen));
   const firstWriteMs = act.kind === 'restore' ? firstWrite(api).then(() => Date.now() - from) : undefined;
   await retryUntilSuccess(`${namespace}: ${voters} serving voters`, async () => {
@@ -30,11 +36,30 @@ async function probe(api: Api): Promise<ProbeResult> {
     await Promise.all(found.map((pod) => assertServes(pod, found)));
   });
   const ms = Date.now() - from;
+  served.abort();
   await retryUntilSuccess(`${namespace}: ${voters} Ready Pods`, async () => {
     const found = await membersOf(api);
     if (found.length !== voters || !found.every(isReady)) throw notYetError;
   });
-  return { from, ms, firstWriteMs: await firstWriteMs };
+  return { from, ms, firstWriteMs: await firstWriteMs, voters: await changes };
+}
+
+/** Lists the voters every 50 ms, and once more after the signal. Asks the leader, and after an error the next member. */
+async function recordVoters(before: MemberPod[], leader: string, signal: AbortSignal): Promise<Voters[]> {
+  const changes = [{ time: Date.now(), names: namesOf(before) }];
+  let asked = before.findIndex(({ metadata }) => metadata.name === leader);
+  const list = () =>
+    listMembers(before[asked]?.status?.podIP ?? '').catch((error: unknown) => {
+      asked = (asked + 1) % before.length;
+      throw error;
+    });
+  for (let isLast = false; !isLast; await sleep(50)) {
+    isLast = signal.aborted;
+    const listed = await retryUntilSuccess('the voters', list);
+    const names = listed.flatMap(({ name = '', isLearner }) => (isLearner === true ? [] : [name])).sort();
+    if (names.join() !== changes.at(-1)?.names.join()) changes.push({ time: Date.now(), names });
+  }
+  return changes;
 }
 
 /** Retries a put until the client Service acknowledges it. Dials the Service's IP address, because DNS remembers a missing name. */
@@ -44,9 +69,6 @@ async function firstWrite(api: Api): Promise<void> {
   );
   await retryUntilSuccess('a write', () => callGateway(spec?.clusterIP ?? '', 'kv/put', { key: btoa('first') }));
 }
-
-/** The error that makes the probe's retry loop try again while the cluster is not in the expected state. */
-const notYetError = new Error('not yet');
 
 /** The member Pods that are not terminating. */
 async function membersOf(api: Api): Promise<MemberPod[]> {

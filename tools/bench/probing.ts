@@ -33,6 +33,14 @@ export interface ProbeTask {
   readonly namespace: string;
   readonly by: Actor;
   readonly act: ProbeAction;
+  /** Whether the result lists the changes of the voters. The cluster must exist before the act. */
+  readonly recordsVoters?: boolean;
+}
+
+/** The voters that etcd has listed from this time on. One that has not announced itself yet has an empty name. */
+export interface Voters {
+  readonly time: number;
+  readonly names: readonly string[];
 }
 
 /** The output of the benchmark probe: when its action began, and how long until the cluster served again. */
@@ -43,6 +51,8 @@ export interface ProbeResult {
   readonly ms: number;
   /** For a restore: until the client Service acknowledged a write. */
   readonly firstWriteMs?: number | undefined;
+  /** The voters before the act, and after each change. */
+  readonly voters: readonly Voters[];
 }
 
 /** The path of the script that performs and times one benchmark action inside the local cluster. */

@@ -96,5 +96,9 @@ function startWrites(move: Migration) {
         .finally(() => (waiting -= 1));
     }
   }, 5);
-  return { acknowledged, countFailed: () => failed, [Symbol.dispose]: () => (clearInterval(timer), connection.client.close()) };
+  return {
+    acknowledged,
+    countFailed: () => failed,
+    [Symbol.dispose]: () => (clearInterval(timer), connection.client.close()),
+  };
 }

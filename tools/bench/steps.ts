@@ -19,7 +19,7 @@ export interface StepTiming extends Timing {
 export type RecordMeasured = (measured: StepTiming) => void;
 
 /** The wait before each benchmark step: etcd accepts a new member only when the voters have been connected for 5 s. */
-const connectedMs = 6_000;
+export const connectedMs = 6_000;
 
 /** Waits until the cluster is idle, and then performs and times one benchmark step. */
 export async function measureStep(run: ComparedTrial, { title, act }: Step): Promise<StepTiming> {

@@ -6,11 +6,9 @@ import { podKind } from '../../../test/support/e2e/kinds.ts';
 import { operatorNamespace } from '../../../test/support/e2e/operator.ts';
 import { until } from '../../../test/support/e2e/wait.ts';
 import { allReplicaCosts, sumMetric, type MetricsByReplica } from '../idle.ts';
-import type { Fleet } from './fleet.ts';
+import { deployment, previousCommit, scaleTo, switchOperator } from '../operators.ts';
+import type { Fleet, FleetTask } from './fleet.ts';
 import { cpuSecondsByProgram, growthOf, formatCounts } from './usage.ts';
-
-/** The kubectl arguments that name the operator's Deployment. */
-const deployment = ['deployment/etcd-operator', '--namespace', operatorNamespace];
 
 /** Lists the Pods of the operator's replicas. */
 const listOperatorPods = (api: Api) =>
@@ -19,16 +17,6 @@ const listOperatorPods = (api: Api) =>
 /** Sets the operator's memory limit to twice the target, so that a miss is a figure and no crash. */
 export async function raiseMemoryLimit({ local }: Fleet): Promise<void> {
   await local.kubectl(['set', 'resources', ...deployment, '--limits=memory=1Gi']);
-}
-
-/** Scales the operator's Deployment, and waits until it has exactly this many Pods. */
-export async function scaleTo({ api, local }: Fleet, replicas: number): Promise<void> {
-  await local.kubectl(['scale', ...deployment, `--replicas=${replicas}`]);
-  await local.kubectl(['rollout', 'status', ...deployment], { seconds: 300 });
-  await until(`${replicas} replicas`, async () => {
-    const { length } = await listOperatorPods(api);
-    return length === replicas ? { is: true } : { seen: `${length} Pods` };
-  });
 }
 
 /** Fetches the metrics page of each operator replica from its Pod's address. */
@@ -80,7 +68,7 @@ export async function measureRebalance(fleet: Fleet, replicas: number): Promise<
     }
   }
   fleet.note({ title: `the clusters are spread over ${replicas} replicas, s`, values: [seconds] });
-  fleet.note({ title: 'meanwhile: most clusters that wait for their next replica', values: [mostLeft] });
+  fleet.note({ title: 'meanwhile: most clusters without a replica at once', values: [mostLeft], most: 100 });
 }
 
 /** The wait before idle costs are measured, so that the activity after the fleet's creation has ended. */
@@ -89,13 +77,38 @@ const settleMs = 45_000;
 /** The interval between metrics scrapes of the idle operator: as usual for Prometheus, because each page costs the replica CPU. */
 const scrapeSeconds = 30;
 
-/** Measures the replicas' costs while nothing happens. `alone`: one replica carries all, which is what the targets are for. */
-export async function measureIdleFleet({ api, namespaces, note }: Fleet, title: string, alone: boolean): Promise<void> {
-  if (alone) await sleep(settleMs);
+/** Measures one replica with all clusters. To compare two operators, each gets a new process and the same clusters. */
+export async function measureOneReplica(fleet: Fleet, { images, idleMinutes }: FleetTask): Promise<void> {
+  const measure = async (who: string) => {
+    await until('the replica to work on all clusters', async () => {
+      await sleep(pollIntervalMs);
+      assertAllOwned(await scrapeReplicas(fleet.api), fleet.namespaces);
+      return { is: true };
+    });
+    await sleep(settleMs);
+    await measureIdleFleet(fleet, `${fleet.namespaces.length} idle clusters, ${who}`, idleMinutes);
+  };
+  if (images !== undefined) {
+    await switchOperator(fleet, images.previous, 1);
+    try {
+      await measure(`one replica of ${previousCommit}`);
+    } finally {
+      await switchOperator(fleet, images.current, 1);
+    }
+  }
+  await measure('one replica');
+}
+
+/** Measures the replicas' costs while nothing happens. The targets are for one replica that carries all. */
+export async function measureIdleFleet(
+  { api, namespaces, note }: Fleet,
+  title: string,
+  forMinutes: number,
+): Promise<void> {
   const from = performance.now();
   const cpu = cpuSecondsByProgram();
   const seen = [await scrapeReplicas(api)];
-  for (let round = 0; round < (alone ? 2 : 1); round++) {
+  for (let round = 0; round < (forMinutes * 60) / scrapeSeconds; round++) {
     await sleep(scrapeSeconds * 1000);
     seen.push(await scrapeReplicas(api));
   }
@@ -106,6 +119,7 @@ export async function measureIdleFleet({ api, namespaces, note }: Fleet, title: 
     sumMetric(seen.at(-1)?.get(name) ?? '', metric) - sumMetric(seen[0]?.get(name) ?? '', metric);
   const last = [...(seen.at(-1) ?? [])];
   const calls = last.map(([name]) => growth(name, 'etcd_operator_etcd_request_duration_seconds_count') / minutes / 60);
+  const alone = replicas.length === 1;
   const target = (most: number) => (alone ? { most } : {});
   if (!alone) note({ title: `${title}: clusters`, values: last.map(([, page]) => ownedNamespaces(page).length) });
   note({ title: `${title}: CPU, % of a core`, values: replicas.map((each) => each.cpuPercent), ...target(100) });

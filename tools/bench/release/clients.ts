@@ -1,0 +1,27 @@
+// The clients of the benchmark `release`: four Go clients that keep their connections to the client Service.
+import { startWriter, type WriteAttempt, type Writer } from '../../../test/support/e2e/writer.ts';
+import { clientURL, clusterName } from '../manifests.ts';
+import type { LocalTrial } from '../trial.ts';
+
+/** Together they write 50 keys a second, so no gap is below 80 ms. */
+export const startClients = (run: LocalTrial, name: string): Promise<Writer> =>
+  startWriter(run, clusterName, { name, rate: 50, endpoint: clientURL(run.namespace) });
+
+/** Counts failed writes by their error. One whose last dial has failed or is pending was not in flight. */
+export function countErrors(attempts: readonly WriteAttempt[]): ReadonlyMap<string, number> {
+  const byError = Map.groupBy(
+    attempts.filter(({ failed }) => failed),
+    ({ error = '', dials = [], dialing = false }) =>
+      !dialing && dials.at(-1)?.error === undefined
+        ? `in flight with \`${error.replace('rpc error: code = ', '').replaceAll(/[\d.]+:\d+/g, 'ADDRESS')}\``
+        : 'without a connection',
+  );
+  return new Map([...byError].map(([error, { length }]) => [error, length]));
+}
+
+/** Counts the dials that were refused, and those that failed otherwise, such as by a timeout. */
+export function countFailedDials(attempts: readonly WriteAttempt[]): { refused: number; other: number } {
+  const errors = attempts.flatMap(({ dials = [] }) => dials.flatMap(({ error }) => error ?? []));
+  const refused = errors.filter((error) => error.includes('connection refused')).length;
+  return { refused, other: errors.length - refused };
+}
