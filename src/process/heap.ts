@@ -1,4 +1,4 @@
-// How the operator divides memory and CPU in V8. The reasons: docs/decisions/0039-clusters-at-rest.md
+// How the operator divides memory and CPU in V8. The reasons: docs/decisions/0039-idle-clusters.md
 import { totalmem } from 'node:os';
 import v8 from 'node:v8';
 import { MiB } from '../values/size-of.ts';

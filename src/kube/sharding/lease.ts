@@ -3,7 +3,7 @@
 // one only from a replica whose heartbeat has not changed for 13 s, and that replica ends its writes 12 s after it has
 // sent the heartbeat.
 // A Lease does not stop a replica that was frozen in the middle of a write. So important writes have a resourceVersion or UID.
-// Older operators, and why like this: docs/decisions/0040-shares.md
+// Older operators, and why like this: docs/decisions/0040-sharding.md
 import { KubeError } from '../../errors.ts';
 import { deepEqual } from '../../values/same.ts';
 import { sleepOnClock, type Clock } from '../clock.ts';

@@ -1,5 +1,5 @@
 // Decides which replica should own which shard. A replica moves only its own shards, and those of replicas that are gone. Pure.
-// Why like this: docs/decisions/0040-shares.md
+// Why like this: docs/decisions/0040-sharding.md
 import { allShards, noOwner, shardsOwnedBy, type ReplicaHeartbeat, type ShardTable } from './shard-table.ts';
 
 /**

@@ -1,7 +1,7 @@
 // Whether a cluster is idle, and until when. The reconcile of an idle cluster is only a health probe (observe/health-probe.ts): it decides and writes
 // nothing.
 // Danger avoided: a status that is late. So a cluster is idle only while the watches and the probe see all that a full reconcile would see. Pure.
-// Why this way: docs/decisions/0039-clusters-at-rest.md
+// Why this way: docs/decisions/0039-idle-clusters.md
 import { natureOf } from '../../../crd/reasons.ts';
 import { deepEqual } from '../../../values/same.ts';
 import { hasUsers } from '../assess/auth/auth.ts';
