@@ -63,12 +63,12 @@ groups:
           description: The cluster works, but can lose fewer members. `kubectl -n {{ $labels.namespace }} describe etcdclusters.etcdoperator.dev {{ $labels.name }}` says in `status.members` what is wrong with the member.
           runbook_url: docs/alerts.md#etcdmemberdown
       - alert: EtcdMemberDegraded
-        expr: max by (namespace, name, member) (max_over_time(etcd_operator_cluster_degraded_member[2m]))
+        expr: max by (namespace, name, member, node) (max_over_time(etcd_operator_cluster_degraded_member[2m]))
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: Member {{ $labels.member }} of etcd cluster {{ $labels.namespace }}/{{ $labels.name }} is slow, stuck or partitioned
+          summary: Member {{ $labels.member }} of etcd cluster {{ $labels.namespace }}/{{ $labels.name }} is slow, stuck or partitioned on node {{ $labels.node }}
           description: Clients that are connected to it are slow or fail. If another member fails, all clients depend on it. `kubectl -n {{ $labels.namespace }} describe etcdclusters.etcdoperator.dev {{ $labels.name }}` names the node, the cause and the figures in `status.plan.also`.
           runbook_url: docs/alerts.md#etcdmemberdegraded
       - alert: EtcdClusterActionNeeded
