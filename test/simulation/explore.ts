@@ -189,13 +189,14 @@ function withLearnerProgress(before: readonly SimMember[], isLed: boolean): read
 
 const progressOf = (behind: boolean) => (behind ? ('behind' as const) : ('caught up' as const));
 
-/** Lets time pass when nothing else changes: short timers become long. Undefined: that changes nothing. */
+/** Lets time pass when nothing else changes: short timers become long, and withdrawals expire. Undefined: that changes nothing. */
 function advanceTime(before: SimState): SimState | undefined {
   const w = afterLongTime(before);
   const words = Object.entries(w.memory.since);
   if (words.every(([, time]) => time === 'long')) return w === before ? undefined : w;
   const since = Object.fromEntries(words.map(([word]) => [word, 'long' as const]));
-  return { ...w, memory: { ...w.memory, since } };
+  const members = w.members.map((m) => (m.stopping ? { ...m, stopping: false } : m));
+  return { ...w, members, memory: { ...w.memory, since } };
 }
 
 /** Clears the operator's memory, as a restart does. */

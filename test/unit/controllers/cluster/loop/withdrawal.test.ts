@@ -103,6 +103,18 @@ test('a drain stops no second member while the budget still counts the withdrawn
   expect([await drain(env), (await podsThat(env, isEnding)).length]).toEqual([false, 1]);
 });
 
+test('the member returns after a minute if anything else holds its restart back', async () => {
+  const env = await changed(3, newPods);
+  const operator = new TestOperator(env);
+  await untilWithdrawn(env, operator);
+  await editSpec(env, { maintenance: { windows: [{ schedule: '0 12 * * *', duration: '1h' }] } });
+  await passes(env, operator, 62);
+  expect([(await env.cluster()).status?.plan?.reason, await podsThat(env, isWithdrawn)]).toEqual([
+    'WaitingForWindow',
+    [],
+  ]);
+});
+
 test('a silent kubelet only delays the restart', async () => {
   const env = await changed(3, newPods);
   const operator = new TestOperator(env);
