@@ -161,6 +161,9 @@ test/unit/controllers/cluster/join.test.ts:
   - a foreign Pod with the name of a member is not the member
 test/unit/controllers/cluster/loop/announcement.test.ts:
   - a learner that waits for its announcement is not removed, whatever the election timeout
+  - a new voter that never serves stops counting towards the tolerated failures
+test/contract/etcd/etcd-announcement.test.ts:
+  - the metrics of another member do not show that a learner has caught up
 test/unit/controllers/cluster/rules/learner-restart.test.ts:
   - a learner in memory or beside a voter with other data is not restarted for its tokens
 test/unit/controllers/cluster/loop/early-patch.test.ts:
@@ -395,6 +398,8 @@ test/unit/controllers/cluster/rules/learners.test.ts:
   - the operator writes no entry while clients write
   - the operator does not write entries for ever
   - a second voter is connected with the only one
+  - beside suspect data, a learner serves before it votes
+  - leadership does not move to a voter that waits for its announcement
 test/unit/controllers/cluster/rules/leftovers.test.ts:
   - a claim goes after its Pod
   - that a member was removed by hand is noted before its Pod goes

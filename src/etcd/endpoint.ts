@@ -17,7 +17,7 @@ export interface MemberTarget {
   readonly tls?: string;
   /** As in Endpoint. */
   readonly allowedHost?: string;
-  /** By the label of its Pod. */
+  /** By the label of its Pod. Also a promoted learner that serves no clients yet. */
   readonly isLearner?: true;
   /** For the status and for the member list, in milliseconds. Default: as for all reads. */
   readonly deadline?: number;

@@ -118,6 +118,8 @@ export interface JoinProgress {
   readonly applied: number;
   /** The member waits for a request of its own in the raft log. Before it serves clients, that is its announcement. */
   readonly isWaiting: boolean;
+  /** The member knows no leader. */
+  readonly isLeaderless?: true;
   /** The member receives or applies a raft snapshot. For a large database that takes minutes, and the member has no data until the end. */
   readonly isCopying: boolean;
   /**

@@ -27,13 +27,18 @@ export async function fetchMemberMetrics(
     only === 'withoutVersion' ? undefined : fetchPage(wanted, milliseconds).then(parseClusterVersion, () => undefined);
   const page = await fetchPage({ at, port: at.metricsPort ?? metricsPort, path: '/metrics' }, milliseconds);
   const { local, ...metrics } = parseMemberMetrics(page);
+  assertExpectedMember(at, local);
+  const clusterVersion = await version;
+  return { ...metrics, ...(clusterVersion === undefined ? {} : { clusterVersion }) };
+}
+
+/** Throws if the metrics are those of another member, which has got this address. */
+function assertExpectedMember(at: Endpoint, local: bigint | undefined): void {
   if (at.memberID !== undefined && local !== undefined && local !== at.memberID) {
     const other = local.toString(16);
     const expected = at.memberID.toString(16);
     throw new EtcdError('WrongMember', `metrics at ${at.host}: member ${other} answers, but ${expected} was expected`);
   }
-  const clusterVersion = await version;
-  return { ...metrics, ...(clusterVersion === undefined ? {} : { clusterVersion }) };
 }
 
 /** Why a member answers no client, from its metrics. All other listeners hang during a defragmentation, and without a leader after the start. */
@@ -65,8 +70,11 @@ function isCallRunning(metrics: string, method: string): boolean {
 }
 
 /** Reads from a new member's metrics how far it has caught up. */
-export const fetchJoinProgress = async (at: Endpoint, milliseconds: number): Promise<JoinProgress> =>
-  parseJoinProgress(await fetchPage({ at, port: at.metricsPort ?? metricsPort, path: '/metrics' }, milliseconds));
+export async function fetchJoinProgress(at: Endpoint, milliseconds: number): Promise<JoinProgress> {
+  const page = await fetchPage({ at, port: at.metricsPort ?? metricsPort, path: '/metrics' }, milliseconds);
+  assertExpectedMember(at, parseMemberMetrics(page).local);
+  return parseJoinProgress(page);
+}
 
 /** Whether a Prometheus page has a sample of this metric above zero. */
 const hasPositiveSample = (metrics: string, name: string): boolean =>
@@ -80,6 +88,7 @@ export function parseJoinProgress(metrics: string): JoinProgress {
   return withoutUndefined<JoinProgress>({
     applied: metricValue(metrics, 'etcd_server_proposals_applied_total') ?? 0,
     isWaiting: hasPositiveSample(metrics, 'etcd_server_proposals_pending'),
+    isLeaderless: metricValue(metrics, 'etcd_server_has_leader') === 0 || undefined,
     isCopying,
     receivedBytes: isCopying ? metricValue(metrics, 'process_network_receive_bytes_total') : undefined,
   });

@@ -152,6 +152,13 @@ export const learnerConditions: Conditions = {
   }),
   'hangs for long': () => ({ ...joinedWithVoidTicket, behind: false, fault: 'hangs', long: true }),
   'waits for its own announcement': () => ({ ...joinedWithVoidTicket, behind: false, fault: 'waits' }),
+  'waits for its own announcement, and is cut off': () => ({
+    ...joinedWithVoidTicket,
+    behind: false,
+    fault: 'waits apart',
+    seen: 'caught up',
+  }),
+  'waits for its own announcement, and never catches up': () => ({ ...joinedWithVoidTicket, fault: 'waits behind' }),
   crashes: () => ({ ...joinedWithVoidTicket, pod: 'crashed', fault: 'crashes', serves: 'no' }),
   'its disk was wiped': () => ({ ...joinedWithVoidTicket, data: false, pod: 'crashed', serves: 'no' }),
   'runs on a claim that is being deleted': () => ({ ...joinedWithVoidTicket, behind: false, claim: 'deleting' }),

@@ -59,6 +59,11 @@ export function* mixedFaultStates(
   }
 }
 
+/** Clusters with at most `most` faults, in which each new member waits for etcd's publish timeout. */
+export function* publishTimeoutStates(count: number, sizes: readonly number[], most: number): Generator<SimState> {
+  for (const w of runningStates(count, sizes, most)) yield { ...w, missesAnnouncements: true };
+}
+
 /** The members besides the voters, each as a condition and a factory. */
 export type ExtraMembers = readonly (readonly [Condition, (index: number) => SimMember])[];
 

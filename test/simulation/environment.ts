@@ -72,7 +72,14 @@ function afterStart(w: SimState, m: SimMember): Changes {
   if (m.data) return { ...is, uncompared: true };
   const leader = w.members.find((other) => other.name === w.leader);
   const { hasOldEntries = false } = leader ?? {};
-  return { ...is, hasOldEntries, stored: w.clusterVersion, content: leader === undefined ? 'a' : contentOf(leader) };
+  const fault = w.missesAnnouncements && m.listed === 'learner' && m.fault === 'none' ? 'waits' : m.fault;
+  return {
+    ...is,
+    fault,
+    hasOldEntries,
+    stored: w.clusterVersion,
+    content: leader === undefined ? 'a' : contentOf(leader),
+  };
 }
 
 /** An agent takes the snapshot from a healthy voter. */
@@ -118,11 +125,7 @@ const transitionsByPodState: Readonly<Record<SimMember['pod'], (m: SimMember, w:
   crashed: (m, w) => (startEtcd(w, m).data ? 'start' : {}),
   deleting: (m) => (m.node === 'lost' ? {} : afterPodEnds(m)),
   running: (m) =>
-    exitsAsRemoved(m)
-      ? { pod: 'crashed', serves: 'no' }
-      : ['defragments', 'waits'].includes(m.fault)
-        ? { fault: 'none' }
-        : {},
+    exitsAsRemoved(m) ? { pod: 'crashed', serves: 'no' } : m.fault === 'defragments' ? { fault: 'none' } : {},
   finished: () => ({}),
 };
 
@@ -226,7 +229,7 @@ function catchUpMembers(w: SimState): SimState {
   const members = w.members.map((m): SimMember => {
     if (!isListed(m) || !isUp(m)) return m;
     const serves = m.serves === 'no' || m.fault === 'loose' ? 'loosely' : 'yes';
-    const behind = m.behind && m.joined ? m.fault === 'slow' : m.behind;
+    const behind = m.behind && m.joined ? ['slow', 'waits behind'].includes(m.fault) : m.behind;
     if (m.joined && m.behind === behind && m.serves === serves) return m;
     isMoved = true;
     return { ...m, joined: true, behind, serves };

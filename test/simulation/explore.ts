@@ -28,6 +28,7 @@ import {
   type SimState,
   type SimMember,
 } from './state.ts';
+import { isAnnouncing, publishTimeoutViolations } from './announcement.ts';
 
 /** A violated invariant, with the state and plan in which it was found. */
 export interface Finding {
@@ -116,7 +117,14 @@ export class Explorer {
     for (const violation of violations) this.#recordFinding(violation, world, plan);
     if (stateKey(moved) !== stateKey(world)) return moved;
     if (plan.kind === 'act') return this.#recordFinding('what it does changes nothing', world, plan);
+    if (moved.members.some(isAnnouncing)) return this.#passPublishTimeout(moved, plan);
     return advanceTime(moved) ?? this.#checkEndState(world, observed, plan);
+  }
+
+  /** The publish timeout ends after all that the operator can do meanwhile, and before any of its timers. */
+  #passPublishTimeout(world: SimState, plan: Plan): SimState {
+    for (const violation of publishTimeoutViolations(world, plan)) this.#recordFinding(violation, world, plan);
+    return { ...world, members: world.members.map((m) => (isAnnouncing(m) ? { ...m, fault: 'none' } : m)) };
   }
 
   #act(world: SimState, observed: Observed, plan: Plan & { kind: 'act' }, killed: SimState[]): SimState {
@@ -181,7 +189,8 @@ function withMemory(acted: SimState, before: SimState, o: Observed): SimState {
 function withLearnerProgress(before: readonly SimMember[], isLed: boolean): readonly SimMember[] {
   let members = before;
   for (const [index, m] of members.entries()) {
-    const seen = m.listed === 'learner' && isLed && isUp(m) && answersOperator(m) ? progressOf(m.behind) : 'nothing';
+    const showsLag = answersOperator(m) || m.fault.startsWith('waits');
+    const seen = m.listed === 'learner' && isLed && isUp(m) && showsLag ? progressOf(m.behind) : 'nothing';
     if (m.seen !== seen) members = members.with(index, { ...m, seen });
   }
   return members;

@@ -47,6 +47,7 @@ import {
   type SimState,
   type SimMember,
 } from './state.ts';
+import { isAnnouncing } from './announcement.ts';
 
 /** The number of voters that the operator works towards; with an invalid size, the current number. */
 export const targetVoterCount = (w: SimState): number =>
@@ -130,6 +131,7 @@ const promotionInvariants: StepInvariants = {
   'promotes a learner that is far behind': ({ m }) => m.behind,
   'promotes a learner that was not seen to be caught up before': ({ m }) => m.seen !== 'caught up',
   'promotes a learner that does not run': ({ m }) => !isUp(m),
+  'a second voter that serves no clients': (c) => promotesSecondVoter(c) && !answersOperator(c.m),
   'promotes a learner whose claim is being deleted': ({ m }) => m.claim === 'deleting',
   'quorum does not survive the failure of the newcomer': (c) =>
     !promotesSecondVoter(c) && upCount(c.before) < quorumSize(voterCount(c.after)),
@@ -166,6 +168,8 @@ const removalInvariants: StepInvariants = {
     isUp(m) && voterCount(after) >= 3 && upCount(after) - 1 < quorumSize(voterCount(after)),
   'removes a voter that runs before its successor votes': ({ m, before, after }) =>
     isUp(m) && voters(after).length < targetVoterCount(after) && !isCorrupt(before, m),
+  'removes a voter that serves before its successor does': ({ m, after }) =>
+    isUp(m) && answersOperator(m) && voters(after).some((each) => isAnnouncing(each) && isUp(each)),
   'removes a voter whose successor is not ready': ({ m, before }) =>
     !isUp(m) &&
     voters(before).length <= targetVoterCount(before) &&
@@ -203,6 +207,7 @@ const isLeaderCandidate = (m: SimMember): boolean =>
 
 const moveLeaderInvariants: StepInvariants = {
   'moves leadership to a voter that is down or behind': ({ m }) => !isUp(m) || m.behind,
+  'moves leadership to a voter that serves no clients': ({ m }) => isAnnouncing(m),
   'moves leadership to a voter that is to go': ({ m }) => m.claim === 'deleting' || m.latch.removed !== undefined,
   'moves leadership to a node that is cordoned though another could lead': ({ m, before }) =>
     m.node === 'cordoned' &&
@@ -353,6 +358,7 @@ const invariantsByStep: Readonly<Partial<Record<StepKind, StepInvariants>>> = {
   Latch: versionLatchInvariants,
   WriteTicket: ticketInvariants,
   SetInQuorum: {
+    'sends clients to a voter that serves none': ({ m }) => isAnnouncing(m) && !m.gate,
     'lets clients read other data than most voters have': ({ m, before, after }) =>
       (m.fault === 'differs' || isCorrupt(before, m)) &&
       after.members.some(({ name, gate }) => name === m.name && gate),

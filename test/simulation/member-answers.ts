@@ -26,10 +26,17 @@ export function memberAnswersOf(w: SimState): (m: SimMember) => MemberAnswer {
 }
 
 function unreachableDetails(m: SimMember) {
-  if (isRunning(m) && m.fault === 'waits') return { why: 'no answer', announcing: true as const };
+  if (isRunning(m) && m.fault.startsWith('waits')) return announcingDetails(m);
   if (isRunning(m) && m.serves === 'no') return { why: 'it starts', refused: true as const };
   return { why: 'no answer', ...(isRunning(m) && m.fault === 'defragments' ? { defragmenting: true as const } : {}) };
 }
+
+const announcingDetails = (m: SimMember) => ({
+  why: 'no answer',
+  announcing: true as const,
+  raftAppliedIndex: m.behind ? 0 : largeLagEntries,
+  ...(!isUp(m) && { leaderless: true as const }),
+});
 
 function reachableAnswerOf(w: SimState, m: SimMember, leader: SimMember | undefined): MemberAnswer {
   const sees = leader !== undefined && isUp(m);

@@ -17,7 +17,7 @@ export function stateKey(w: SimState): string {
     return `${memberKey(m)} ${raftSnapshotsKey(w, m)} ${leads} ${canaryKey(w, m.name)} ${isFirst} ${ticketKey(w, m)} ${words.get(id) ?? ''}${words.get(m.name) ?? ''} ${moved?.from === id ? moved.times : ''} ${quorumLossListsKey(w, m.name)}`;
   });
   let key = `${w.size} ${w.leader !== undefined} ${w.asks} ${w.clusterVersion} ${w.downgrade} ${w.ordered} ${w.isHalfWritten} ${w.services} ${w.isOrdered} ${w.budget} ${w.clusterID} ${w.followed} ${w.alarm} ${w.isLarge}`;
-  key += ` ${plannedNameCount(w)} ${w.retention} ${w.foreign} ${w.sticky} ${w.paused} ${w.unfit} ${w.restores} ${canaryKey(w)} ${w.isNarrow} ${w.onlyMember} ${w.backup} ${words.get('') ?? ''} ${w.tls.asks} ${w.tls.authorities}`;
+  key += ` ${plannedNameCount(w)} ${w.retention} ${w.foreign} ${w.sticky} ${w.missesAnnouncements} ${w.paused} ${w.unfit} ${w.restores} ${canaryKey(w)} ${w.isNarrow} ${w.onlyMember} ${w.backup} ${words.get('') ?? ''} ${w.tls.asks} ${w.tls.authorities}`;
   key += ` ${w.clusterID ? '' : (w.bootstrap?.length ?? 'none')}`;
   key += replacementKey(w) + quorumLossKey(w);
   key += members.sort().join('\n');

@@ -43,6 +43,8 @@ export interface SimState {
   readonly foreign: 'none' | 'stray' | 'learner' | 'voter';
   /** The transfer of leadership fails at every try. */
   readonly sticky: boolean;
+  /** Each new learner misses its announcement, and serves only after etcd's publish timeout. */
+  readonly missesAnnouncements: boolean;
   readonly paused: boolean;
   /** What the spec asks for now cannot run. */
   readonly unfit: boolean;
@@ -140,7 +142,8 @@ export interface SimMember {
    * A lasting fault: its Pod stays `pending`, etcd `crashes` at every start (`unfit`: because of the spec) or `differs` from the others and
    * ends at the check at boot, it `hangs`, never catches up (`slow`), is reached by others but not by us (`unseen`) nor by its kubelet
    * (`unheard`), by us but not by others (`apart`), by its kubelet only (`alone`), by the leader only (`loose`), takes the others for
-   * disconnected (`mistaken`), answers another membership list (`diverged`), or `waits` for its own announcement for a moment.
+   * disconnected (`mistaken`), answers another membership list (`diverged`), or `waits` for its own announcement until time passes.
+   * It waits for ever if it is cut off (`waits apart`), or never catches up (`waits behind`).
    * With the earlier spec, etcd is OOM-killed in a loop: seen between starts (`oom`) or during one (`thrashes`).
    */
   readonly fault: MemberFault;
@@ -194,7 +197,9 @@ export type MemberFault =
   | 'diverged'
   | 'full'
   | 'defragments'
-  | 'waits';
+  | 'waits'
+  | 'waits apart'
+  | 'waits behind';
 
 export interface SimLatch {
   readonly placed: boolean;
@@ -287,6 +292,7 @@ export const emptyState: SimState = {
   isLarge: false,
   foreign: 'none',
   sticky: false,
+  missesAnnouncements: false,
   paused: false,
   unfit: false,
   trial: undefined,
@@ -327,7 +333,8 @@ export const isRunning = (m: SimMember): boolean =>
   m.pod === 'running' && m.data && m.fault !== 'hangs' && m.node !== 'lost';
 
 /** It runs and is connected to the others. */
-export const isUp = (m: SimMember): boolean => isRunning(m) && m.fault !== 'apart' && m.fault !== 'alone';
+export const isUp = (m: SimMember): boolean =>
+  isRunning(m) && m.fault !== 'apart' && m.fault !== 'alone' && m.fault !== 'waits apart';
 
 const unreachableFaults: ReadonlySet<MemberFault> = new Set<MemberFault>([
   'unseen',
@@ -335,6 +342,8 @@ const unreachableFaults: ReadonlySet<MemberFault> = new Set<MemberFault>([
   'alone',
   'defragments',
   'waits',
+  'waits apart',
+  'waits behind',
 ]);
 
 /** The operator gets an answer from it. */

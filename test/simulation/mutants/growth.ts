@@ -1,5 +1,5 @@
 // Mutants of the rules that take a new member to a voter.
-import { healthyVoters, isLearner, voterCount } from '../../../src/controllers/cluster/assess/members.ts';
+import { healthyVoters, isLearner, leaderOf, voterCount } from '../../../src/controllers/cluster/assess/members.ts';
 import { quorumSize } from '../../../src/etcd/quorum.ts';
 import {
   moveRuleBefore,
@@ -18,10 +18,13 @@ import {
   distortMembers,
   pendingPodsAreReady,
   distortSpec,
+  omit,
   type Distortion,
 } from './distortions.ts';
 import type { Mutant } from './mutant.ts';
 import { addNewcomer, promoteLearner, removeLearner } from './steps.ts';
+import { isAnnouncingVoter } from '../../../src/controllers/cluster/assess/announcement.ts';
+import { listedMemberID } from '../../../src/controllers/cluster/assess/timers.ts';
 
 const learnersWereCaughtUp: Distortion = (o) => {
   const learners = Object.fromEntries(o.members.filter(isLearner).map(({ listed }) => [listed?.id ?? '', 0]));
@@ -46,7 +49,69 @@ const giveUpLearner: StepFactory = (o) => {
   return [{ kind: 'Latch', member: name, on: 'Claim', uid: claim.uid, latch }, ...removeLearner(o)];
 };
 
+const withoutAnswerField = (field: 'announcing' | 'leaderless'): Distortion =>
+  distortMembers((m) => (m.answer.reachable ? m : { ...m, answer: omit(m.answer, field) }));
+
+const noMetricsLag = distortMembers((m) => ({ ...m, answer: { ...m.answer, raftAppliedIndex: Infinity } }));
+
+/** Gives announcing voters the answer of the leader, with connections to all. */
+const announcingVotersServe = distortMembers((m, o) => {
+  const { answer } = leaderOf(o) ?? m;
+  if (!answer.reachable || !isAnnouncingVoter(o, m)) return m;
+  return { ...m, answer: { ...answer, memberID: listedMemberID(m), activePeers: o.members.map(listedMemberID) } };
+});
+
 export const growthMutants: readonly Mutant[] = [
+  {
+    breaks: 'an announcing learner is promoted',
+    by: distortFor('learners', withoutAnswerField('announcing')),
+    in: 'announcing',
+    found: 'a promotion waits for the publish timeout',
+  },
+  {
+    breaks: 'an announcing learner does not become the second voter',
+    by: actInsteadOfWaiting('learners', 'WaitingForLearner', (o) =>
+      o.members.some(({ answer }) => 'announcing' in answer) ? promoteLearner(o) : [],
+    ),
+    in: 'announcing',
+    found: 'a second voter that serves no clients',
+  },
+  {
+    breaks: 'an announcing learner that is cut off does not vote',
+    by: distortFor('learners', withoutAnswerField('leaderless')),
+    in: 'announcing',
+    found: 'promotes a learner that does not run',
+  },
+  {
+    breaks: 'an announcing learner has caught up before it votes',
+    by: distortFor('learners', noMetricsLag, learnersWereCaughtUp),
+    in: 'announcing',
+    found: 'promotes a learner that is far behind',
+  },
+  {
+    breaks: 'the budget is raised for an announcing learner',
+    by: distortFor('budget', withoutAnswerField('announcing')),
+    in: 'announcing',
+    found: 'promotes before the budget holds for it',
+  },
+  {
+    breaks: 'an announcing voter gets no clients',
+    by: distortFor('roles', announcingVotersServe),
+    in: 'announcing',
+    found: 'sends clients to a voter that serves none',
+  },
+  {
+    breaks: 'an announcing voter is not down',
+    by: distortFor('health', withoutAnswerField('announcing')),
+    in: 'announcing',
+    found: 'reports a new voter as down',
+  },
+  {
+    breaks: 'no serving voter leaves beside an announcing one',
+    by: distortFor('departures', withoutAnswerField('announcing')),
+    in: 'announcing',
+    found: 'removes a voter that serves before its successor does',
+  },
   {
     breaks: 'a newcomer is held before etcd hears of it',
     by: distortFor('scale', pendingPodsAreReady),

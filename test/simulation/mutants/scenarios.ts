@@ -7,6 +7,7 @@ import {
   mixedFaultStates,
   oldEtcd,
   outdatedStates,
+  publishTimeoutStates,
   quorumLossStates,
   restoreStates,
   runningStates,
@@ -24,6 +25,11 @@ export const scenarios = {
   *one(): Generator<SimState> {
     yield* bootstrapStates([1, 3]);
     for (const voters of [1, 2, 3, 4]) yield* runningStates(voters, [0, 1, 3, 5], 1);
+  },
+  /** Each new member waits for etcd's publish timeout. */
+  *announcing(): Generator<SimState> {
+    for (const voters of [1, 3, 5]) yield* publishTimeoutStates(voters, [voters], 1);
+    yield* publishTimeoutStates(2, [3], 1);
   },
   /** A cluster starts with a snapshot. */
   *restored(): Generator<SimState> {

@@ -76,7 +76,12 @@ function hashOf({ disk, log }: RunningMember, revision: bigint, compactRevision:
 export const progressOf = (run: RunningMember | undefined): JoinProgress =>
   run === undefined
     ? { applied: 0, isWaiting: false, isCopying: false }
-    : { applied: run.log.length, isWaiting: !run.serves, isCopying: false };
+    : {
+        applied: run.log.length,
+        isWaiting: !run.serves,
+        isCopying: false,
+        ...(run.leader === 0n && { isLeaderless: true }),
+      };
 
 /** The metrics that a fake etcd member reports. `connected`: the member itself, and those that it reaches. */
 export const metricsOf = (run: RunningMember, connected: readonly RunningMember[]): MemberMetrics => ({

@@ -201,7 +201,7 @@ export class FakeRaft {
   #replicate(leader: RunningMember, run: RunningMember, isTick = true): void {
     if (run === leader || !this.connected(leader).includes(run)) return;
     const isLearner = membershipOf(leader).members.some((member) => member.id === run.memberID && member.isLearner);
-    if (isTick && isLearner) run.fed += 1;
+    if (isTick && wasLearner(run, isLearner)) run.fed += 1;
     // The first copy has what the leader has, right or wrong.
     if (isLearner && run.log.length === 0) run.disk.damage = leader.disk.damage;
     const share = isLearner ? Math.min(1, run.fed / this.#learnerTicks) : 1;
@@ -224,7 +224,7 @@ export class FakeRaft {
     const leader = this.leaderSeenBy(run);
     const self = membershipOf(run).members.find(({ id }) => id === run.memberID);
     if (run.serves || leader === undefined || self === undefined) return;
-    const isMissed = self.isLearner && run.startedAt === 0 && run.fed < this.announcementTicks;
+    const isMissed = wasLearner(run, self.isLearner) && run.startedAt === 0 && run.fed < this.announcementTicks;
     if (isMissed && self.clientURLs.length > 0) return;
     const clientURL = run.peerURL.replace(/:\d+$/, ':2379');
     this.append(leader, { type: 'publish', id: run.memberID, name: run.name, clientURL, by: run.version });
@@ -242,6 +242,9 @@ export class FakeRaft {
     return ended;
   }
 }
+
+/** Whether the process is a learner, or was one before its promotion. */
+const wasLearner = (run: RunningMember, isLearner: boolean): boolean => isLearner || run.fed > 0;
 
 /** How many entries of real etcd one fake entry stands for, when raft snapshots are counted. */
 export const realEntriesPerFakeEntry = 250;

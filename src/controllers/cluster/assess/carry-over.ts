@@ -1,10 +1,12 @@
 // What one observation passes on to the next. Pure.
 import type { EarlierObservation, Observed, Timers } from '../observed/observed.ts';
-import { learnerLagOf } from './down.ts';
+import { caughtUpLagEntries, learnerLagOf } from './down.ts';
 import { runningTimers } from './running-timers.ts';
 import { sizeUpdateIntervalMs } from './space.ts';
 import { raftSnapshotBaselines } from './upgrade-path.ts';
 import { samplesToKeep } from './degraded/samples.ts';
+import { canVoteBeforeServing } from './announcement.ts';
+import { listedMemberID } from './timers.ts';
 
 /** The longest gap between two observations of a cluster over which its timers keep running. After a longer one, every timer restarts. */
 const maxObservationGapMs = 60_000;
@@ -22,6 +24,7 @@ export function toEarlierObservation(o: Observed): EarlierObservation {
   for (const m of o.members) {
     const lag = m.listed?.isLearner === true ? learnerLagOf(o, m) : undefined;
     if (m.listed !== undefined && lag !== undefined) learners[m.listed.id] = lag;
+    if (canVoteBeforeServing(o, m)) learners[listedMemberID(m)] = caughtUpLagEntries;
   }
   const raftSnapshots = raftSnapshotBaselines(o);
   const samples = samplesToKeep(o);

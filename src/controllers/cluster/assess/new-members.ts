@@ -9,7 +9,6 @@ import { isNewMember } from './identity.ts';
 import { mediumOf, mediumOfNewMembers } from './medium.ts';
 import {
   reachableAnswerOf,
-  healthyVoters,
   isHealthy,
   isLearner,
   isOnDeadNode,
@@ -20,9 +19,10 @@ import {
 } from './members.ts';
 import { hasTimerLasted, strandedTimer } from './timers.ts';
 import { specProblems } from './wanted.ts';
+import { activeVoterCount, canVoteBeforeServing } from './announcement.ts';
 
-/** The number of all voters, and of the healthy ones. */
-const voterCounts = (o: Observed) => ({ voters: voterCount(o), healthy: healthyVoters(o).length });
+/** The number of all voters, and of those that acknowledge writes. */
+const voterCounts = (o: Observed) => ({ voters: voterCount(o), healthy: activeVoterCount(o) });
 
 /**
  * How long a new member can be on a dead node before it is deleted. A node that is back within this time starts its new members. The delay also limits how
@@ -82,7 +82,7 @@ export const learnerOf = (o: Observed): ObservedMember | undefined => o.members.
 /** Members that can replace a voter now. A learner that knows no leader is cut off from the others. */
 export const availableReplacements = (o: Observed): readonly ObservedMember[] => [
   ...newMembersAwaitingTicket(o),
-  ...o.members.filter((m) => isLearner(m) && !neverJoined(m) && isHealthy(m)),
+  ...o.members.filter((m) => isLearner(m) && !neverJoined(m) && (isHealthy(m) || canVoteBeforeServing(o, m))),
 ];
 
 /** Whether etcd accepts a learner now. Versions have different rules, so the strictest rule of all members counts. */

@@ -39,6 +39,7 @@ export function runningTimers(o: Observed): readonly Timer[] {
     ...o.members.filter((m) => isDown(o, m)).map(downTimer),
     ...o.members.filter((m) => isStuckLearner(o, m)).map(stuckTimer),
     ...o.members.filter(isSilentLearner).flatMap((m) => [silentTimer(m), quietTimer(m, raftIndexOf(o))]),
+    ...o.members.filter((m) => isVoter(m) && 'announcing' in m.answer).map(silentTimer),
     ...o.members.filter((m) => isNewMember(o, m) && isOnDeadNode(o, m)).map(strandedTimer),
     ...o.members.filter((m) => isAwaitedAfterRollout(o, m)).map(unstartedTimer),
     ...o.members.filter((m) => isVoter(m) && m.answer.reachable && !isHealthy(m)).map(unhealthyTimer),

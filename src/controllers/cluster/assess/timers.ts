@@ -38,7 +38,7 @@ export const recoveringTimer = (m: ObservedMember): Timer => `recovering ${liste
 export const refusingTimer = (m: ObservedMember): Timer => `refusing ${m.name}`;
 /** The key of the timer that runs while a learner does not catch up with the leader. */
 export const stuckTimer = (m: ObservedMember): Timer => `stuck ${listedMemberID(m)}`;
-/** The key of the timer that runs while a learner has joined, and serves no clients. */
+/** The key of the timer that runs while a new member has joined, and serves no clients. */
 export const silentTimer = (m: ObservedMember): Timer => `silent ${listedMemberID(m)}`;
 /** The key of the timer that runs as long as the raft log does not grow while a learner is silent. Restarts with each new index. */
 export const quietTimer = (m: ObservedMember, raftIndex: number): Timer =>

@@ -174,8 +174,9 @@ async function queryLearner(etcd: Etcd, asked: MemberTarget): Promise<MemberRepl
   const reply = await queryAsUser(etcd, asked, announcementTimeoutMs);
   if (reply.answer.reachable) return reply;
   const later = (await etcd.progress(toEtcdEndpoint(asked))) ?? progress;
+  const raft = withoutUndefined({ raftAppliedIndex: later.applied, leaderless: later.isLeaderless });
   return later.isWaiting
-    ? { ...reply, answer: { ...reply.answer, announcing: true, raftAppliedIndex: later.applied } }
+    ? { ...reply, answer: { ...reply.answer, announcing: true, ...raft } }
     : queryAsUser(etcd, asked);
 }
 

@@ -135,7 +135,7 @@ function withKnownSpec(cluster: EtcdCluster, last: Observed | undefined): EtcdCl
 async function observeAll(sources: Sources, labelled: LabelledObjects, remembered: ObservationContext) {
   const { kube, etcd, settings, agents, now } = sources;
   const cluster = clusterNameOf(labelled.cluster, settings.clusterDomain);
-  const asked = membersToQuery(cluster, labelled, now());
+  const asked = membersToQuery(cluster, labelled, now(), remembered.last);
   const [around, first, saved, restore, ending, login, standby] = await Promise.all([
     remembered.reads ?? readRelated(sources, cluster, labelled, remembered),
     observeEtcd(etcd, asked, sources.waitedMs),

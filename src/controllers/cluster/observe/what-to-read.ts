@@ -35,9 +35,15 @@ import {
 import type { KubeReads, LabelledObjects } from './kube.ts';
 import { observedStandbyPhase } from './standby/standby.ts';
 import { readAllowanceMs } from '../assess/space.ts';
+import { canVoteBeforeServing, isAnnouncingVoter } from '../assess/announcement.ts';
 
 /** Members whose container runs, and does not shut down. `now`: milliseconds since the epoch. */
-export function membersToQuery(cluster: ClusterName, reads: LabelledObjects, now: number): readonly MemberTarget[] {
+export function membersToQuery(
+  cluster: ClusterName,
+  reads: LabelledObjects,
+  now: number,
+  last?: Observed,
+): readonly MemberTarget[] {
   // A member of a standby answers no linearizable read, and a switch cannot wait for a deadline. The feeder says how the members are.
   if (![undefined, 'TakenOver'].includes(observedStandbyPhase(cluster, reads))) return [];
   const isUrgent = isPodMissing(cluster, reads);
@@ -53,7 +59,7 @@ export function membersToQuery(cluster: ClusterName, reads: LabelledObjects, now
         name,
         host: ip,
         serverName: memberHost(cluster, name),
-        ...roleOf(facts),
+        ...roleOf(facts, last),
         ...allowedHostOf(pod),
         ...(isUrgent && isStarting(pod, now) ? { deadline: startingMemberTimeoutMs } : {}),
         ...seenQuorum,
@@ -108,8 +114,13 @@ function isStarting(pod: Pod, now: number): boolean {
 /** How long a container counts as starting. A member that is silent for longer is possibly down, and for that decision it gets the normal timeout. */
 const startingPeriodMs = 10_000;
 
-/** Sets `isLearner` for a member whose Pod has the label of a learner. */
-const roleOf = ({ role }: PodFacts): Pick<MemberTarget, 'isLearner'> => (role === 'learner' ? { isLearner: true } : {});
+/** Sets `isLearner` by the label of the Pod, and after a promotion while the member awaits its announcement. */
+function roleOf({ role, uid }: PodFacts, last: Observed | undefined): Pick<MemberTarget, 'isLearner'> {
+  const wasAnnouncing = last?.members.some(
+    (m) => m.pod?.uid === uid && (canVoteBeforeServing(last, m) || isAnnouncingVoter(last, m)),
+  );
+  return role === 'learner' || wasAnnouncing === true ? { isLearner: true } : {};
+}
 
 /**
  * Whether a Pod is terminating, and is therefore not queried. A leader that shuts down first answers its open requests, and then gives up leadership. With
@@ -236,7 +247,7 @@ export function needsPeerConnections(
   return (
     (joining && voters.length === 1) ||
     voters.length > o.cluster.spec.size ||
-    voters.some((m) => mayBeDownOrLeaving(o, m))
+    voters.some((m) => !('announcing' in m.answer) && mayBeDownOrLeaving(o, m))
   );
 }
 

@@ -39,13 +39,13 @@ export type MemberAnswer =
       readonly slow?: true;
       /** etcd runs without any data: it ended at its first start, before it had written the membership. Read only while first members start. */
       readonly hasEmptyLog?: true;
-      /** A new learner has data, and serves clients when it finds the announcement of its own address in the raft log. */
+      /** A new member has data, and serves clients when it finds the announcement of its address in the raft log. */
       readonly announcing?: true;
       /** A new learner gets the data of the leader. */
       readonly copying?: true;
       /** With `copying`, where it is known: about how much has arrived. */
       readonly receivedBytes?: number;
-      /** With `announcing`: the last raft log entry that the learner has applied. */
+      /** With `announcing`: the last raft log entry that the member has applied. */
       readonly raftAppliedIndex?: number;
       readonly latency?: Latency;
       /** Read with `slow` or `leaderless`. */

@@ -164,7 +164,7 @@ export type TimerKind =
   | 'recovering' // A degraded voter works well.
   | 'refusing' // No quorum answers, and connections to a ready container are refused.
   | 'stuck' // A learner gets no nearer to the leader.
-  | 'silent' // A learner has joined, and serves no clients.
+  | 'silent' // A new member has joined, and serves no clients.
   | 'quiet' // Meanwhile the raft log does not grow.
   | 'stranded' // A member that etcd does not know yet is on a node that is down.
   | 'unstarted' // A voter is not back after a restart for a new spec.

@@ -39,6 +39,7 @@ import { readyToSwitchCondition } from './standby/switch.ts';
 import { standbyConditions } from './standby/standby.ts';
 import { warningsOf } from './warnings.ts';
 import { slownessOf } from './degraded.ts';
+import { isAnnouncingVoter } from '../assess/announcement.ts';
 
 /** All of `status.conditions` of an EtcdCluster. */
 export function clusterConditions(o: Observed, plan: Plan, failure?: ReportedFailure): Condition[] {
@@ -283,7 +284,7 @@ function pendingFeatureGateNotes(o: Observed, gates: readonly string[]): readonl
 
 /** The condition Degraded. It only names unhealthy members: `status.members` says what is wrong with each. */
 function degradedCondition(o: Observed, failure: ReportedFailure | undefined): ConditionState {
-  const sick = presumedVoters(o).filter((m) => !isHealthy(m));
+  const sick = presumedVoters(o).filter((m) => !isHealthy(m) && !isAnnouncingVoter(o, m));
   const unhealthy = sick.length === 0 ? [] : [`Not healthy: ${formatAllNames(sick)}.`];
   if (failure?.degrades === true)
     return {
@@ -299,12 +300,18 @@ function degradedCondition(o: Observed, failure: ReportedFailure | undefined): C
   return alarmCondition(o, 'True') ?? healthyVotersCondition(o);
 }
 
-/** Degraded while all voters answer: True if they are slow, or only two. With a large database, a third needs minutes to copy it. */
+/** Degraded while no voter has failed: True if they are slow, or only two. With a large database, a third needs minutes to copy it. */
 function healthyVotersCondition(o: Observed): ConditionState {
   const slow = slownessOf(o);
   if (slow !== undefined) return { status: 'True', reason: slow.reason, message: slow.message };
-  return voterCount(o) === 2
-    ? { status: 'True', reason: 'TwoVoters', message: 'Writes stop if any voter fails: the cluster has only two.' }
+  if (voterCount(o) === 2)
+    return {
+      status: 'True',
+      reason: 'TwoVoters',
+      message: 'Writes stop if any voter fails: the cluster has only two.',
+    };
+  return o.members.some((m) => isAnnouncingVoter(o, m))
+    ? falseCondition('WaitingForMembers', 'No voter has failed, but a new one serves no clients yet.')
     : { status: 'False', reason: 'AllHealthy', message: allHealthyMessage(o) };
 }
 

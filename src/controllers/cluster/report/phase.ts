@@ -20,6 +20,7 @@ import type { Plan } from '../plan.ts';
 import { isRefusedForLong, type ReportedFailure } from './plan.ts';
 import { standbyStatusOf, stoppedMembers } from './standby/standby.ts';
 import { slownessOf } from './degraded.ts';
+import { isAnnouncingVoter } from '../assess/announcement.ts';
 
 /** `status.phase`: the first phase whose predicate applies. */
 export const clusterPhaseOf = (o: Observed, plan: Plan, failure?: ReportedFailure): Phase =>
@@ -44,9 +45,14 @@ const phasePredicates: PhasePredicates = {
     slownessOf(o) !== undefined ||
     isAlarmRaised(o, 'NOSPACE') ||
     isAlarmRaised(o, 'CORRUPT') ||
-    presumedVoters(o).some((m) => !isHealthy(m) && !isDefragmenting(m) && m.name !== rolloutStatus(o)?.member),
+    presumedVoters(o).some(
+      (m) => !isHealthy(m) && !isDefragmenting(m) && !isAnnouncingVoter(o, m) && m.name !== rolloutStatus(o)?.member,
+    ),
   Updating: (o, plan) => !isIntendedWait(plan) && (isBehindSpec(o) || rolloutStatus(o)?.member !== undefined),
-  Scaling: (o) => presumedVoters(o).length !== wantedSize(o) || newMembers(o).length > 0 || o.members.some(isLearner),
+  Scaling: (o) =>
+    presumedVoters(o).length !== wantedSize(o) ||
+    newMembers(o).length > 0 ||
+    o.members.some((m) => isLearner(m) || isAnnouncingVoter(o, m)),
   Waiting: (o, plan) =>
     plan.reason === 'ComparingData' || (plan.kind === 'wait' && (!isIntendedWait(plan) || isBehindSpec(o))),
   Standby: isStandbyCluster,

@@ -44,6 +44,7 @@ import { highestSeen, quorumLossStatusOf, recoveriesOf } from './quorum-loss.ts'
 import { standbyStatusOf, standbyStatusOverlay } from './standby/standby.ts';
 import { switchStatusOf } from './standby/switch.ts';
 import { warningsOf } from './warnings.ts';
+import { activeVoterCount } from '../assess/announcement.ts';
 
 /** Computes the whole status of an EtcdCluster from an observation, its plan and the last failure. */
 export function clusterStatusOf(o: Observed, plan: Plan, failure?: ReportedFailure): EtcdClusterStatus {
@@ -177,7 +178,11 @@ function memberCountFields(o: Observed) {
     wantedSize: effectiveSize(o),
     readyMembers: ready,
     membersReady: `${String(ready)}/${String(wantedSize(o))}`,
-    failuresTolerated: isOperatorCutOff(o) ? undefined : size === 0 ? 0 : Math.max(0, failuresTolerated(size, ready)),
+    failuresTolerated: isOperatorCutOff(o)
+      ? undefined
+      : size === 0
+        ? 0
+        : Math.max(0, failuresTolerated(size, activeVoterCount(o))),
   };
 }
 

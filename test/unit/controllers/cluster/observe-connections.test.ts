@@ -116,6 +116,11 @@ describe('a new learner', () => {
     expect(await seen(waiting, { ...waiting, isWaiting: false })).toEqual([silent, [100, undefined]]);
   });
 
+  test('says that it knows no leader while it is announcing', async () => {
+    const [answer] = await seen({ applied: 7, isWaiting: true, isCopying: false, isLeaderless: true });
+    expect(answer).toMatchObject({ announcing: true, leaderless: true });
+  });
+
   test('has an amount while it copies, also if it has applied entries before', async () => {
     const [copying] = await seen({ applied: 7, isWaiting: true, isCopying: true, receivedBytes: 9 });
     expect(copying).toMatchObject({ copying: true, receivedBytes: 9 });

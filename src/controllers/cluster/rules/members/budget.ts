@@ -12,6 +12,7 @@ import { matchesDesired, ownedObjectMetadata } from '../../desired/user-fields.t
 import { departureOf } from '../../gates/leaving.ts';
 import { act, type Act, type Rule } from '../../gates/rule.ts';
 import type { Observed } from '../../observed/observed.ts';
+import { canVoteBeforeServing } from '../../assess/announcement.ts';
 
 /** The rule that keeps the PodDisruptionBudget at a quorum of the present voters. */
 export const budgetRule: Rule = {
@@ -35,7 +36,8 @@ function expectedVoterCount(o: Observed): number {
   const coming = o.members.find((m) => isLearner(m) && !neverJoined(m) && departureOf(o, m) === undefined);
   if (coming === undefined) return voters;
   const isRaised = o.budget !== undefined && Number(o.budget.spec?.minAvailable) === minAvailable(voters + 1);
-  return isRaised || (lagOf(o, coming) ?? Infinity) <= caughtUpLagEntries ? voters + 1 : voters;
+  const hasCaughtUp = (lagOf(o, coming) ?? Infinity) <= caughtUpLagEntries || canVoteBeforeServing(o, coming);
+  return isRaised || hasCaughtUp ? voters + 1 : voters;
 }
 
 /** Deletes the PodDisruptionBudget if it exists: the spec wants none, or there is only one voter. */

@@ -49,6 +49,7 @@ import { latchStep } from '../../steps/claim.ts';
 import { setRole } from '../../steps/pod.ts';
 import type { Step } from '../../steps/step.ts';
 import { withdrawBeforeStop } from '../../gates/withdrawal.ts';
+import { isAnnouncingVoter } from '../../assess/announcement.ts';
 
 /** The rule that removes lost, corrupt, replaced and surplus voters from the membership. */
 export const departuresRule: Rule = {
@@ -223,8 +224,17 @@ const byRemovalOrder = (o: Observed) => (a: ObservedMember, b: ObservedMember) =
 /** The sort key of a leaving voter; the lowest is removed first. */
 const removalOrderOf = (o: Observed, m: ObservedMember): number => Number(isHealthy(m)) + 2 * Number(leaderOf(o) === m);
 
-/** Waits if the remaining voters would lack a healthy, connected quorum. */
+/** Waits if the remaining voters would lack a healthy, connected quorum, or a new voter has never served clients. */
 function waitIfRemovalUnsafe(o: Observed, m: ObservedMember): RuleVerdict | undefined {
+  const announcing = o.members.filter((each) => isAnnouncingVoter(o, each));
+  if (announcing.length > 0)
+    return wait(
+      'WaitingForVoters',
+      `No voter can leave yet, because ${formatMembersNotInState('ready', o, announcing)}.`,
+      {
+        next: describePendingRemoval(o, m, 'all new voters serve clients'),
+      },
+    );
   const count = { voters: voterCount(o), healthy: healthyVoters(o).length };
   if (!mayRemoveVoter(count, isHealthy(m))) {
     const unhealthy = o.members.filter((each) => each !== m && isVoter(each) && !isHealthy(each));

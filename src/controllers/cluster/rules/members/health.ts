@@ -4,6 +4,7 @@ import { failuresTolerated, quorumSize } from '../../../../etcd/quorum.ts';
 import { isDisconnected, isConnectionUndecided } from '../../assess/connections.ts';
 import { exitedOnInconsistentData } from '../../assess/data.ts';
 import {
+  announcementRetryMs,
   isBlamedOnSpec,
   isDown,
   mayBeDefragmentingAtStart,
@@ -31,6 +32,7 @@ import type { Observed } from '../../observed/observed.ts';
 import { slowMemberAdvice } from '../../gates/slow-members.ts';
 import { isFailing } from '../../assess/degraded/incidents.ts';
 import { describeNextMitigation } from '../../gates/degraded.ts';
+import { activeVoterCount, isAnnouncingVoter } from '../../assess/announcement.ts';
 
 /** The rule that reports unhealthy voters, the remaining fault tolerance, and when they are replaced. It changes nothing. */
 export const healthRule: Rule = {
@@ -39,8 +41,9 @@ export const healthRule: Rule = {
   avoids: 'The status looks fine while a member is down.',
   decide(o) {
     // Other rules report members that leave, restart or defragment.
-    const unhealthy = o.members.filter((m) => isVoter(m) && !isHealthy(m) && !isReportedElsewhere(o, m));
-    if (unhealthy.length === 0) return undefined;
+    const silent = o.members.filter((m) => isVoter(m) && !isHealthy(m) && !isReportedElsewhere(o, m));
+    const unhealthy = silent.filter((m) => !isAnnouncingVoter(o, m));
+    if (unhealthy.length === 0) return waitForNewVoters(o, silent);
     const held = wait(
       'MemberDown',
       `${describeFaultTolerance(o)} ${formatMembersNotInState('healthy', o, unhealthy)}.`,
@@ -51,14 +54,24 @@ export const healthRule: Rule = {
   },
 };
 
+/** Reports new voters that wait for their announcement. */
+function waitForNewVoters(o: Observed, members: readonly ObservedMember[]): Held | undefined {
+  if (members.length === 0) return undefined;
+  return wait(
+    'WaitingForMembers',
+    `Clients cannot use ${formatMemberNames(members)} yet: a new voter serves none until etcd has confirmed its address.`,
+    { next: `This usually takes about ${String(Math.round(announcementRetryMs(o) / 1000))} s.` },
+  );
+}
+
 /** Whether another rule reports this member, because it leaves, restarts or defragments. */
 const isReportedElsewhere = (o: Observed, m: ObservedMember): boolean =>
   departureOf(o, m) !== undefined || isRestarting(o, m) || isDefragmenting(m);
 
 /** Says how many more members the cluster can lose. */
 function describeFaultTolerance(o: Observed): string {
-  const more = failuresTolerated(voterCount(o), healthyVoters(o).length);
-  if (healthyVoters(o).length < quorumSize(voterCount(o))) return 'A quorum answers, but is not healthy.';
+  const more = failuresTolerated(voterCount(o), activeVoterCount(o));
+  if (activeVoterCount(o) < quorumSize(voterCount(o))) return 'A quorum answers, but is not healthy.';
   if (more <= 0) return 'The cluster works, but cannot lose another member.';
   return `The cluster works, and can lose ${String(more)} more ${more === 1 ? 'member' : 'members'}.`;
 }

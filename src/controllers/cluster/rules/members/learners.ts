@@ -30,6 +30,8 @@ import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { latchStep } from '../../steps/claim.ts';
 import { learnerProgressOf } from '../../gates/learner-progress.ts';
+import { canVoteBeforeServing } from '../../assess/announcement.ts';
+import { setRole } from '../../steps/pod.ts';
 
 /** The rule that promotes a learner once it has caught up, or removes it if it must leave. */
 export const learnersRule: Rule = {
@@ -68,8 +70,9 @@ function removeLearner(o: Observed, m: ObservedMember, leaving: Departure): Rule
   ]);
 }
 
-/** Postpones a learner's promotion until it is healthy, was seen caught up twice, and is recorded as started, so that it cannot restart empty. */
+/** Postpones a learner's promotion until it follows the leader, and has caught up. */
 function waitForCatchUp(o: Observed, m: ObservedMember): RuleVerdict | undefined {
+  if (canVoteBeforeServing(o, m)) return waitForSecondCheck(o, m);
   const lag = lagOf(o, m);
   // A learner that is cut off knows no new entries, so its lag looks like zero.
   if (lag === undefined || !isHealthy(m)) return writeEntryToUnblockLearner(o, m) ?? waitForLearnerToServe(o, m);
@@ -80,6 +83,11 @@ function waitForCatchUp(o: Observed, m: ObservedMember): RuleVerdict | undefined
       progress: learnerProgressOf(o, m),
     });
   }
+  return waitForSecondCheck(o, m);
+}
+
+/** Postpones the promotion of a learner that has caught up, until that was seen twice and its start is recorded. */
+function waitForSecondCheck(o: Observed, m: ObservedMember): RuleVerdict | undefined {
   if (wasCaughtUp(o, m) && isLatched(m)) return undefined;
   return wait('LearnerCatchingUp', `The learner ${m.name} has caught up.`, {
     next: 'The operator checks that once more. Then the learner becomes a voter.',
@@ -104,7 +112,7 @@ function waitForLearnerToServe(o: Observed, m: ObservedMember): RuleVerdict {
 
 /**
  * Writes a log entry for a silent learner. From 3.6 on, etcd can refuse its second announcement until the log has another entry. In an idle cluster none
- * follows.
+ * follows. A promoted member needs none: its promotion is that entry.
  */
 function writeEntryToUnblockLearner(o: Observed, m: ObservedMember): RuleVerdict | undefined {
   const leader = leaderOf(o);
@@ -215,9 +223,11 @@ function promoteLearner(o: Observed, m: ObservedMember): RuleVerdict | undefined
   const via = leaderOf(o)?.name;
   if (via === undefined || m.listed === undefined)
     return wait('WaitingForLeader', `The learner ${m.name} cannot become a voter yet, because ${noLeaderMessage(o)}.`);
+  // Without a quorum, only the label says that a member which serves no clients is a voter.
+  const label = isHealthy(m) ? [] : setRole(m, 'voter');
   return act(
     'PromotingLearner',
     `The operator makes ${m.name} a voter. The cluster then has ${String(voterCount(o) + 1)} voters.`,
-    [{ kind: 'Promote', member: m.name, memberID: m.listed.id, via }],
+    [{ kind: 'Promote', member: m.name, memberID: m.listed.id, via }, ...label],
   );
 }

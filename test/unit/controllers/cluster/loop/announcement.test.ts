@@ -4,13 +4,14 @@ import { podKind, type Pod } from '../../../../../src/kube/objects.ts';
 import { listAll, editSpec, createSettled } from '../../../../support/loop/lifecycle.ts';
 import { expectCompleteCluster, untilSettled, reconcileUntil } from '../../../../support/loop/loop-end.ts';
 import { at, TestEnv, TestOperator } from '../../../../support/loop/loop.ts';
+import { podFacts } from '../../../../../src/controllers/cluster/observed/pod.ts';
 
 /** The fake kubelet numbers the containers of a Pod. */
 const startsOf = ({ status }: Pod): number => Number(status?.containerStatuses?.[0]?.containerID?.split('-').at(-1));
 const imageOf = ({ spec }: Pod): string => spec?.containers[0]?.image ?? '';
 const versionsIn = async (env: TestEnv) => (await env.cluster()).status?.members?.map(({ version }) => version);
 
-/** Three voters become five, until the status says that a learner waits for its announcement. */
+/** Three voters become five, until the status says that a new member waits for its announcement. */
 async function untilOneWaits(
   env: TestEnv,
   operator: TestOperator,
@@ -46,6 +47,48 @@ test.each([
     expect(operator.errors).toEqual([]);
   },
 );
+
+/** Three voters become five, of which two wait for their announcements. */
+async function untilFiveVote(env: TestEnv, operator: TestOperator, waitsMs: number): Promise<void> {
+  await createSettled(env, {
+    size: 3,
+    etcd: { electionTimeout: '10s', autoCompaction: { mode: 'Periodic', period: '5m' } },
+  });
+  env.etcd.missAnnouncements(waitsMs / TestEnv.moveMs);
+  await env.resize(5);
+  await reconcileUntil(env, operator, async () => (await env.cluster()).status?.size === 5);
+}
+
+test('new members vote before they serve, get no clients, and do not degrade the cluster', async () => {
+  const env = new TestEnv();
+  const operator = new TestOperator(env);
+  await untilFiveVote(env, operator, 50_000);
+  const { status } = await env.cluster();
+  expect(status).toMatchObject({
+    phase: 'Scaling',
+    readyMembers: 3,
+    failuresTolerated: 2,
+    plan: { reason: 'WaitingForMembers' },
+  });
+  const conditions = Object.fromEntries((status?.conditions ?? []).map((each) => [each.type, each.status]));
+  expect(conditions).toMatchObject({ Ready: 'False', Available: 'True', Degraded: 'False' });
+  expect((await listAll(env, podKind)).filter((pod) => podFacts(pod).inQuorum)).toHaveLength(3);
+  await untilSettled(env, new TestOperator(env));
+  await expectCompleteCluster(env, 5);
+});
+
+test('new voters whose announcement never comes stop counting as active', async () => {
+  const env = new TestEnv();
+  const operator = new TestOperator(env);
+  await untilFiveVote(env, operator, Infinity);
+  const overdueAt = env.now + 80_000;
+  await reconcileUntil(env, operator, async () => env.now > overdueAt);
+  expect((await env.cluster()).status).toMatchObject({
+    phase: 'Degraded',
+    failuresTolerated: 0,
+    plan: { reason: 'MemberDown' },
+  });
+});
 
 /** What the operator 0.1.0 wrote to restart such a learner: the same image with its digest, and the same hash. */
 async function addDigest(env: TestEnv, pod: Pod): Promise<string> {

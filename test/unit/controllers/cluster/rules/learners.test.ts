@@ -5,6 +5,7 @@ import {
   claim,
   down,
   awaitingTicket,
+  latch,
   learner,
   member,
   members,
@@ -16,9 +17,12 @@ import {
   unreachable,
   voter,
   withSpec,
+  type MemberModifier,
 } from '../../../../support/builders/observed.ts';
 import { connectedTo, timerRunningFor } from '../../../../support/builders/leaving-members.ts';
 import { testRuleTable } from '../../../../support/rule-table.ts';
+import { leaderOf } from '../../../../../src/controllers/cluster/assess/members.ts';
+import { leaderCandidates } from '../../../../../src/controllers/cluster/gates/leader-transfer.ts';
 
 const silent = members(member('a', voter()), member('b', learner(), published(), unreachable()));
 
@@ -28,7 +32,28 @@ const announcing = members(
 );
 const impatient = withSpec({ recovery: { replaceAfter: '10s' } });
 
+const caughtUpByMetrics = [published(), unreachable('no answer', { announcing: true, raftAppliedIndex: 1000 })];
+const besideTwoVoters = (...ofSecond: readonly MemberModifier[]) =>
+  observed(
+    members(member('a', voter()), member('b', voter(), ...ofSecond), member('c', learner(), ...caughtUpByMetrics)),
+    previousLearnerLag('c', 0),
+  );
+
+test('a voter that waits for its announcement is no candidate for leadership', () => {
+  const o = observed(members(member('a', voter()), member('b', voter()), member('c', voter(), ...caughtUpByMetrics)));
+  const leader = leaderOf(o);
+  expect(leader && leaderCandidates(o, leader).map(({ name }) => name)).toEqual(['shop-bbbbb']);
+});
+
 testRuleTable(learnersRule, {
+  'beside two voters, a learner votes before it serves': {
+    given: besideTwoVoters(),
+    expected: { kind: 'act', reason: 'PromotingLearner', steps: ['Promote shop-ccccc', 'SetRole shop-ccccc'] },
+  },
+  'beside a voter with suspect data, a learner serves before it votes': {
+    given: besideTwoVoters(latch({ data: 'Differs' })),
+    expected: { kind: 'wait', reason: 'WaitingForLearner', holds: [] },
+  },
   'no learner': {
     given: observed(),
   },

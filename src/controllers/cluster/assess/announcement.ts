@@ -1,0 +1,41 @@
+// New members that take part in raft, but serve no clients until etcd repeats their announcement. Pure.
+// Such a member can vote. It is not healthy, so it gets neither clients nor a leadership transfer.
+import { hasSuspectData } from '../observed/latch.ts';
+import type { ObservedMember } from '../observed/member.ts';
+import type { Observed } from '../observed/observed.ts';
+import { canRefuseTokensAfterJoin } from './auth/join-bug.ts';
+import { announcementRetryMs, caughtUpLagEntries } from './down.ts';
+import { healthyVoters, isLearner, isVoter, leaderOf, raftIndexOf, voterCount, voters } from './members.ts';
+import { hasTimerLasted, silentTimer } from './timers.ts';
+
+/** Whether the member knows a leader, and waits for its announcement. After three attempts it has another problem. */
+const awaitsAnnouncement = (o: Observed, m: ObservedMember): boolean =>
+  !m.answer.reachable &&
+  m.answer.announcing === true &&
+  m.answer.leaderless !== true &&
+  m.listed?.published === true &&
+  !hasTimerLasted(o, silentTimer(m), 3 * announcementRetryMs(o));
+
+/** Whether a promoted member still waits for its announcement. */
+export const isAnnouncingVoter = (o: Observed, m: ObservedMember): boolean =>
+  isVoter(m) && m.pod?.inQuorum === false && m.latch.removed === undefined && awaitsAnnouncement(o, m);
+
+/** Whether the metrics of a member that serves no clients show that it has caught up. */
+const hasCaughtUp = (o: Observed, { answer }: ObservedMember): boolean =>
+  leaderOf(o) !== undefined && raftIndexOf(o) - (answer.raftAppliedIndex ?? -Infinity) <= caughtUpLagEntries;
+
+/**
+ * Whether a learner that has caught up is allowed to vote before it serves. Not as the second voter, which all writes
+ * need. Not beside suspect data, where a majority must answer with hashes. Not if it has to restart first.
+ */
+export const canVoteBeforeServing = (o: Observed, m: ObservedMember): boolean =>
+  isLearner(m) &&
+  awaitsAnnouncement(o, m) &&
+  hasCaughtUp(o, m) &&
+  voterCount(o) > 1 &&
+  !voters(o).some(({ latch }) => hasSuspectData(latch)) &&
+  !canRefuseTokensAfterJoin(o, m);
+
+/** How many voters acknowledge writes: the healthy ones, and new ones that have caught up. */
+export const activeVoterCount = (o: Observed): number =>
+  healthyVoters(o).length + o.members.filter((m) => isAnnouncingVoter(o, m) && hasCaughtUp(o, m)).length;
