@@ -60,6 +60,12 @@ const retentionIsDelete = (setting: 'whenScaled' | 'whenReplaced'): Distortion =
 
 export const departureMutants: readonly Mutant[] = [
   {
+    breaks: 'the Pod of a voter is deleted only after its removal',
+    by: dropSteps('departures', 'RemoveVoter'),
+    in: 'one',
+    found: 'deletes the Pod of a voter that runs',
+  },
+  {
     breaks: 'quorum survives a removal',
     by: actInsteadOfWaiting('departures', 'WaitingForVoters', removeHealthy),
     in: 'one',

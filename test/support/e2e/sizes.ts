@@ -2,8 +2,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { checkMembers } from './check.ts';
 import { applyCluster, waitUntilSettled, type ClusterSpecInput } from './etcdcluster.ts';
+import { memberPods, type MemberPod } from './members.ts';
 import type { ScenarioRun } from './scenario.ts';
 import { expectServedThroughout, createClusterWithWriter } from './under-writer.ts';
+import { expectThroughout } from './wait.ts';
 import { expectNoOutage } from './writer.ts';
 
 /** The member counts that a test scales a cluster through, in order, and the rest of its spec. */
@@ -22,13 +24,28 @@ export async function runResizeSequence(
   const [first, ...others] = sizes;
   const { writer } = await createClusterWithWriter(run, name, { ...spec, size: first });
   for (const size of others) {
-    await applyCluster(run, name, { ...spec, size });
-    await waitUntilSettled(run, name);
+    await resizeWithoutRestarts(run, name, { ...spec, size });
     await checkMembers(run, name, { size });
     await writer.waitForWrites(50);
   }
   expectNoOutage(await writer.verify(others.at(-1) ?? first));
 }
+
+/** Changes the size, and fails if the kubelet restarts one of the earlier members, such as a removed one. */
+async function resizeWithoutRestarts(run: ScenarioRun, name: string, spec: ClusterSpecInput): Promise<void> {
+  const before = new Map((await memberPods(run, name)).map((pod) => [pod.metadata.uid, restartsOf(pod)]));
+  const startedAt = performance.now();
+  await applyCluster(run, name, spec);
+  await expectThroughout('members without a restart', waitUntilSettled(run, name), async () => {
+    const restarted = (await memberPods(run, name)).find(
+      (pod) => restartsOf(pod) > (before.get(pod.metadata.uid) ?? Infinity),
+    );
+    return restarted === undefined ? { is: true } : { seen: `${restarted.metadata.name} has restarted` };
+  });
+  run.logProgress(`size ${String(spec.size)} after ${((performance.now() - startedAt) / 1000).toFixed(1)} s`);
+}
+
+const restartsOf = ({ status }: MemberPod): number => status?.containerStatuses?.[0]?.restartCount ?? 0;
 
 /** The settings for rapid random changes of a cluster's size: how many, how often, and the final size. */
 export interface ResizeStorm {

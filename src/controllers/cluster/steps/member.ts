@@ -160,6 +160,16 @@ function claimToRestore(o: Observed, { member, version, size, notes: more }: New
   return { ...claim, metadata: { ...claim.metadata, annotations }, spec: { ...claim.spec, resources } };
 }
 
+/**
+ * The steps that follow the removal of a running member. Its PVC stays. The ticket goes first: without it, no container
+ * starts, and the operator creates no Pod, even while there is no membership list.
+ */
+export const removedMemberSteps = (m: ObservedMember): Step[] => [
+  ...deleteTicket(m),
+  ...deletePod(m),
+  ...deleteService(m),
+];
+
 /** The steps that delete all objects of a member that never had data. Kubernetes deletes the PVC after the Pod. */
 export const deleteMemberSteps = (m: ObservedMember): Step[] => [
   ...deletePod(m),

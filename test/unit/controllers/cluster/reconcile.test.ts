@@ -90,8 +90,8 @@ test('before a step that cannot be undone, the operator reads consistent lists',
   const read: Record<string, string | undefined> = {};
   const passUntil = async (size: number) => {
     await reconcileUntil(env, operator, async () => {
-      const { step, members = [], plan: decided } = (await statusOf(env)) ?? {};
-      if (step !== undefined) read[step.kind] = lists.at(-1);
+      const { members = [], plan: decided } = (await statusOf(env)) ?? {};
+      if (decided?.kind === 'Act') read[decided.reason] = lists.at(-1);
       lists = [];
       return decided?.reason === 'Settled' && members.length === size;
     });
@@ -100,7 +100,7 @@ test('before a step that cannot be undone, the operator reads consistent lists',
   await passUntil(3);
   await env.resize(1);
   await passUntil(1);
-  expect(read).toMatchObject({ DeletePod: 'consistent', DeleteClaim: 'consistent', SetInQuorum: 'cached' });
+  expect(read).toMatchObject({ RemovingVoter: 'consistent', DeletingPVC: 'consistent', UpdatingPods: 'cached' });
 });
 
 describe('the memory', () => {

@@ -41,11 +41,12 @@ import {
   removalReasonFor,
   stayingVoters,
 } from '../../gates/leaving.ts';
-import { act, actIfAny, wait, type Rule, type RuleVerdict } from '../../gates/rule.ts';
+import { actIfAny, wait, type Rule, type RuleVerdict } from '../../gates/rule.ts';
 import { isQuarantined } from '../../observed/latch.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { latchStep } from '../../steps/claim.ts';
+import { removedMemberSteps } from '../../steps/member.ts';
 import { setRole } from '../../steps/pod.ts';
 import type { Step } from '../../steps/step.ts';
 import { withdrawBeforeStop } from '../../gates/withdrawal.ts';
@@ -248,7 +249,7 @@ function waitIfRemovalUnsafe(o: Observed, m: ObservedMember): RuleVerdict | unde
 }
 
 /** Removes the voter from etcd. The reason is noted on the PVC first: it decides later whether the PVC is deleted. */
-function removeVoter(o: Observed, m: ObservedMember): RuleVerdict {
+function removeVoter(o: Observed, m: ObservedMember): RuleVerdict | undefined {
   const via = leaderOf(o)?.name;
   const leaving = departureOf(o, m);
   if (via === undefined || m.listed === undefined || leaving === undefined)
@@ -257,13 +258,22 @@ function removeVoter(o: Observed, m: ObservedMember): RuleVerdict {
   const note = [...(m.latch.removed === removed ? [] : latchStep(m, { removed })), ...relabelAsLearner(m)];
   const left = voterCount(o) - 1;
   const remain = left === 1 ? '1 voter remains' : `${String(left)} voters remain`;
-  return act(
+  return actIfAny(
     'RemovingVoter',
     `The operator removes ${m.name}${departureClause(o, m)}. ${remain}.`,
-    [...note, { kind: 'RemoveVoter', member: m.name, memberID: m.listed.id, via }],
+    [...note, { kind: 'RemoveVoter', member: m.name, memberID: m.listed.id, via }, ...stopRemoved(o, m)],
     isQuarantined({ removed }) ? { next: `The PVC ${m.name} stays.` } : {},
   );
 }
+
+/**
+ * Deletes the Pod of a removed follower at once: its etcd exits, and the kubelet would restart it. The rule `leftovers`
+ * does that for a leader, which still has to tell the others of the commit, and while any data is in doubt.
+ */
+const stopRemoved = (o: Observed, m: ObservedMember): Step[] =>
+  isHealthy(m) && leaderOf(o) !== m && corruptVoters(o).length === 0 && !isAlarmRaised(o, 'CORRUPT')
+    ? removedMemberSteps(m)
+    : [];
 
 /**
  * Takes the member out of the PodDisruptionBudget and of the Services before its removal. While its process ends, the

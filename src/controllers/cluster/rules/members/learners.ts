@@ -24,13 +24,14 @@ import { quietTimer, hasTimerLasted, timerStartedAt, silentTimer, stuckTimer } f
 import { detailedMemberProblem, formatMembersNotInState } from '../../assess/member-problems.ts';
 import { wantedSize } from '../../assess/wanted.ts';
 import { departureClause, departureOf, type Departure } from '../../gates/leaving.ts';
-import { act, wait, waitUntil, type Held, type Rule, type RuleVerdict } from '../../gates/rule.ts';
+import { act, actIfAny, wait, waitUntil, type Held, type Rule, type RuleVerdict } from '../../gates/rule.ts';
 import { hasSuspectData } from '../../observed/latch.ts';
 import type { ObservedMember } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { latchStep } from '../../steps/claim.ts';
 import { learnerProgressOf } from '../../gates/learner-progress.ts';
 import { canVoteBeforeServing } from '../../assess/announcement.ts';
+import { removedMemberSteps } from '../../steps/member.ts';
 import { setRole } from '../../steps/pod.ts';
 
 /** The rule that promotes a learner once it has caught up, or removes it if it must leave. */
@@ -54,7 +55,7 @@ export const learnersRule: Rule = {
 };
 
 /** Removes the learner, which is safe because it has no vote. Another one is created if the cluster needs it. */
-function removeLearner(o: Observed, m: ObservedMember, leaving: Departure): RuleVerdict {
+function removeLearner(o: Observed, m: ObservedMember, leaving: Departure): RuleVerdict | undefined {
   const via = leaderOf(o)?.name;
   if (via === undefined || m.listed === undefined)
     return wait(
@@ -64,9 +65,10 @@ function removeLearner(o: Observed, m: ObservedMember, leaving: Departure): Rule
   // Its PVC is deleted at once, also while voters are unhealthy: otherwise learners that fail one after another leave
   // many PVCs.
   const removed = leaving.kind === 'Surplus' ? 'Scaled' : 'NeverVoted';
-  return act('RemovingLearner', `The operator removes the learner ${m.name}${departureClause(o, m)}.`, [
+  return actIfAny('RemovingLearner', `The operator removes the learner ${m.name}${departureClause(o, m)}.`, [
     ...(m.latch.removed === removed ? [] : latchStep(m, { removed })),
     { kind: 'RemoveLearner', member: m.name, memberID: m.listed.id, via },
+    ...(leaving.kind === 'Surplus' ? removedMemberSteps(m) : []),
   ]);
 }
 

@@ -29,6 +29,10 @@ const b = member('b', voter(), connectedTo('a'));
 const meshed = (...all: readonly string[]) =>
   all.map((short) => member(short, voter(), connectedTo(...all.filter((other) => other !== short))));
 
+/** The removal of a follower, whose Pod is deleted before the kubelet restarts it. */
+const removalOf = (name: string): readonly string[] =>
+  ['RemoveVoter', 'DeleteTicket', 'DeletePod', 'DeleteService'].map((kind) => `${kind} ${name}`);
+
 testRuleTable(departuresRule, {
   'a voter whose PVC is being deleted stays until its replacement is a voter': {
     given: observed(members(a, b, voterOnDeletedClaim('c'), member('d', awaitingTicket()))),
@@ -40,7 +44,7 @@ testRuleTable(departuresRule, {
     expected: {
       kind: 'act',
       reason: 'RemovingVoter',
-      steps: ['Latch shop-ccccc', 'SetRole shop-ccccc', 'RemoveVoter shop-ccccc'],
+      steps: ['Latch shop-ccccc', 'SetRole shop-ccccc', ...removalOf('shop-ccccc')],
     },
   },
   'a voter whose PVC is being deleted leaves when its replacement is a voter': {
@@ -48,7 +52,7 @@ testRuleTable(departuresRule, {
     expected: {
       kind: 'act',
       reason: 'RemovingVoter',
-      steps: ['Latch shop-ccccc', 'SetRole shop-ccccc', 'RemoveVoter shop-ccccc'],
+      steps: ['Latch shop-ccccc', 'SetRole shop-ccccc', ...removalOf('shop-ccccc')],
     },
   },
   'after a refused removal, the voter returns into the PodDisruptionBudget if another is down': {
@@ -83,7 +87,7 @@ testRuleTable(departuresRule, {
     expected: {
       kind: 'act',
       reason: 'RemovingVoter',
-      steps: ['Latch shop-ccccc', 'SetRole shop-ccccc', 'RemoveVoter shop-ccccc'],
+      steps: ['Latch shop-ccccc', 'SetRole shop-ccccc', ...removalOf('shop-ccccc')],
     },
   },
   'a voter that must leave stays while another one is down': {
@@ -102,7 +106,7 @@ testRuleTable(departuresRule, {
     expected: {
       kind: 'act',
       reason: 'RemovingVoter',
-      steps: ['Latch shop-bbbbb', 'SetRole shop-bbbbb', 'RemoveVoter shop-bbbbb'],
+      steps: ['Latch shop-bbbbb', 'SetRole shop-bbbbb', ...removalOf('shop-bbbbb')],
     },
   },
   'a leader that must leave hands over first': {
@@ -133,7 +137,7 @@ testRuleTable(departuresRule, {
     expected: {
       kind: 'act',
       reason: 'RemovingVoter',
-      steps: ['Latch shop-bbbbb', 'SetRole shop-bbbbb', 'RemoveVoter shop-bbbbb'],
+      steps: ['Latch shop-bbbbb', 'SetRole shop-bbbbb', ...removalOf('shop-bbbbb')],
     },
   },
   'two voters become one: the leader stays': {
@@ -141,7 +145,7 @@ testRuleTable(departuresRule, {
     expected: {
       kind: 'act',
       reason: 'RemovingVoter',
-      steps: ['Latch shop-bbbbb', 'SetRole shop-bbbbb', 'RemoveVoter shop-bbbbb'],
+      steps: ['Latch shop-bbbbb', 'SetRole shop-bbbbb', ...removalOf('shop-bbbbb')],
     },
   },
   'a voter that is down leaves first': {
@@ -160,7 +164,7 @@ testRuleTable(departuresRule, {
     expected: {
       kind: 'act',
       reason: 'RemovingVoter',
-      steps: ['Latch shop-ccccc', 'SetRole shop-ccccc', 'RemoveVoter shop-ccccc'],
+      steps: ['Latch shop-ccccc', 'SetRole shop-ccccc', ...removalOf('shop-ccccc')],
     },
   },
   'the note about a removal is deleted when the removal is no longer needed': {
@@ -172,7 +176,7 @@ testRuleTable(departuresRule, {
       withSpec({ size: 1 }),
       members(...meshed('a', 'b'), member('c', voter(), connectedTo('a', 'b'), latched({ removed: 'Scaled' }))),
     ),
-    expected: { kind: 'act', reason: 'RemovingVoter', steps: ['SetRole shop-ccccc', 'RemoveVoter shop-ccccc'] },
+    expected: { kind: 'act', reason: 'RemovingVoter', steps: ['SetRole shop-ccccc', ...removalOf('shop-ccccc')] },
   },
   'a voter that has the label of a learner already is not labeled again': {
     given: observed(
@@ -182,7 +186,7 @@ testRuleTable(departuresRule, {
         member('c', voter(), connectedTo('a', 'b'), latched({ removed: 'Scaled' }), pod({ role: 'learner' })),
       ),
     ),
-    expected: { kind: 'act', reason: 'RemovingVoter', steps: ['RemoveVoter shop-ccccc'] },
+    expected: { kind: 'act', reason: 'RemovingVoter', steps: [...removalOf('shop-ccccc')] },
   },
   'the only voter on a cordoned node stays until its replacement is a voter': {
     given: observed(withSpec({ size: 1 }), members(member('a', voter())), nodeIs('a', { cordoned: true })),
@@ -198,7 +202,7 @@ testRuleTable(departuresRule, {
     expected: {
       kind: 'act',
       reason: 'RemovingVoter',
-      steps: ['Latch shop-aaaaa', 'SetRole shop-aaaaa', 'RemoveVoter shop-aaaaa'],
+      steps: ['Latch shop-aaaaa', 'SetRole shop-aaaaa', ...removalOf('shop-aaaaa')],
     },
     mentions: ['node-a'],
   },
