@@ -42,6 +42,7 @@ export const voterConditions: Conditions = {
   'its data differs, and the check at boot compares nothing': () => ({ ...podGone, content: 'other' }),
   'its data differs, and no check has found that': () => ({ ...podGone, fault: 'differs' }),
   'its claim is being deleted, and its Pod is gone': () => ({ ...podGone, claim: 'deleting' }),
+  'its claim and its Pod are being deleted': () => ({ claim: 'deleting', pod: 'deleting', serves: 'no' }),
   'its claim is being deleted, and it hangs': () => ({ claim: 'deleting', fault: 'hangs' }),
   'has another claim': () => ({ ...podGone, claim: 'other', data: false }),
   'its claim has lost its volume': () => ({ claim: 'lost' }),

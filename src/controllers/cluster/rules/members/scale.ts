@@ -1,13 +1,16 @@
 // New members are prepared side by side, and join etcd one after another. The rule `departures` removes voters.
+import { quorumSize } from '../../../../etcd/quorum.ts';
 import { formatShortList } from '../../../../values/sentence.ts';
 import { isNewMember } from '../../assess/identity.ts';
 import {
+  healthyVoters,
   isHealthy,
   isReadyToStart,
   isVoter,
   leaderOf,
   formatMemberNames,
   noLeaderMessage,
+  voterCount,
 } from '../../assess/members.ts';
 import {
   hasOtherStorage,
@@ -38,10 +41,22 @@ export const scaleRule: Rule = {
     if (!o.membership.known) return undefined;
     const settled = stayingVoters(o).length + (stayingLearner(o) === undefined ? 0 : 1);
     const places = wantedSize(o) - settled;
-    const missing = places - newMembers(o).length;
-    return removeSpareMembers(o, -missing) ?? (places > 0 ? scaleUp(o, missing) : undefined);
+    const missing = places + stayingVoters(o).filter(isAboutToBeLost).length - newMembers(o).length;
+    return removeSpareMembers(o, -missing) ?? (places > 0 ? scaleUp(o, missing) : prepareReplacements(o, missing));
   },
 };
+
+/**
+ * Whether the PVC of a voter is being deleted, so that it never gets a Pod again. While its Pod terminates, the
+ * replacement is only prepared: the removal needs the proof that the PVC is gone.
+ */
+const isAboutToBeLost = ({ claim }: ObservedMember): boolean => claim?.deleting === true;
+
+/** Creates members for places that are not free yet. Not if a downgrade or a loss of quorum would keep them out. */
+const prepareReplacements = (o: Observed, missing: number): RuleVerdict | undefined =>
+  downgradeTo(o) === undefined && healthyVoters(o).length >= quorumSize(voterCount(o))
+    ? createNewMembers(o, missing)
+    : undefined;
 
 /** The next action to get more members: create the missing ones, or add a ready one as a learner. */
 const scaleUp = (o: Observed, missing: number): RuleVerdict | undefined =>
@@ -116,7 +131,7 @@ const shouldJoinBeforeCreating = (o: Observed): boolean =>
 
 /** Why members are added: to grow, or to replace others. Completes "to …". */
 function describeScalingGoal(o: Observed): string {
-  const leaving = o.members.filter((m) => isVoter(m) && !stayingVoters(o).includes(m));
+  const leaving = o.members.filter((m) => isVoter(m) && (!stayingVoters(o).includes(m) || isAboutToBeLost(m)));
   return leaving.length === 0
     ? `grow the cluster to ${String(wantedSize(o))} members`
     : `replace ${formatMemberNames(leaving)}`;

@@ -15,6 +15,7 @@ import {
   pending,
   pod,
   running,
+  unreachable,
   voter,
   withSpec,
   withStatus,
@@ -30,6 +31,7 @@ import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const two = [member('a', voter()), member('b', voter())];
 const three = [member('a', voter()), member('b', voter()), member('c', voter())];
+const terminating = member('c', voter(), unreachable(), claim({ deleting: true }), pod({ deleting: true }));
 
 /** The steps that create these members. */
 const creationOf = (...shorts: readonly string[]): readonly string[] =>
@@ -38,6 +40,14 @@ const creationOf = (...shorts: readonly string[]): readonly string[] =>
 testRuleTable(scaleRule, {
   'as many members as wanted': {
     given: observed(),
+  },
+  'a replacement is prepared while PVC and Pod of a voter terminate': {
+    given: observed(members(...two, terminating)),
+    expected: { kind: 'act', reason: 'CreatingMembers', steps: creationOf('v') },
+    names: ['shop-ccccc', 'shop-vvvvv'],
+  },
+  'that replacement neither joins nor is deleted before the PVC is gone': {
+    given: observed(members(...two, noPod()(terminating), member('d', awaitingTicket()))),
   },
   'all new members are created at once': {
     given: observed(withSpec({ size: 5 })),
