@@ -1,5 +1,5 @@
 // Raw objects of the cluster `shop` as the API server answers them, for tests of how they are read and joined: each says only what differs.
-import { memberLabels, peerURL } from '../../../src/controllers/cluster/desired/names.ts';
+import { memberLabels, peerURL, ticketName } from '../../../src/controllers/cluster/desired/names.ts';
 import type { KubeReads } from '../../../src/controllers/cluster/observe/kube.ts';
 import { latchAnnotations, type Latch } from '../../../src/controllers/cluster/observed/latch.ts';
 import type { ListedMember, ObservedMembership } from '../../../src/controllers/cluster/observed/answer.ts';
@@ -56,6 +56,15 @@ export const crashLoopStatus: Pod['status'] = {
   podIP: '10.0.0.1',
   containerStatuses: [{ ...container, state: { waiting: { reason: 'CrashLoopBackOff' } } }],
 };
+
+/** The status of a Pod whose etcd container waits for its ticket. */
+export function awaitingTicketStatus(short: string): Pod['status'] {
+  const waiting = {
+    reason: 'CreateContainerConfigError',
+    message: `configmap "${ticketName(nameOf(short))}" not found`,
+  };
+  return { phase: 'Pending', podIP: '10.0.0.1', containerStatuses: [{ ...container, state: { waiting } }] };
+}
 
 /** Builds the bound PVC of a test member, with its latch (durable facts about the member) as annotations. */
 export function claim(short: string, latch: Latch = {}, metadata: MetaChanges = {}): Claim {

@@ -37,7 +37,7 @@ import { observedStandbyPhase } from './standby/standby.ts';
 import { readAllowanceMs } from '../assess/space.ts';
 import { canVoteBeforeServing, isAnnouncingVoter } from '../assess/announcement.ts';
 
-/** Members whose container runs, and does not shut down. `now`: milliseconds since the epoch. */
+/** Members whose container possibly runs, and does not shut down. `now`: milliseconds since the epoch. */
 export function membersToQuery(
   cluster: ClusterName,
   reads: LabelledObjects,
@@ -50,9 +50,9 @@ export function membersToQuery(
   const seenQuorum = quorumFacts(cluster, reads);
   return reads.pods.filter(hasClusterUID(cluster)).flatMap((pod): MemberTarget[] => {
     const facts = podFacts(pod);
-    const { ip, container } = facts;
+    const { ip } = facts;
     const name = memberNameOfObject(pod);
-    if (ip === undefined || container.state !== 'running' || name === '' || isShuttingDown(pod, now)) return [];
+    if (ip === undefined || !isPossiblyRunning(facts) || name === '' || isShuttingDown(pod, now)) return [];
     const { clusterID, memberID } = latchOf(findMemberClaim(reads, name) ?? pod);
     return [
       {
@@ -69,6 +69,10 @@ export function membersToQuery(
     ];
   });
 }
+
+/** Whether the container runs, or is a learner that was told to start: the kubelet reports that up to a second late. */
+const isPossiblyRunning = ({ container: { state }, role, touched }: PodFacts): boolean =>
+  state === 'running' || (state === 'awaitsTicket' && role === 'learner' && touched !== undefined);
 
 /**
  * The host name that a member's etcd allows in requests, from the arguments of its Pod. Not from the spec: during a rollout, it has another list than

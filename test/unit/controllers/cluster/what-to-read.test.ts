@@ -10,6 +10,7 @@ import {
 import type { LabelledObjects } from '../../../../src/controllers/cluster/observe/kube.ts';
 import type { Observed } from '../../../../src/controllers/cluster/observed/observed.ts';
 import {
+  awaitingTicketStatus,
   claim as claimOf,
   crashLoopStatus,
   kubeReads,
@@ -37,7 +38,7 @@ import {
 } from '../../../support/builders/observed.ts';
 import { timerRunningFor } from '../../../support/builders/leaving-members.ts';
 import { memberLabels } from '../../../../src/controllers/cluster/desired/names.ts';
-import { labels } from '../../../../src/crd/labels.ts';
+import { annotations, labels } from '../../../../src/crd/labels.ts';
 import { toEtcdEndpoint } from '../../../../src/etcd/endpoint.ts';
 import type { Pod } from '../../../../src/kube/objects.ts';
 import { cluster } from './desired/example.ts';
@@ -60,6 +61,12 @@ test.each([
 test('the operator knows by the labels which members are learners', () => {
   const pods = [podOf('a'), voterPod('b')];
   expect(membersToQuery(cluster, kubeReads({ pods }), 0).map(({ isLearner }) => isLearner)).toEqual([true, undefined]);
+});
+
+test('a learner that was told to start is asked before its kubelet reports the start', () => {
+  const touched = { annotations: { [annotations.touched]: '1' } };
+  const pods = [podOf('a', awaitingTicketStatus('a'), touched), podOf('b', awaitingTicketStatus('b'))];
+  expect(membersToQuery(cluster, kubeReads({ pods }), 0).map(({ name }) => name)).toEqual([nameOf('a')]);
 });
 
 test('the operator asks only running members, and expects their identity', () => {

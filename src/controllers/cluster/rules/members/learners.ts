@@ -8,6 +8,7 @@ import { announcementRetryMs, caughtUpLagEntries, isAnnouncing } from '../../ass
 import { isLatched } from '../../assess/identity.ts';
 import { isInMemory } from '../../assess/medium.ts';
 import {
+  awaitsTicket,
   healthyVoters,
   isHealthy,
   isLearner,
@@ -88,9 +89,9 @@ function waitForCatchUp(o: Observed, m: ObservedMember): RuleVerdict | undefined
   return waitForSecondCheck(o, m);
 }
 
-/** Postpones the promotion of a learner that has caught up, until that was seen twice and its start is recorded. */
+/** Waits until the learner was seen caught up twice, cannot restart empty, and its kubelet has reported the start. */
 function waitForSecondCheck(o: Observed, m: ObservedMember): RuleVerdict | undefined {
-  if (wasCaughtUp(o, m) && isLatched(m)) return undefined;
+  if (wasCaughtUp(o, m) && isLatched(m) && !awaitsTicket(m)) return undefined;
   return wait('LearnerCatchingUp', `The learner ${m.name} has caught up.`, {
     next: 'The operator checks that once more. Then the learner becomes a voter.',
   });

@@ -54,6 +54,13 @@ testRuleTable(learnersRule, {
     given: besideTwoVoters(latch({ data: 'Differs' })),
     expected: { kind: 'wait', reason: 'WaitingForLearner', holds: [] },
   },
+  'a learner that answers before its kubelet reports the start does not vote yet': {
+    given: observed(
+      members(member('a', voter()), member('b', voter()), member('c', learner(), awaitingTicket())),
+      previousLearnerLag('c', 0),
+    ),
+    expected: { kind: 'wait', reason: 'LearnerCatchingUp', holds: [] },
+  },
   'no learner': {
     given: observed(),
   },
