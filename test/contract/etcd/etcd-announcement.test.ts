@@ -96,3 +96,27 @@ describe.each(['3.4', '3.5', '3.6', '3.7'] as const)('a member promoted before i
     timeoutMs,
   );
 });
+
+test.each(['3.4', '3.5', '3.6', '3.7'] as const)(
+  'the time as a learner counts for the connection that a third member needs, %s',
+  async (minor) => {
+    const env = await realEtcd(minor);
+    try {
+      const a = env.place('a');
+      const b = env.place('b');
+      env.start(a, { state: 'new', members: [a], token });
+      await until(env, () => env.etcd.addLearner(a, b.peerURL));
+      env.start(b, { state: 'existing', members: [a, b], token });
+      await until(env, () => env.etcd.status(b));
+      const connectedAt = performance.now();
+      await until(env, async () => performance.now() - connectedAt > 5_000);
+      await env.etcd.promote(a, (await env.etcd.status(b)).header.memberID);
+      await env.write(a, 'key');
+      await env.etcd.addLearner(a, env.place('c').peerURL);
+      expect(await env.etcd.members(a)).toHaveLength(3);
+    } finally {
+      await env.close();
+    }
+  },
+  timeoutMs,
+);

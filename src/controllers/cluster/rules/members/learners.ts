@@ -50,6 +50,7 @@ export const learnersRule: Rule = {
       restartBeforePromotion(o, learner) ??
       waitForSafePromotion(o, learner) ??
       waitForConnection(o, learner) ??
+      waitUntilThirdCanJoin(o, learner) ??
       promoteLearner(o, learner)
     );
   },
@@ -217,6 +218,22 @@ function waitForConnection(o: Observed, m: ObservedMember): RuleVerdict | undefi
     {
       next: 'This usually takes a second.',
       action: `If this stays, look for a NetworkPolicy that blocks port ${String(peerPort)} between the members.`,
+    },
+  );
+}
+
+/** etcd accepts a third member only if the two voters have been connected for so long. */
+const minConnectionAgeMs = 5_000;
+
+/** Keeps the second member a learner while etcd would refuse the third. That shortens the time with two voters. */
+function waitUntilThirdCanJoin(o: Observed, m: ObservedMember): RuleVerdict | undefined {
+  const ageMs = Math.abs(o.now - (m.pod?.resources?.startedAt ?? 0));
+  if (voterCount(o) > 1 || wantedSize(o) < 3 || ageMs >= minConnectionAgeMs) return undefined;
+  return wait(
+    'WaitingForThirdMember',
+    `The learner ${m.name} has caught up, but etcd would accept no third member yet.`,
+    {
+      next: 'Two voters tolerate no failure, so the learner becomes a voter 5 s after its start.',
     },
   );
 }

@@ -9,7 +9,9 @@ import {
   learner,
   member,
   members,
+  now,
   observed,
+  pod,
   published,
   running,
   previousLearnerLag,
@@ -45,6 +47,16 @@ test('a voter that waits for its announcement is no candidate for leadership', (
   expect(leader && leaderCandidates(o, leader).map(({ name }) => name)).toEqual(['shop-bbbbb']);
 });
 
+const secondStarted = (agoMs: number) =>
+  observed(
+    members(
+      member('a', voter(), connectedTo('b')),
+      member('b', learner(), pod({ resources: { asked: {}, startedAt: now - agoMs } })),
+      member('c', awaitingTicket()),
+    ),
+    previousLearnerLag('b', 0),
+  );
+
 testRuleTable(learnersRule, {
   'beside two voters, a learner votes before it serves': {
     given: besideTwoVoters(),
@@ -60,6 +72,18 @@ testRuleTable(learnersRule, {
       previousLearnerLag('c', 0),
     ),
     expected: { kind: 'wait', reason: 'LearnerCatchingUp', holds: [] },
+  },
+  'a second voter waits while etcd would refuse the third member': {
+    given: secondStarted(4_000),
+    expected: { kind: 'wait', reason: 'WaitingForThirdMember', holds: [] },
+  },
+  'a second voter is promoted five seconds after its start': {
+    given: secondStarted(5_000),
+    expected: { kind: 'act', reason: 'PromotingLearner', steps: ['Promote shop-bbbbb'] },
+  },
+  'a node whose clock is far ahead does not delay the second voter': {
+    given: secondStarted(-60_000),
+    expected: { kind: 'act', reason: 'PromotingLearner', steps: ['Promote shop-bbbbb'] },
   },
   'no learner': {
     given: observed(),
