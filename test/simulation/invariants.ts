@@ -270,6 +270,9 @@ const invariantsIfRestart = Object.fromEntries(
   Object.entries(restartInvariants).map(([sentence, is]) => [sentence, (c: StepCase) => isRestart(c) && is(c)]),
 );
 
+/** Without a membership list, a learner that was never told to start looks like a new member. */
+const looksNew = (w: SimState, m: SimMember): boolean => m.listed === 'learner' && isUnused(m) && !hasQuorum(w);
+
 const podDeletionInvariants: StepInvariants = {
   ...invariantsIfRestart,
   'deletes the Pod of a going claim while its member is a voter': ({ m }) =>
@@ -279,7 +282,7 @@ const podDeletionInvariants: StepInvariants = {
   'deletes the Pod of a member that is learning': ({ m, before }) =>
     m.listed === 'learner' && isUp(m) && before.size > 0,
   'deletes a Pod that would be made the same again': ({ m, before }) =>
-    isListed(m) && before.size > 0 && !hasEnded(m) && !needsRestart(before, m, m.noted),
+    isListed(m) && before.size > 0 && !hasEnded(m) && !needsRestart(before, m, m.noted) && !looksNew(before, m),
   'deletes a Pod that goes already': ({ m }) => m.pod === 'deleting' || m.pod === 'none',
   'deletes a Pod whose check at boot failed before that is noted': ({ m }) =>
     m.fault === 'differs' && m.pod === 'crashed' && m.claim !== 'none' && m.latch.data !== 'Differs',
@@ -360,7 +363,7 @@ const invariantsByStep: Readonly<Partial<Record<StepKind, StepInvariants>>> = {
   SetInQuorum: {
     'sends clients to a voter that serves none': ({ m }) => isAnnouncing(m) && !m.gate,
     'lets clients read other data than most voters have': ({ m, before, after }) =>
-      (m.fault === 'differs' || isCorrupt(before, m)) &&
+      ((m.fault === 'differs' && voterCount(before) > 1) || isCorrupt(before, m)) &&
       after.members.some(({ name, gate }) => name === m.name && gate),
   },
   ApplyBudget: budgetInvariants,
