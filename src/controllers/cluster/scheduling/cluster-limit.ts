@@ -1,14 +1,24 @@
 // Limits the EtcdClusters of one namespace, because each one costs memory, metrics and requests. A cluster that the operator has ever worked on
 // always counts and is never refused: only the operator writes the status that shows this. Of a refused cluster, only the key is kept.
-import type { EtcdCluster } from '../../../crd/schema/etcdcluster.ts';
+import type { EtcdCluster, EtcdClusterStatus } from '../../../crd/schema/etcdcluster.ts';
 import { etcdClusters } from '../../../crd/kinds.ts';
 import { orAbsent } from '../../../kube/absent.ts';
+import type { EventContent } from '../../../kube/events.ts';
 import type { WatchChangeType } from '../../../kube/watcher.ts';
 import { namespaceOfKey, splitKey } from '../../../values/object-key.ts';
-import { writeStatus } from '../../runtime/status.ts';
-import type { Ports } from '../reconcile.ts';
+import { writeStatus, type GuardedWriter } from '../../runtime/status.ts';
+import type { Sources } from '../observe/sources.ts';
+import type { Plan } from '../plan.ts';
 import { planEventOf } from '../report/plan.ts';
 import { reportTooManyClusters } from '../report/unobserved.ts';
+
+/** What is needed to report a refusal, and to check the cluster again. */
+interface AdmissionPorts {
+  readonly sources: Pick<Sources, 'kube' | 'now'>;
+  readonly actors: GuardedWriter;
+  readonly later: (key: string, ms: number) => void;
+  readonly onDecision: (cluster: EtcdCluster, status: EtcdClusterStatus, plan: Plan, event: EventContent) => void;
+}
 
 /** How often a refused cluster is checked for a free slot. That needs no request. */
 export const admissionRecheckMs = 30_000;
@@ -60,7 +70,7 @@ export class ClusterLimit {
   }
 
   /** Called before each reconcile. False: the cluster is over the limit and is not reconciled, and its status says why. */
-  async tryAdmit(ports: Ports, key: string): Promise<boolean> {
+  async tryAdmit(ports: AdmissionPorts, key: string): Promise<boolean> {
     if (!this.#candidates.has(key)) return true;
     if (this.#hasRoom(key)) this.#admit(key);
     else if (!this.isRefusalReported(key)) await this.#refuse(ports, key);
@@ -69,7 +79,7 @@ export class ClusterLimit {
   }
 
   /** Writes the refusal to the status. The watch can lag, so the cluster is read again first. */
-  async #refuse({ sources, actors, onDecision }: Ports, key: string): Promise<void> {
+  async #refuse({ sources, actors, onDecision }: AdmissionPorts, key: string): Promise<void> {
     const { namespace, name } = splitKey(key);
     const cluster = await orAbsent(sources.kube.get(etcdClusters, { namespace, name }));
     if (cluster === undefined) return this.forget(key);
