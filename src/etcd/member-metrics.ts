@@ -3,7 +3,7 @@
 import { Agent, get, type IncomingMessage, type RequestOptions } from 'node:http';
 import { Agent as SecureAgent, get as getSecurely } from 'node:https';
 import { EtcdError } from '../errors.ts';
-import { metricSamples, metricValue } from '../values/prometheus.ts';
+import { linesWith, metricSamples, metricValue } from '../values/prometheus.ts';
 import { joinHostPort } from '../values/server-name.ts';
 import { readBoundedText } from './bounded-text.ts';
 import { withoutUndefined } from '../values/without-undefined.ts';
@@ -62,10 +62,9 @@ function isDefragmenting(metrics: string): boolean {
 
 /** Whether the member works on a gRPC call of this method. */
 function isCallRunning(metrics: string, method: string): boolean {
+  const lines = linesWith(metrics, `grpc_method="${method}"`);
   const calls = (state: string): number =>
-    metricSamples(metrics, `grpc_server_${state}_total`)
-      .filter(({ labels }) => labels['grpc_method'] === method)
-      .reduce((sum, { value }) => sum + value, 0);
+    metricSamples(lines, `grpc_server_${state}_total`).reduce((sum, { value }) => sum + value, 0);
   return calls('started') > calls('handled');
 }
 

@@ -7,12 +7,25 @@ export interface MetricSample {
   readonly value: number;
 }
 
+/** The lines of a page that contain this text. Much faster than a regular expression over the whole page. */
+export function linesWith(page: string, text: string): string {
+  let lines = '';
+  for (let at = page.indexOf(text); at >= 0 && at < page.length;) {
+    const end = page.indexOf('\n', at) + 1 || page.length;
+    lines += page.slice(page.lastIndexOf('\n', at) + 1, end);
+    at = page.indexOf(text, end);
+  }
+  return lines;
+}
+
 /** Parses all samples of the metric with exactly this name from a Prometheus metrics page, in their order. */
 export const metricSamples = (page: string, name: string): readonly MetricSample[] =>
-  [...page.matchAll(new RegExp(`^${name}(?:\\{(.*)\\})? (\\S+)`, 'gm'))].map(([, labels = '', value]) => ({
-    labels: parseLabels(labels),
-    value: Number(value),
-  }));
+  [...linesWith(page, name).matchAll(new RegExp(`^${name}(?:\\{(.*)\\})? (\\S+)`, 'gm'))].map(
+    ([, labels = '', value]) => ({
+      labels: parseLabels(labels),
+      value: Number(value),
+    }),
+  );
 
 /** The value of a metric without labels. Undefined if the page lacks it. */
 export const metricValue = (page: string, name: string): number | undefined =>

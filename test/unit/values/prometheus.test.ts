@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { metricLabel, metricSamples, metricValue } from '../../../src/values/prometheus.ts';
+import * as fc from 'fast-check';
+import { linesWith, metricLabel, metricSamples, metricValue } from '../../../src/values/prometheus.ts';
 
 const page = `# HELP size The size.
 # TYPE size gauge
@@ -26,6 +27,15 @@ test('samples have their labels, in the order of the page', () => {
     { labels: { method: 'Put', path: '/a, {b}' }, value: 3 },
     { labels: { method: 'Range', path: '' }, value: 4 },
   ]);
+});
+
+test('the search for lines finds each line with the text once', () => {
+  const pages = fc.string({ unit: fc.constantFrom('a', 'b', '\n'), size: 'medium' });
+  const property = fc.property(pages, fc.constantFrom('a', 'ab', 'aba'), (all, text) => {
+    const expected = all.split(/(?<=\n)/).filter((line) => line.includes(text));
+    expect(linesWith(all, text)).toBe(expected.join(''));
+  });
+  fc.assert(property, { seed: 1, numRuns: 500 });
 });
 
 test('the label of an info metric comes from the sample with the value 1', () => {
