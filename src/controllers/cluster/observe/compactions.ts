@@ -27,14 +27,28 @@ export async function compareCompaction(
   const voters = asked.filter(({ name }) => names.includes(name));
   const [first] = voters;
   if (first === undefined || voters.length === 1) return last;
-  const revision = (await fetchCompactRevision(etcd, toEtcdEndpoint(first))) ?? -1;
-  const seen = { at: o.now, head: headOf(o, last) };
+  const { revision, ...index } = await findLastCompaction(etcd, first, o, last);
+  const seen = { at: o.now, head: headOf(o, last), ...index };
   const { isExpired, ...known } = { ...last, ...seen };
   if (revision > 0 && revision !== known.revision) {
     const found = await compareKeptHashes(etcd, voters, known.revision, o);
     return { ...seen, revision, ...withoutUndefined({ finished: known.finished }), ...found };
   }
   return isExpired === true ? known : compareLastCompaction(etcd, voters, known, o);
+}
+
+/** The last compacted revision, or -1. A compaction is a raft entry, so without a new entry no request is needed. */
+async function findLastCompaction(
+  etcd: Etcd,
+  target: MemberTarget,
+  { members }: Observed,
+  last: CompactionHashCheck | undefined,
+): Promise<{ readonly revision: number; readonly appliedIndex?: number }> {
+  const { answer } = members.find(({ name }) => name === target.name) ?? {};
+  const appliedIndex = answer?.reachable === true ? answer.raftAppliedIndex : 0;
+  if (appliedIndex > 0 && appliedIndex === last?.appliedIndex) return { revision: last.revision ?? -1 };
+  const metrics = await undefinedOnError(etcd.metrics(toEtcdEndpoint(target), 'withoutVersion'));
+  return metrics === undefined ? { revision: -1 } : { revision: metrics.compactRevision ?? -1, appliedIndex };
 }
 
 /**
@@ -79,7 +93,7 @@ function headOf(o: Observed, last?: CompactionHashCheck): NonNullable<Compaction
 
 /** Reads a member's last compacted revision from its metrics: -1 before the first. Undefined if the request fails. */
 export const fetchCompactRevision = async (etcd: Etcd, at: Endpoint): Promise<number | undefined> =>
-  (await undefinedOnError(etcd.metrics(at)))?.compactRevision;
+  (await undefinedOnError(etcd.metrics(at, 'withoutVersion')))?.compactRevision;
 
 /**
  * Compares the hashes that the voters have kept of a compaction. A member that has started since then has none. It

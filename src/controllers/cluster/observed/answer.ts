@@ -244,6 +244,8 @@ export interface HashCompaction {
 export interface CompactionHashCheck {
   /** Milliseconds since the epoch: when the operator asked for the last compaction. */
   readonly at: number;
+  /** The applied raft index just before `revision` was last read. */
+  readonly appliedIndex?: number;
   /** The revision that was compacted last. Absent before the first compaction. */
   readonly revision?: number;
   /** Two voters have kept different hashes of the compaction that was compared last. */

@@ -53,8 +53,25 @@ async function compact(): Promise<number> {
 /** The observation has the same revision each time. */
 const head = { revision: 0, since: now };
 
-const look = (minutes: number, last?: CompactionHashCheck, o = observed()) =>
+const check = (minutes: number, last?: CompactionHashCheck, o = observed()) =>
   compareCompaction(etcd, asked, { ...o, now: now + minutes * minute }, last);
+
+/** Forgets the applied index, which is the same in each observation, although a client writes. */
+async function look(...input: Parameters<typeof check>): Promise<CompactionHashCheck | undefined> {
+  const found = await check(...input);
+  if (found?.appliedIndex === undefined) return found;
+  const { appliedIndex: _, ...others } = found;
+  return others;
+}
+
+test('at the same applied index, the metrics are read again only after a failure', async () => {
+  const revision = await compact();
+  const metrics = etcd.metrics.bind(etcd);
+  let reads = 0;
+  etcd.metrics = (at) => ((reads += 1) === 1 ? Promise.reject(new Error('no answer')) : metrics(at));
+  const last = await check(3, await check(2, await check(1, await check(0))));
+  expect([reads, last?.revision]).toEqual([2, revision]);
+});
 
 test('nothing is compared before the second compaction', async () => {
   expect(await look(0)).toEqual({ head, at: now });

@@ -118,7 +118,7 @@ describe('a minute of rest', () => {
     const calls = { ...rest.env.kube.calls };
     const asked = rest.asked.length;
     expect(await rest.lasts(60)).toBe(1);
-    expect(rest.asked.length - asked).toBe(11 * 3 + 6 + 1);
+    expect(rest.asked.length - asked).toBe(11 * 3 + 6);
     expect(rest.env.kube.calls).toEqual(calls);
   });
 
@@ -148,6 +148,13 @@ describe('a minute of rest', () => {
       observations += await rest.lasts(5);
     }
     expect(observations).toBe(1);
+  });
+
+  test('finds a compaction, although it changes no revision', async () => {
+    const rest = await Rest.of();
+    await rest.env.etcd.compact((await rest.member(0)).to, 1n);
+    await rest.lasts(60);
+    expect(rest.operator.memory.observed('prod/shop')?.compaction?.revision).toBe(1);
   });
 });
 
