@@ -31,6 +31,21 @@ function registerBuildInfo(registers: Registry[]): void {
   gauge.set({ version: operatorVersion }, 1);
 }
 
+/** How often the event loop's lag is sampled. The usual interval takes almost half the CPU of an idle replica. */
+const lagSampleMs = { usual: 10, ours: 100 };
+
+/** Registers the standard metrics of Node.js. Each lag includes the interval, so it is reported with the usual one. */
+function registerNodeMetrics(register: Registry): void {
+  collectDefaultMetrics({ register, eventLoopMonitoringPrecision: lagSampleMs.ours });
+  const excess = (lagSampleMs.ours - lagSampleMs.usual) / 1000;
+  for (const statistic of ['min', 'max', 'mean', 'p50', 'p90', 'p99']) {
+    const gauge = register.getSingleMetric(`nodejs_eventloop_lag_${statistic}_seconds`);
+    if (!(gauge instanceof Gauge)) continue;
+    const set = gauge.set.bind(gauge);
+    gauge.set = (_, seconds?: number) => set(Math.max(0, (seconds ?? 0) - excess));
+  }
+}
+
 /** The metrics that depend on this replica's shards: only the replica that owns a namespace has values for its objects. */
 function shardGauges(registers: Registry[]) {
   const of = metricConfigFactory(registers);
@@ -68,7 +83,7 @@ export type OperatorMetrics = ReturnType<typeof createMetrics>;
 /** Creates the operator's Prometheus registry and all its metrics. */
 export function createMetrics() {
   const registry = new Registry();
-  collectDefaultMetrics({ register: registry });
+  registerNodeMetrics(registry);
   const registers = [registry];
   const of = metricConfigFactory(registers);
   const passes = new Histogram({
