@@ -16,6 +16,7 @@ import { ResponseHeaderSchema, type ResponseHeader, type StatusResponse } from '
 import { toEtcdError } from './grpc-errors.ts';
 import type { AuthToken } from './login.ts';
 import { grpcMetadataOf } from './login-calls.ts';
+import { probeCall } from './probe-call.ts';
 import { isSafeWith34, UnsupportedCall } from './rpc-versions.ts';
 import { isVersionAtLeast } from './versions.ts';
 import { unaryCall } from './wire.ts';
@@ -106,10 +107,11 @@ export class MemberCall {
     needsLeader: boolean,
   ): Promise<MessageShape<O>> {
     const { client, visit } = this.#connection;
+    const call = this.#at.isProbe === true ? probeCall : unaryCall;
     const send = (token?: AuthToken) => {
       // A member waits until its log has the login. Without a leader, that never happens.
       const metadata = grpcMetadataOf(token?.value, needsLeader || token !== visit.token);
-      return unaryCall(client, method, request, { deadline: this.#deadline, metadata });
+      return call(client, method, request, { deadline: this.#deadline, metadata });
     };
     const authenticator = this.#connection.authenticator(this.#at, () =>
       Math.max(this.#deadline, Date.now() + loginTimeoutMs),

@@ -18,6 +18,8 @@ export interface Endpoint {
   readonly memberID?: bigint;
   /** The member needs TLS. Names the Secret with the certificate of this client, as `namespace/name`. */
   readonly tls?: string;
+  /** The call is part of a health probe: it is cheaper, and its errors say less. */
+  readonly isProbe?: boolean;
 }
 
 export interface EtcdResponseHeader {

@@ -56,6 +56,20 @@ const streamCreatedChannel = 'http2.client.stream.created';
 /** The header with a random ID by which our own HTTP/2 stream is recognized, to get the session of grpc-js. */
 const markerHeader = 'x-request-id';
 
+type SessionOfCall = readonly [session: ClientHttp2Session, authority: string];
+
+/** Marks the metadata, and reports the HTTP/2 session of a call that uses it, until the result is disposed of. */
+function findSession(metadata: Metadata, onFound: (found: SessionOfCall) => void): Disposable {
+  const marker = randomUUID();
+  metadata.set(markerHeader, marker);
+  const onCreated = (event: unknown): void => {
+    const { stream, headers }: { stream: ClientHttp2Stream; headers: IncomingHttpHeaders } = Object(event);
+    if (String(headers[markerHeader]) === marker) onFound([Object(stream.session), String(headers[':authority'])]);
+  };
+  subscribe(streamCreatedChannel, onCreated);
+  return { [Symbol.dispose]: () => void unsubscribe(streamCreatedChannel, onCreated) };
+}
+
 /** Sends encoded requests over one socket, and never reconnects. Each request fails if the member has no leader. */
 export class RawGrpcSession implements Disposable {
   readonly #session: ClientHttp2Session;
@@ -74,22 +88,17 @@ export class RawGrpcSession implements Disposable {
 
   /** Opens a watch stream without a request through grpc-js. That reveals the session, and grpc-js keeps sending keepalive pings. */
   static async open(client: Client): Promise<RawGrpcSession> {
-    const marker = randomUUID();
     const metadata = new Metadata();
-    metadata.set(markerHeader, marker);
-    const { promise, resolve, reject } = Promise.withResolvers<readonly [ClientHttp2Session, string]>();
-    const onCreated = (event: unknown): void => {
-      const { stream, headers }: { stream: ClientHttp2Stream; headers: IncomingHttpHeaders } = Object(event);
-      if (String(headers[markerHeader]) === marker) resolve([Object(stream.session), String(headers[':authority'])]);
-    };
-    subscribe(streamCreatedChannel, onCreated);
-    try {
-      const same = (bytes: Buffer) => bytes;
-      const idle = client.makeBidiStreamRequest('/etcdserverpb.Watch/Watch', same, same, metadata).on('error', reject);
-      return new RawGrpcSession(...(await promise), () => idle.cancel());
-    } finally {
-      unsubscribe(streamCreatedChannel, onCreated);
-    }
+    const { promise, resolve, reject } = Promise.withResolvers<SessionOfCall>();
+    using _ = findSession(metadata, resolve);
+    const same = (bytes: Buffer) => bytes;
+    const idle = client.makeBidiStreamRequest('/etcdserverpb.Watch/Watch', same, same, metadata).on('error', reject);
+    return new RawGrpcSession(...(await promise), () => idle.cancel());
+  }
+
+  /** Reports the session on which grpc-js sends a call with this metadata. Keeps no stream open, so sends no pings. */
+  static ofCall(metadata: Metadata, onFound: (session: RawGrpcSession) => void): Disposable {
+    return findSession(metadata, (found) => onFound(new RawGrpcSession(...found, () => undefined)));
   }
 
   get isClosed(): boolean {

@@ -107,6 +107,7 @@ export function loginContract(minor: Minor): void {
       await Promise.all(Array.from({ length: 20 }, () => look(etcd, a)));
       await etcd.hashKV(at(a), 0n);
       await etcd.defragment(at(a));
+      for (let n = 0; n < 2; n += 1) await etcd.members({ ...at(a), isProbe: true });
       expect(await loginsAt(a)).toBe(1);
       expect(await etcd.authentication(at(a), names)).toEqual([on, user, role]);
     });

@@ -28,7 +28,7 @@ export function probeIsUnchanged(
   { observed: o, asked, turn }: HealthProbe,
 ): Promise<boolean> {
   const calls = asked.flatMap((a, index) => {
-    const at = toEtcdEndpoint(a);
+    const at = { ...toEtcdEndpoint(a), isProbe: true };
     const status = () => etcd.status(at, probeTimeoutMs).then((found) => isSameStatus(o, a, found));
     const list = () => etcd.members(at, probeTimeoutMs).then((found) => isSameList(o, found));
     if (asked.length === 1) return [status(), list()];
