@@ -276,6 +276,8 @@ test/unit/controllers/cluster/placement.test.ts:
   - an unknown operator in an affinity replaces no member
 test/unit/controllers/cluster/plan.test.ts:
   - what is refused does not hold up those who mend
+test/unit/controllers/cluster/loop/reused-reads.test.ts:
+  - kinds that an observation has reused are read again before an act
 test/unit/controllers/cluster/reconcile.test.ts:
   - 'an act needs live reads: a remembered view is good enough to stay settled only'
   - a step that cannot be undone needs consistent lists

@@ -152,8 +152,8 @@ function createChangeListener(
   askForPass: ControllerLoop['enqueue'],
 ): LoopOptions['onChange'] {
   const { memory, precedence, census, shards, limit } = known;
-  const enqueue = (key: string, change: WatchChangeType, version?: string): void => {
-    if (!memory.noteChange(key, version)) return;
+  const enqueue = (key: string, change: WatchChangeType, kind?: WatchTarget['kind'], version?: string): void => {
+    if (!memory.noteChange(key, version, kind)) return;
     // A watch that begins reports all objects as added.
     if (change !== 'ADDED') precedence.noteChange(key);
     askForPass(key);
@@ -170,7 +170,7 @@ function createChangeListener(
     limit.note(key, cluster, change);
     // A refused cluster is no work, so it does not move shards between replicas.
     census.note(key, change !== 'DELETED' && !limit.isRefusalReported(key));
-    enqueue(key, change, cluster.metadata?.resourceVersion);
+    enqueue(key, change, etcdClusters, cluster.metadata?.resourceVersion);
     // Mostly a status: the replica that works there has seen the changes so far.
     if (!shards.isOpen(namespaceOfKey(key))) precedence.noteReconcile(key);
   };
@@ -187,7 +187,7 @@ function createChangeListener(
       return memory.schedules
         .note(key, objectKeyOf(object), change === 'DELETED')
         .forEach((each) => enqueue(each, change));
-    return isObjectOfKind(etcdClusters, object) ? clusterChanged(key, object, change) : enqueue(key, change);
+    return isObjectOfKind(etcdClusters, object) ? clusterChanged(key, object, change) : enqueue(key, change, kind);
   };
   return (kind, object, change) => {
     if (!isObjectOfKind(etcdOperations, object)) return changed(kind, object, change);

@@ -1,14 +1,16 @@
 // What the operator remembers between reconciles: it saves requests and shows changes. Losing it only delays decisions: timers begin again.
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
+import { etcdClusters } from '../../crd/kinds.ts';
 import type { KubeError } from '../../errors.ts';
 import type { MemberTarget } from '../../etcd/endpoint.ts';
+import { claimKind, type Kind, type KubeObject } from '../../kube/objects.ts';
 import { createNamespaceBudgets } from '../runtime/budgets.ts';
 import { OpenOperations } from '../shared/open-operations.ts';
 import { serializeTimers, parseTimerNote } from './assess/running-timers.ts';
 import { isTimerOfKind } from './assess/timers.ts';
 import type { ObservationContext } from './observe/sources.ts';
 import { MemoryBudget } from './scheduling/memory-budget.ts';
-import type { KubeReads } from './observe/kube.ts';
+import { reusableKinds, type KubeReads } from './observe/kube.ts';
 import type { Observation } from './observe/observe.ts';
 import type { HealthProbe } from './observe/health-probe.ts';
 import { NodeCache } from './observe/node-cache.ts';
@@ -32,8 +34,8 @@ interface ClusterEntry {
   idleUntil?: number | undefined;
   /** The number of health probes so far. */
   probes?: number;
-  /** An object has changed since the last observation began, so what that observation has read is possibly old. */
-  changed: boolean;
+  /** The kinds without a change since the last observation began. What it has read of the others is possibly old. */
+  unchanged: readonly Kind<KubeObject>[];
   /** Aborts the running observation. */
   outdated?: AbortController;
   earlier?: EarlierObservation | undefined;
@@ -78,7 +80,7 @@ export class ClusterMemory {
    */
   beginHealthProbe(key: string, now: number): HealthProbe | undefined {
     const entry = this.#entries.get(key);
-    if (entry === undefined || this.#validReads(entry, now) === undefined) return undefined;
+    if (entry === undefined || this.#reusableReads(entry, now).reads === undefined) return undefined;
     const { observed, earlier, asked = [], idleUntil = 0, probes = 0 } = entry;
     if (observed === undefined || earlier === undefined || now < earlier.now || now >= idleUntil) return undefined;
     Object.assign(entry, { probes: probes + 1, earlier: { ...earlier, now } });
@@ -92,23 +94,28 @@ export class ClusterMemory {
     if (until !== undefined && entry.reads !== undefined) entry.reads = compressReads(entry.reads);
   }
 
-  /** The cached reads, unless a watch is down or they are stale. */
-  #validReads(entry: ClusterEntry, now: number): KubeReads | undefined {
-    return this.#watchesAlive() && !hasStaleReads(entry, now) ? entry.reads : undefined;
+  /** The cached reads, or those of the unchanged kinds. None if a watch is down or they are stale. */
+  #reusableReads(entry: ClusterEntry, now: number): Pick<ObservationContext, 'reads' | 'reused'> {
+    const { reads, unchanged: kinds, readAt = 0 } = entry;
+    if (reads === undefined || !this.#watchesAlive() || hasStaleReads(entry, now)) return {};
+    if (kinds.length === reusableKinds.length) return { reads };
+    return Math.abs(now - readAt) < partialReuseMs ? { reused: { reads, kinds } } : {};
   }
 
-  /** Returns what the new observation can reuse, and resets the change flag, the idle time and the abort signal. */
+  /** Returns what the new observation can reuse, and resets the changes, the idle time and the abort signal. */
   beginObservation(key: string, now: number): ObservationContext {
     const entry = this.#entry(key);
     const { earlier, attempts, observed: last } = entry;
     const refusal = attempts.lastRefusal();
-    const reads = this.#validReads(entry, now);
-    if (reads === undefined) entry.readAt = now;
-    entry.changed = false;
+    const reusable = this.#reusableReads(entry, now);
+    if (Object.keys(reusable).length === 0) entry.readAt = now;
+    // If this observation fails, partly outdated reads must not count as unchanged.
+    entry.reads = reusable.reads;
+    entry.unchanged = reusableKinds;
     entry.idleUntil = undefined;
     entry.outdated = new AbortController();
     return {
-      ...(reads === undefined ? {} : { reads }),
+      ...reusable,
       ...(earlier !== undefined && isContinuous(earlier, now)
         ? { earlier: { ...earlier, ...attempts.recent(now) } }
         : {}),
@@ -160,11 +167,11 @@ export class ClusterMemory {
     return hostsOf(before).filter((address) => !hostsOf(asked).includes(address));
   }
 
-  /** Invalidates the cached reads after a watch event. False if the change is only the operator's own write of the status. */
-  noteChange(key: string, version: string | undefined): boolean {
+  /** Invalidates the cached reads of this kind, or all. False if the change is the operator's own status write. */
+  noteChange(key: string, version: string | undefined, kind?: Kind<KubeObject>): boolean {
     const entry = this.#entries.get(key);
     if (entry?.writtenVersion !== undefined && entry.writtenVersion === version) return false;
-    if (entry !== undefined) Object.assign(entry, { reads: undefined, changed: true });
+    if (entry !== undefined) invalidateReads(entry, kind);
     return true;
   }
 
@@ -185,7 +192,7 @@ export class ClusterMemory {
   /** Invalidates all cached reads: a watch had a gap, so any object has possibly changed. */
   noteGap(): void {
     this.operations.clear();
-    for (const entry of this.#entries.values()) Object.assign(entry, { reads: undefined, changed: true });
+    for (const entry of this.#entries.values()) invalidateReads(entry);
   }
 
   /** What the operator has lately tried for this cluster, and what was refused. */
@@ -204,27 +211,42 @@ export class ClusterMemory {
   /** Caches the written cluster, and remembers its resourceVersion to recognize the watch event of this write. */
   recordStatusWrite(key: string, reads: KubeReads, written: EtcdCluster): void {
     const entry = this.#entry(key);
-    if (!entry.changed) entry.reads = this.#budget.reserveReads(key, { ...reads, cluster: written });
+    if (entry.unchanged.length > 0) entry.reads = this.#budget.reserveReads(key, { ...reads, cluster: written });
     if (entry.earlier !== undefined) entry.earlier = withSizesWritten(entry.earlier);
     entry.writtenVersion = written.metadata?.resourceVersion;
   }
 
-  /** Clears the failure state after a successful reconcile. Keeps the cached reads only if there was no act and no change. */
+  /** Clears the failure state after a successful reconcile. Drops the cached reads after an act. */
   recordSuccess(key: string, observation: Observation, plan: Plan): void {
     const entry = this.#entry(key);
     entry.attempts.recordSuccess(plan);
     entry.reads =
-      plan.kind === 'act' || entry.changed
+      plan.kind === 'act' || entry.unchanged.length === 0
         ? undefined
         : (entry.reads ?? this.#budget.reserveReads(key, observation.reads));
   }
 
   #entry(key: string): ClusterEntry {
-    const entry = this.#entries.get(key) ?? { changed: false, attempts: new Attempts() };
+    const entry = this.#entries.get(key) ?? { unchanged: reusableKinds, attempts: new Attempts() };
     this.#entries.set(key, entry);
     return entry;
   }
 }
+
+/** Marks a kind as changed. Any other change, for example of a Node, invalidates all reads. */
+function invalidateReads(entry: ClusterEntry, kind?: Kind<KubeObject>): void {
+  // The cached EtcdCluster has the storage size that its PVCs have grown to.
+  const changed = kind === claimKind ? [kind, etcdClusters] : [kind];
+  const isReusable = kind !== undefined && reusableKinds.includes(kind);
+  entry.unchanged = isReusable ? entry.unchanged.filter((each) => !changed.includes(each)) : [];
+  if (entry.unchanged.length === 0) entry.reads = undefined;
+}
+
+/**
+ * For this time after a read of all objects, a change invalidates only its kind. So a burst of changes is cheap, and
+ * the first change of an idle cluster, which can be a failure, is judged on new reads.
+ */
+const partialReuseMs = 10_000;
 
 /** The addresses of the queried members. */
 const hostsOf = (asked: readonly MemberTarget[]): readonly string[] => asked.map(({ host }) => host);

@@ -25,6 +25,7 @@ import type { ClusterMemory } from './memory.ts';
 import type { DeniedObservation } from './observe/kube.ts';
 import { observeCluster, type Observation } from './observe/observe.ts';
 import { probeIsUnchanged } from './observe/health-probe.ts';
+import { revalidateReads } from './observe/revalidate.ts';
 import type { ObservationContext, Sources } from './observe/sources.ts';
 import type { Observed } from './observed/observed.ts';
 import type { Plan } from './plan.ts';
@@ -160,6 +161,9 @@ const maxRepeatsPerMinute = 40;
 /** The result of `observeCluster`: an observation, a denial, `outdated`, or undefined for a deleted cluster. */
 type ObserveResult = Awaited<ReturnType<typeof observeCluster>>;
 
+const isObservation = (result: ObserveResult): result is Observation =>
+  typeof result === 'object' && 'observed' in result;
+
 /** Observes the cluster, from scratch if it was recreated. A failed or denied observation restarts the timers. */
 async function observeForReconcile(ports: Ports, key: string): Promise<ObserveResult> {
   try {
@@ -188,13 +192,18 @@ function isRecreated(remembered: Observed | undefined, observation: ObserveResul
  * uses consistent lists.
  */
 async function observeFreshIfActing(ports: Ports, key: string): Promise<ObserveResult> {
-  const { namespace, name } = splitKey(key);
-  const { reads, ...remembered } = ports.memory.beginObservation(key, ports.sources.now());
+  const at = splitKey(key);
+  const { reads, reused, ...remembered } = ports.memory.beginObservation(key, ports.sources.now());
   const observeWith = (more: Partial<ObservationContext>) =>
-    observeCluster(ports.sources, { namespace, name }, { ...remembered, ...more });
+    observeCluster(ports.sources, at, { ...remembered, ...more });
+  const isFresh = async (seen: ObserveResult): Promise<boolean> =>
+    reused === undefined
+      ? reads === undefined
+      : isObservation(seen) && revalidateReads(ports.sources, at, { ...reused, reads: seen.reads });
   // The spread decompresses the Pods of an idle cluster, once for the whole reconcile.
-  let observation = await observeWith(reads === undefined ? {} : { reads: { ...reads } });
-  if (reads !== undefined && plannedSteps(observation).length > 0)
+  let observation = await observeWith({ ...(reads && { reads: { ...reads } }), ...(reused && { reused }) });
+  const steps = plannedSteps(observation);
+  if (steps.length > 0 && !steps.some(isIrreversibleStep) && !(await isFresh(observation)))
     observation = await observeWith(asLastObservation(observation));
   return plannedSteps(observation).some(isIrreversibleStep)
     ? observeWith({ ...asLastObservation(observation), consistent: true })
@@ -203,18 +212,18 @@ async function observeFreshIfActing(ports: Ports, key: string): Promise<ObserveR
 
 /** The steps that this observation leads to: those of the plan and of the background act. */
 function plannedSteps(observation: ObserveResult): readonly Step[] {
-  if (typeof observation !== 'object' || 'denied' in observation) return [];
+  if (!isObservation(observation)) return [];
   const { decided, backgroundAct } = decide(observation.observed);
   return [...(decided.kind === 'act' ? decided.steps : []), ...(backgroundAct?.steps ?? [])];
 }
 
 /** Passes the result of one observation to the next one, as `last`. Empty if it has no observation. */
 const asLastObservation = (observation: ObserveResult): Partial<ObservationContext> =>
-  typeof observation === 'object' && 'observed' in observation ? { last: observation.observed } : {};
+  isObservation(observation) ? { last: observation.observed } : {};
 
 /** Turns an observation that exceeds the memory budget of its namespace into a denial. */
 function enforceMemoryBudget({ memory }: Ports, key: string, seen: ObserveResult): ObserveResult {
-  if (typeof seen !== 'object' || 'denied' in seen) return seen;
+  if (!isObservation(seen)) return seen;
   const denied = memory.reserveObservation(key, seen.observed);
   return denied === undefined ? seen : { cluster: seen.observed.cluster, denied };
 }

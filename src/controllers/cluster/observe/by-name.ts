@@ -91,16 +91,17 @@ export async function observeRelated(
   kube: Kube,
   toRead: RelatedToRead,
   shared = new NodeCache(),
+  knownVolumes?: RelatedObjects['volumes'],
 ): Promise<RelatedObjects> {
-  const [volumesFound, nodesFound, classesFound, protection, schedules] = await Promise.all([
-    readEachName(toRead.volumes, (name) => getIfAllowed(kube, volumeKind, { name })),
+  const [volumes, nodesFound, classesFound, protection, schedules] = await Promise.all([
+    readVolumes(kube, toRead.volumes, knownVolumes),
     readEachName(toRead.nodes, (name) => shared.getOrRead(name, () => getIfAllowed(kube, nodeKind, { name }))),
     readEachName(toRead.classes, (name) => getIfAllowed(kube, storageClassKind, { name })),
     toRead.protection ? observeDeletionProtection(kube) : undefined,
     toRead.schedulesOf && observeSchedules(kube, toRead.schedulesOf),
   ]);
   return {
-    volumes: mapValues(volumesFound, (volume) => (volume === 'gone' ? volume : { uid: volume.metadata?.uid ?? '' })),
+    volumes,
     nodes: mapValues(nodesFound, (node: Node | 'gone') =>
       nodeFacts(node === 'gone' ? undefined : node, toRead.ofNodes),
     ),
@@ -111,6 +112,14 @@ export async function observeRelated(
     ...(schedules === undefined || schedules.length === 0 ? {} : { schedules }),
   };
 }
+
+/** Looks up PersistentVolumes by name. Those in `known` need no request. */
+export const readVolumes = (kube: Kube, names: readonly string[], known: RelatedObjects['volumes'] = {}) =>
+  readEachName(names, async (name): Promise<VolumeLookup | undefined> => {
+    if (Object.hasOwn(known, name)) return known[name];
+    const volume = await getIfAllowed(kube, volumeKind, { name });
+    return typeof volume === 'object' ? { uid: volume.metadata?.uid ?? '' } : volume;
+  });
 
 /**
  * Lists the schedules of the cluster. Without the CRD of schedules, without the permission to list them, or with too many, the operator works as if there

@@ -16,6 +16,8 @@ import {
   type DisruptionBudgetObject,
   type Claim,
   type ConfigMap,
+  type Kind,
+  type KubeObject,
   type Pod,
   type Service,
 } from '../../../kube/objects.ts';
@@ -49,6 +51,26 @@ export interface KubeReads extends LabelledObjects, RelatedObjects {
   readonly logs: ImagePodLogs;
 }
 
+/** The kinds that an observation can take from earlier reads, each by itself. */
+export const reusableKinds: readonly Kind<KubeObject>[] = [
+  etcdClusters,
+  podKind,
+  claimKind,
+  configMapKind,
+  serviceKind,
+  disruptionBudgetKind,
+];
+
+/** Earlier reads, and the kinds that are taken from them. PersistentVolumes count as part of the PVCs. */
+export interface ReusedReads {
+  readonly reads: KubeReads;
+  readonly kinds: readonly Kind<KubeObject>[];
+}
+
+/** The earlier reads, if this kind is taken from them. */
+export const reusedFor = (kind: Kind<KubeObject>, reused: ReusedReads | undefined): KubeReads | undefined =>
+  reused?.kinds.includes(kind) === true ? reused.reads : undefined;
+
 /** The operator has read the EtcdCluster, but a permission or a limit keeps it from reading all of its objects. */
 export interface DeniedObservation {
   readonly cluster: EtcdCluster;
@@ -64,39 +86,51 @@ export async function observeLabelled(
   at: Required<Name>,
   cached: boolean,
   open = new OpenOperations(),
+  reused?: ReusedReads,
 ): Promise<LabelledObjects | DeniedObservation | undefined> {
   const { namespace, name } = at;
   const mine = { namespace, labels: { [labels.cluster]: name }, cached, maxBytes: maxClusterListBytes };
+  const reuseOr = async <T>(kind: Kind<KubeObject>, pick: (reads: KubeReads) => T, read: () => Promise<T>) => {
+    const reads = reusedFor(kind, reused);
+    return reads === undefined ? read() : pick(reads);
+  };
+  const list = <T extends KubeObject>(kind: Kind<T>, pick: (reads: KubeReads) => readonly T[]) =>
+    reuseOr(kind, pick, async () => (await kube.list(kind, mine)).items.map(withoutManagedFields));
+  const get = <T extends KubeObject>(kind: Kind<T>, pick: (reads: KubeReads) => T | undefined) =>
+    reuseOr(kind, pick, () => orAbsent(kube.get(kind, at).then(withoutManagedFields)));
   const [cluster, rest] = await Promise.allSettled([
-    orAbsent(kube.get(etcdClusters, at).then(withAllDefaults)),
+    get(etcdClusters, (reads) => reads.cluster).then((found) => found && withAllDefaults(found)),
     allPermitted([
-      kube.list(podKind, mine),
-      kube.list(claimKind, mine),
-      kube.list(configMapKind, mine),
-      kube.list(serviceKind, mine),
-      orAbsent(kube.get(disruptionBudgetKind, at)),
+      list(podKind, allPodsOf),
+      list(claimKind, (reads) => reads.claims),
+      list(configMapKind, (reads) => reads.tickets),
+      list(serviceKind, (reads) => reads.services),
+      get(disruptionBudgetKind, (reads) => reads.budget),
       open.listForCluster(kube, at, cached),
     ]),
   ]);
   if (cluster.status === 'rejected') throw cluster.reason;
   if (cluster.value === undefined) return undefined;
-  if (rest.status === 'rejected') return deniedOrThrow(withoutManagedFields(cluster.value), rest.reason);
-  const [podList, claimList, ticketList, serviceList, budget, operations] = rest.value;
+  if (rest.status === 'rejected') return deniedOrThrow(cluster.value, rest.reason);
+  const [pods, claims, tickets, services, budget, operations] = rest.value;
   return {
-    cluster: withoutManagedFields(cluster.value),
-    pods: podList.items
-      .filter((pod) => !isImagePod(pod) && !isRestorePod(pod) && !isFeeder(pod))
-      .map(withoutManagedFields),
-    imagePods: podList.items.filter(isImagePod).map(withoutManagedFields),
-    restorePods: podList.items.filter(isRestorePod).map(withoutManagedFields),
-    ...(podList.items.some(isFeeder) ? { feederPods: podList.items.filter(isFeeder).map(withoutManagedFields) } : {}),
-    claims: claimList.items.map(withoutManagedFields),
-    tickets: ticketList.items.map(withoutManagedFields),
-    services: serviceList.items.map(withoutManagedFields),
-    budget: budget === undefined ? undefined : withoutManagedFields(budget),
+    cluster: cluster.value,
+    pods: pods.filter((pod) => !isImagePod(pod) && !isRestorePod(pod) && !isFeeder(pod)),
+    imagePods: pods.filter(isImagePod),
+    restorePods: pods.filter(isRestorePod),
+    ...(pods.some(isFeeder) ? { feederPods: pods.filter(isFeeder) } : {}),
+    claims,
+    tickets,
+    services,
+    budget,
     tasks: openTasks(operations),
   };
 }
+
+/** The Pods of members and of agents, each one once. */
+const allPodsOf = ({ pods, imagePods, restorePods, feederPods = [] }: LabelledObjects): readonly Pod[] => [
+  ...new Set([...pods, ...imagePods, ...restorePods, ...feederPods]),
+];
 
 /** Whether this Pod pulls and checks the next etcd images of a member. */
 const isImagePod = ({ metadata }: Pod): boolean => metadata?.labels?.[labels.imagesFor] !== undefined;

@@ -40,6 +40,7 @@ import { foreignMembers, hasClusterUID, joinMembers, joinSuccessor, retainedObje
 import {
   deniedOrThrow,
   observeLabelled,
+  reusedFor,
   type DeniedObservation,
   type KubeReads,
   type LabelledObjects,
@@ -82,9 +83,9 @@ export async function observeCluster(
   at: Required<Name>,
   remembered: ObservationContext,
 ): Promise<Observation | DeniedObservation | 'outdated' | undefined> {
-  const { outdated } = remembered;
+  const { outdated, consistent, reused } = remembered;
   const found =
-    remembered.reads ?? (await observeLabelled(sources.kube, at, remembered.consistent !== true, sources.operations));
+    remembered.reads ?? (await observeLabelled(sources.kube, at, consistent !== true, sources.operations, reused));
   if (found === undefined || 'denied' in found) return found;
   const labelled = { ...found, cluster: withKnownSpec(withEffectiveSize(found), remembered.last) };
   try {
@@ -115,7 +116,7 @@ export async function observeCluster(
 }
 
 /** The EtcdCluster with the size that its volumes have grown to as the storage size in its spec, so that all rules see that size. */
-function withEffectiveSize({ cluster, claims }: LabelledObjects): EtcdCluster {
+export function withEffectiveSize({ cluster, claims }: LabelledObjects): EtcdCluster {
   const isOwn = hasClusterUID(clusterNameOf(cluster, ''));
   const retained = claims.filter((claim) => !isOwn(claim)).map((claim) => retainedClaim(claim));
   const members = claims.filter(isOwn).map((claim) => ({ latch: latchOf(claim), claim: claimFacts(claim, undefined) }));
@@ -198,8 +199,14 @@ const readRelated = (
   { kube, nodes }: Sources,
   cluster: ClusterName,
   labelled: LabelledObjects,
-  { scheduled, consistent }: ObservationContext,
-) => observeRelated(kube, relatedToRead(cluster, labelled, scheduled), consistent === true ? undefined : nodes);
+  { scheduled, consistent, reused }: ObservationContext,
+) =>
+  observeRelated(
+    kube,
+    relatedToRead(cluster, labelled, scheduled),
+    consistent === true ? undefined : nodes,
+    reusedFor(claimKind, reused)?.volumes,
+  );
 
 /**
  * Adds to an observation the comparisons of the voters' data hashes: those of the last compaction, and HashKV of all data if due. A difference in the

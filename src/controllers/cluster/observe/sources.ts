@@ -7,7 +7,7 @@ import type { AgentImageSource } from '../../agent-pod/program.ts';
 import type { UserScopes } from '../../shared/cluster-users.ts';
 import type { OpenOperations } from '../../shared/open-operations.ts';
 import type { EarlierObservation, Observed } from '../observed/observed.ts';
-import type { KubeReads } from './kube.ts';
+import type { KubeReads, ReusedReads } from './kube.ts';
 import type { NodeCache } from './node-cache.ts';
 
 /** The clients and settings that an observation reads from. */
@@ -35,8 +35,10 @@ export interface Sources extends UserScopes {
 
 /** What an observation gets from earlier reconciles and from the watches. */
 export interface ObservationContext {
-  /** The last reads of Kubernetes, if nothing has changed since. Otherwise the operator reads everything again. */
+  /** The last reads of Kubernetes, if nothing has changed since. */
   readonly reads?: KubeReads;
+  /** Instead of `reads`, if only some kinds have changed. Without either, the operator reads everything again. */
+  readonly reused?: ReusedReads;
   /** The lists must have every write that was answered before, also those of others. */
   readonly consistent?: true;
   readonly earlier?: EarlierObservation;
