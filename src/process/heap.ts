@@ -48,6 +48,9 @@ export function tuneHeap(): void {
   if (flags.join() !== execArgv.join()) process.execve?.(execPath, [execPath, ...flags, ...argv.slice(1)], process.env);
   // V8 lets its heap grow to four times what lives there. Not on the command line, which agents get too.
   v8.setFlagsFromString('--heap-growing-percent=25');
+  // Saves CPU in helper threads. Little code is hot enough for the top compiler tier, whose default is 3,000 calls.
+  v8.setFlagsFromString('--no-parallel-scavenge');
+  v8.setFlagsFromString('--invocation-count-for-turbofan=30000');
   let mode = memorySaverFlagFor(0);
   setInterval(() => {
     const next = memorySaverFlagFor(v8.getHeapStatistics().total_heap_size);
