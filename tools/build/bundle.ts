@@ -22,6 +22,9 @@ const externalizeLazyModules: Plugin = {
     ),
 };
 
+/** Keeps names by not shortening them. `keepNames` redefines the name of each closure whenever one is created. */
+const originalNames: BuildOptions = { minify: false, minifyWhitespace: true, minifySyntax: true, keepNames: false };
+
 /** The output folder for the agent's code chunks. Each storage client is a chunk, because an agent loads only the one that it uses. */
 const agentChunksFolder = 'agent';
 
@@ -32,7 +35,7 @@ export async function bundleOperator(
 ): Promise<readonly string[]> {
   await mkdir(folder, { recursive: true });
   const inputs = [
-    ...(await bundle({ entryPoints: [entry], outfile: join(folder, 'main.js') })),
+    ...(await bundle({ entryPoints: [entry], outfile: join(folder, 'main.js'), ...originalNames })),
     ...(await bundle({
       entryPoints: lazyModules.map((path) => join(checkout, path)),
       outdir: folder,
@@ -65,9 +68,8 @@ async function writePackageManifests(folder: string, packages: readonly string[]
 }
 
 /** Runs esbuild to write minified ES modules for these entry points. Resolves to the paths of all input files. */
-async function bundle(files: BuildOptions): Promise<string[]> {
+async function bundle(options: BuildOptions): Promise<string[]> {
   const { metafile } = await build({
-    ...files,
     absWorkingDir: checkout,
     bundle: true,
     format: 'esm',
@@ -79,6 +81,7 @@ async function bundle(files: BuildOptions): Promise<string[]> {
     legalComments: 'none',
     banner: { js: requireBanner },
     plugins: [externalizeLazyModules],
+    ...options,
     metafile: true,
     logLevel: 'error',
   });
