@@ -1,8 +1,6 @@
-// Inspects the machine, refuses what it can't fix (before anything is installed or built) and installs missing Debian packages. What is needed and what the
-// answer is, is decided in needs.mjs.
 // @ts-check
-// Looks at the machine, refuses what it can't mend (before anything is installed or built) and installs missing Debian
-// packages. What is needed and what the answer is, is decided in needs.mjs.
+// Inspects the machine, refuses what it can't fix (before anything is installed or built) and installs missing Debian
+// packages. needs.mjs decides what is needed, and has the messages.
 import { execFileSync } from 'node:child_process';
 import { existsSync, statfsSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';

@@ -1,8 +1,6 @@
-// Installs the npm packages of the lockfile when node_modules holds something else. npm writes its own lockfile into node_modules last of all, and the two
-// are compared: so a second run costs nothing, and an interrupted one is repaired.
 // @ts-check
-// Installs the npm packages of the lockfile when node_modules holds something else. npm notes in node_modules what it has
-// installed, last of all: that note against the lockfile tells, so a second run costs nothing and a broken one is made good.
+// Installs the npm packages of the lockfile when node_modules holds something else. npm writes its own lockfile into
+// node_modules last of all, and the two are compared: so a second run costs nothing, and repairs an interrupted one.
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
