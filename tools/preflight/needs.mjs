@@ -171,14 +171,15 @@ function diskProblems(places) {
  * @returns {string[]}
  */
 function localClusterProblems({ platform, root, apt, missingPackages }, command) {
+  const quickstart = command === 'demo' ? ', or follow docs/quickstart.md, which uses kind' : '';
   if (platform !== 'linux') {
     const other =
       command === 'cluster' ? '' : `, or run \`npm run ${command} -- --existing\` against a cluster of yours`;
-    return [`the local cluster needs Linux, this is ${platform}: use a Linux machine${other}`];
+    return [`the local cluster needs Linux, this is ${platform}: use a Linux machine${quickstart}${other}`];
   }
   if (!root)
     return [
-      `the local cluster needs root, for namespaces and mounts: put \`sudo env "PATH=$PATH"\` before the command`,
+      `the local cluster needs root, for namespaces and mounts: put \`sudo env "PATH=$PATH"\` before the command${quickstart}`,
     ];
   if (missingPackages.length === 0 || apt) return [];
   const programs = missingPackages.flatMap((one) => one.programs).join(', ');
