@@ -1,15 +1,14 @@
 // Starts at which etcd's own check compares nothing, or stops the wrong member. The operator finds the damage.
 import { metricValue } from '../../src/values/prometheus.ts';
-import { corruptValue, expectReplaced, putValue } from '../support/e2e/damage.ts';
+import { corruptValue, expectNeverReady, expectReplaced, putValue } from '../support/e2e/damage.ts';
 import { compact, followerOf, leaderOf, put, statusOf } from '../support/e2e/etcd.ts';
 import { applyCluster, waitForPlan, waitUntilSettled, type ClusterSpecInput } from '../support/e2e/etcdcluster.ts';
 import { assertInvariant } from '../support/e2e/failures.ts';
 import { containerSignaller } from '../support/e2e/histories.ts';
 import { etcdClusters } from '../support/e2e/kinds.ts';
-import { deletePods, isReady, memberPods, namesOf, waitUntilPodsGone, type MemberPod } from '../support/e2e/members.ts';
+import { deletePods, memberPods, namesOf, waitUntilPodsGone, type MemberPod } from '../support/e2e/members.ts';
 import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
 import { v34, v35, v36, v37 } from '../support/e2e/version-changes.ts';
-import { expectThroughout } from '../support/e2e/wait.ts';
 
 const local = { lane: 'calm', onlyLocal: true } as const;
 
@@ -125,11 +124,7 @@ const setPaused = ({ api, namespace }: ScenarioRun, paused: boolean) =>
 
 /** Asserts that the member is replaced, and that its new Pod is never Ready. */
 const expectReplacedUnused = (run: ScenarioRun, victim: MemberPod): Promise<void> =>
-  expectThroughout('no client reaches the damaged member', expectReplaced(run, victim), async () => {
-    const { name, uid } = victim.metadata;
-    const next = (await memberPods(run, 'etcd')).find(({ metadata }) => metadata.name === name && metadata.uid !== uid);
-    return next !== undefined && isReady(next) ? { seen: `${name} is Ready` } : { is: true };
-  });
+  expectNeverReady(run, victim, expectReplaced(run, victim));
 
 /** How often the running members have read all their data for HashKV. */
 async function countFullHashes(run: ScenarioRun): Promise<number> {

@@ -5,21 +5,21 @@ import { checkMembers } from './check.ts';
 import { getCluster, waitUntilSettled } from './etcdcluster.ts';
 import { compact, leaderOf, put, statusOf, valueOf } from './etcd.ts';
 import { assertInvariant } from './failures.ts';
-import { memberPods, namesOf, type MemberPod } from './members.ts';
+import { isReady, memberPods, namesOf, type MemberPod } from './members.ts';
 import type { ScenarioRun } from './scenario.ts';
-import { until } from './wait.ts';
+import { expectThroughout, until } from './wait.ts';
 import { volumeFolderOf } from './volumes.ts';
 
 /** The etcd key whose value the corruption tests change on disk. */
-const key = 'a-key-that-nobody-else-writes';
+export const testKey = 'a-key-that-nobody-else-writes';
 /** The value that the corruption tests write to etcd before they change it on disk. */
-const originalValue = 'a value that was written';
+export const originalValue = 'a value that was written';
 
 /** The value that overwrites the test value on disk, with the same length. Different numbers give members different data. */
 const corruptedValue = (number: number): string => `a value that was harmed${String(number)}`;
 
 /** Writes the key and value through this member that a corruption test later changes on disk. */
-export const putValue = (run: ScenarioRun, member: string): Promise<void> => put(run, member, key, originalValue);
+export const putValue = (run: ScenarioRun, member: string): Promise<void> => put(run, member, testKey, originalValue);
 
 /**
  * Overwrites the test value in a member's database file. Does so in place, so that also a process that has mapped the file reads the new value. For that, the
@@ -56,7 +56,7 @@ export async function compactUntil(run: ScenarioRun, what: string, isSo: () => P
 /** Asserts that every member returns the uncorrupted value of the test key. */
 export async function expectOriginalValue(run: ScenarioRun): Promise<void> {
   for (const { metadata } of await memberPods(run, 'etcd')) {
-    const found = await valueOf(run, metadata.name, key);
+    const found = await valueOf(run, metadata.name, testKey);
     assertInvariant(found === originalValue, `${metadata.name} has the value "${found}"`);
   }
 }
@@ -83,3 +83,11 @@ export async function expectReplaced(
   assertInvariant(!now.includes(name), `${name} is a member again`);
   await expectOriginalValue(run);
 }
+
+/** Asserts that no new Pod of a damaged member is Ready while the work runs. */
+export const expectNeverReady = <T>(run: ScenarioRun, victim: MemberPod, work: Promise<T>): Promise<T> =>
+  expectThroughout('no client reaches the damaged member', work, async () => {
+    const { name, uid } = victim.metadata;
+    const next = (await memberPods(run, 'etcd')).find(({ metadata }) => metadata.name === name && metadata.uid !== uid);
+    return next !== undefined && isReady(next) ? { seen: `${name} is Ready` } : { is: true };
+  });
