@@ -5,7 +5,7 @@ import { openApi } from '../test/support/e2e/api.ts';
 import { removeNamespace } from '../test/support/e2e/namespace.ts';
 import { operatorNamespace } from '../test/support/e2e/operator.ts';
 import type { TestEnv } from '../test/support/e2e/scenario.ts';
-import { ensureImage } from './build/images.ts';
+import { ensureImage, type ImageName } from './build/images.ts';
 import { startCluster, type Cluster } from './cluster/cluster.ts';
 import { exec } from './cluster/exec.ts';
 import { isAlive, readRunRecord } from './cluster/runs.ts';
@@ -36,6 +36,8 @@ export async function startLocalEnv({ keep = false, ...options }: LocalOptions):
   try {
     const image = await loadImage(cluster, 'operator', report);
     const writerImage = await loadImage(cluster, 'writer', report);
+    // A running cluster has only the versions of etcd that it was started with.
+    if (wasRunning) for (const build of options.etcd ?? []) await loadImage(cluster, build, report);
     await installOperator({ kubectl: (args, options) => cluster.kubectl(args, options), image, report });
     if (wasRunning) await restartOperator(cluster);
     return await localEnvOf(cluster, writerImage, keep);
@@ -85,8 +87,8 @@ export async function openExistingEnv(images: ExistingClusterImages, report: Rep
   }
 }
 
-/** Builds the operator's or the writer's image from this checkout, loads it on every node, and resolves to its reference. */
-async function loadImage(cluster: Cluster, name: 'operator' | 'writer', report: Report): Promise<string> {
+/** Builds an image from this checkout, loads it on every node, and resolves to its reference. */
+async function loadImage(cluster: Cluster, name: ImageName, report: Report): Promise<string> {
   const { archive, reference } = await ensureImage(name, report);
   report(`loading ${reference} on every node`);
   await cluster.loadImage(archive);
