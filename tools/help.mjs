@@ -136,25 +136,25 @@ Examples
   npm run explain -- test/fixtures/dump-member-down.json`,
   },
   demo: {
-    summary: 'a live demo: an etcd cluster grows and recovers while a client writes',
+    summary: 'a live demo: upgrades, repairs, backups and scaling, while clients write',
     text: `Usage: npm run demo [-- OPTIONS]
 
-Starts a local three-node Kubernetes, installs the operator, and creates an etcd cluster. A client
-writes while the cluster grows from three to five members, loses a Pod, and recovers. The output
-says what the operator does and why. At the end, the demo checks that no acknowledged write is lost.
+Starts a local Kubernetes with the operator. Clients write to etcd during an upgrade to 3.7, a
+downgrade, a boot with corrupt data (not with --existing), a scheduled snapshot, a restore of
+deleted keys, growth, and a failover. The demo then checks that no acknowledged write is lost.
 
 Options
+  --quick             only grow the cluster, and delete the leader's Pod
+  --verbose           print every decision of the operator
   --keep              leave the cluster running
-  --record            make the recording of the README instead: docs/recording.svg
+  --record            make the recording of the quickstart instead: docs/recording.svg
 ${existing}
 
 ${localClusterNeeds}
 ${existingNeeds}.
 
 Examples
-  npm run demo
-  npm run demo -- --keep
-  npm run cluster -- kubectl get etcdclusters`,
+  npm run demo -- --quick --keep`,
   },
   cluster: {
     summary: 'a real three-node Kubernetes on this machine',

@@ -3,8 +3,9 @@ import { errorMessage } from '../../src/errors.ts';
 import { runDemo, parseDemoOptions, type DemoOptions } from '../demo/demo.ts';
 import { Screen } from '../demo/screen.ts';
 
+const options = parseArgsOrExit(process.argv.slice(2));
 // After Ctrl-C what was waited for in the background must not keep us.
-process.exit(await runDemo(parseArgsOrExit(process.argv.slice(2)), new Screen(process.stdout)));
+process.exit(await runDemo(options, new Screen(process.stdout, options.verbose)));
 
 /** Parses the arguments of `npm run demo`. Prints the error and exits with 2 if one is invalid. */
 function parseArgsOrExit(args: readonly string[]): DemoOptions {

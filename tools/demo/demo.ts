@@ -1,4 +1,4 @@
-// The demo from the first line to the last: a cluster with the operator, a namespace, the acts with their story, and what to try next.
+// The demo from setup to cleanup: Kubernetes with the operator, a namespace, the tour, and what to try next.
 import { randomBytes } from 'node:crypto';
 import { parseArgs } from 'node:util';
 import { errorMessage } from '../../src/errors.ts';
@@ -9,15 +9,19 @@ import type { ScenarioRun } from '../../test/support/e2e/scenario.ts';
 import { defaultName } from '../cluster/names.ts';
 import { existingImages, existingOptions, type ExistingClusterImages } from '../existing-images.ts';
 import { openExistingEnv, startLocalEnv, type OwnedEnv } from '../test-env.ts';
-import { runDemoSteps } from './acts.ts';
 import { record } from './record.ts';
 import type { Screen } from './screen.ts';
 import { narrate } from './story.ts';
+import { runTour } from './tour.ts';
 
 export interface DemoOptions {
   /** Leave everything running at the end. */
   readonly keep: boolean;
-  /** Make the recording of the README instead of the show. */
+  /** Only scale the cluster, and delete a Pod. */
+  readonly quick?: boolean | undefined;
+  /** Print every decision of the operator. */
+  readonly verbose?: boolean | undefined;
+  /** Make the recording of the quickstart instead of the tour. */
   readonly record?: boolean | undefined;
   /** Given: the cluster of the KUBECONFIG at hand, with images that it can pull. */
   readonly existing?: ExistingClusterImages | undefined;
@@ -25,9 +29,11 @@ export interface DemoOptions {
 
 /** Parses the arguments. Throws a message for the user if one is invalid. */
 export function parseDemoOptions(args: readonly string[]): DemoOptions {
-  const options = { keep: { type: 'boolean' }, record: { type: 'boolean' }, ...existingOptions } as const;
+  const flag = { type: 'boolean' } as const;
+  const options = { keep: flag, quick: flag, verbose: flag, record: flag, ...existingOptions } as const;
   const { values } = parseArgs({ args: [...args], options });
-  return { keep: values.keep ?? false, record: values.record, existing: existingImages(values) };
+  const { keep = false, quick, verbose, record } = values;
+  return { keep, quick, verbose, record, existing: existingImages(values) };
 }
 
 /** Runs `npm run demo` from setup to cleanup. Resolves to the exit code, which is 0 only if no acknowledged write was lost. */
@@ -51,11 +57,12 @@ async function runInEnv(options: DemoOptions, screen: Screen, interrupted: Promi
   await using env = await Promise.race([envFor(options, screen), interrupted]);
   screen.done(`The operator runs, two replicas, after ${screen.seconds().toFixed(1)} s.`);
   const namespace = await newNamespace(env);
-  // The last act checks all writes itself, so no check is left for the end.
+  // The tour checks all writes itself, so no check is left for the end.
   const run: ScenarioRun = { ...env, namespace, logProgress: () => undefined, atEnd: () => undefined };
   try {
     await using _ = narrate(run, screen);
-    await Promise.race([(options.record === true ? record : runDemoSteps)(run, screen), interrupted]);
+    const work = options.record === true ? record(run, screen) : runTour(run, screen, options.quick === true);
+    await Promise.race([work, interrupted]);
   } catch (error) {
     if (error instanceof Interrupted) screen.plain('\nInterrupted.');
     else screen.plain(`\nObjects and logs of the failure are in ${await saveDiagnostics(run, 'demo', error)}`);
@@ -70,19 +77,20 @@ async function runInEnv(options: DemoOptions, screen: Screen, interrupted: Promi
 }
 
 /** Sets up the demo's environment with the operator installed: a local cluster, or that of the current KUBECONFIG. */
-function envFor({ existing, keep }: DemoOptions, screen: Screen): Promise<OwnedEnv> {
+function envFor({ existing, keep, quick, record }: DemoOptions, screen: Screen): Promise<OwnedEnv> {
   const report = (line: string) => screen.line(line);
   if (existing !== undefined) {
     screen.chapter('The operator, installed into the cluster of the current KUBECONFIG');
     return openExistingEnv(existing, report, keep);
   }
   screen.chapter('Three nodes of Kubernetes on this machine, and the operator');
-  // Who keeps the cluster can upgrade its etcd.
+  // The full tour upgrades etcd, and so can a user who keeps the cluster.
+  const canUpgrade = keep || (quick !== true && record !== true);
   return startLocalEnv({
     name: keep ? defaultName : `demo-${process.pid}`,
     report,
     keep,
-    etcd: keep ? ['etcd-3.7'] : [],
+    etcd: canUpgrade ? ['etcd-3.7'] : [],
   });
 }
 
@@ -116,9 +124,10 @@ function whenInterrupted(): Promise<never> {
 /** The closing text of the demo, with commands to try next. */
 const nextStepsText = `
 Everything that the demo made is removed again. Try next:
-  npm run demo -- --keep  # the same, left running, with commands to go on
-  npm run cluster -- up   # a local Kubernetes alone; its --help goes on from there
-  npm test                # what has to hold, proven`;
+  npm run demo -- --verbose       # every decision of the operator
+  npm run demo -- --quick --keep  # a short tour, left running, with commands to go on
+  npm run cluster -- up           # a local Kubernetes alone; its --help goes on from there
+  npm test                        # the tests`;
 
 /** The help text after `demo --keep`: commands to explore and remove the cluster. `kubectl` is the local cluster's binary; other users have their own. */
 export function keptClusterHelp(namespace: string, kubeconfig: string, kubectl: string | undefined): string {

@@ -1,4 +1,4 @@
-// The recording in the README: `kubectl etcdc status`, while a client writes, a volume is lost, and the cluster grows.
+// The recording in the quickstart: `kubectl etcdc status`, while a client writes, a volume is lost, and the cluster grows.
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -15,13 +15,14 @@ import type { Writer } from '../../test/support/e2e/writer.ts';
 import { checkout } from '../build/catalog.mjs';
 import { renderAnimatedSvg, type Frame } from '../site/terminal.ts';
 import type { Screen } from './screen.ts';
+import { formatWrites } from './writes.ts';
 
-/** The name of the EtcdCluster in the README's recording. */
+/** The name of the EtcdCluster in the quickstart's recording. */
 const clusterName = 'shop';
-/** The path of the README's animated terminal recording. */
+/** The path of the quickstart's animated terminal recording. */
 const recordingFile = 'docs/recording.svg';
 
-/** Records the README's animated SVG: `kubectl etcdc status` while a client writes, a volume is lost, and the cluster grows. */
+/** Records the quickstart's animated SVG: `kubectl etcdc status` while a client writes, a volume is lost, and the cluster grows. */
 export async function record(run: ScenarioRun, screen: Screen): Promise<void> {
   screen.chapter(`The recording for ${recordingFile}`);
   const { writer } = await createClusterWithWriter(run, clusterName, { size: 3 }, { rate: 200 });
@@ -57,11 +58,10 @@ export async function record(run: ScenarioRun, screen: Screen): Promise<void> {
 /** Colours a text with ANSI codes, also when the output is not a terminal. */
 const paint: Paint = (colour, text) => styleText(colour, text, { validateStream: false });
 
-/** The text of one frame of the README's recording: a title, the output of `kubectl etcdc status`, and the writer's progress. */
+/** The text of one frame of the quickstart's recording: a title, the output of `kubectl etcdc status`, and the writer's progress. */
 async function frameText(title: string, found: EtcdCluster, writer: Writer): Promise<string> {
-  const { acknowledged, longestGap } = await writer.progress();
+  const written = formatWrites(await writer.attempts());
   const now = Date.now();
-  const written = `${acknowledged.toLocaleString('en')} writes acknowledged, longest gap ${String(longestGap.ms)} ms`;
   return `${paint('bold', `# ${title}`)}
 $ kubectl etcdc status ${clusterName}
 ${status(found, { now, paint })}

@@ -1,6 +1,7 @@
 // The demo's terminal output: chapters, lines with the seconds since their chapter began, and a status line at the bottom that updates in place. Colours,
 // wrapping and the status line only on a TTY; in a file each line is whole.
 import { styleText } from 'node:util';
+import type { Reason } from '../../src/crd/reasons.ts';
 
 /** A terminal colour or text format, as `styleText` of Node.js takes it. */
 type Style = Parameters<typeof styleText>[0];
@@ -29,20 +30,33 @@ const subjectColumn = 18;
 /** The terminal column where the message of a demo status line begins: after the time, the member count and the subject. */
 const messageColumn = 41;
 
+/** The subject of a status line that a chapter shows even without `--verbose`. */
+export type Highlight = Reason | 'NewLeader';
+
+/** A terminal, or a stream to a file or pipe, which has no columns. */
+type Output = NodeJS.WritableStream & { readonly columns?: number };
+
 /** Writes the demo's terminal output: numbered chapters, timed lines, and a bottom line that updates in place. */
 export class Screen {
-  readonly #out: NodeJS.WriteStream;
+  readonly #out: Output;
+  readonly #verbose: boolean;
+  #highlights: readonly string[] = [];
+  /** The messages that this chapter has printed. */
+  readonly #printed = new Set<string>();
   #chapter = 0;
   #startedAt = performance.now();
   #live = '';
 
-  constructor(out: NodeJS.WriteStream) {
+  constructor(out: Output, verbose = false) {
     this.#out = out;
+    this.#verbose = verbose;
     // The end of a reader such as head must not end what has to be cleaned up.
     out.on('error', () => undefined);
   }
 
-  chapter(title: string): void {
+  chapter(title: string, highlights: readonly Highlight[] = []): void {
+    this.#highlights = highlights;
+    this.#printed.clear();
     this.#chapter += 1;
     this.#startedAt = performance.now();
     this.#write(`\n${this.#style('bold', `${this.#chapter}  ${title}`)}`);
@@ -62,7 +76,17 @@ export class Screen {
     this.#write(this.#wrap(`   ${text}`, 3));
   }
 
+  /** A text that only `--verbose` shows, once in a chapter. */
+  detail(text: string): void {
+    if (this.#verbose && !this.#printed.has(text)) for (const line of text.split('\n')) this.line(line);
+    this.#printed.add(text);
+  }
+
+  /** A status change. Without `--verbose`, only stalls and the chapter's highlights are shown, each message once. */
   story({ tone, members, subject, text }: StoryLine): void {
+    const isImportant = tone === 'Stalled' || this.#highlights.includes(subject);
+    if (!this.#verbose && (!isImportant || this.#printed.has(text))) return;
+    this.#printed.add(text);
     const start = `${this.seconds().toFixed(1).padStart(8)} s  ${members.padStart(4)}  `.padEnd(subjectColumn);
     const label = subject.padEnd(messageColumn - subjectColumn - 1);
     const wrapped = this.#wrap(`${start}${label} ${text}`, messageColumn);
@@ -85,7 +109,7 @@ export class Screen {
 
   /** Replaces the status line at the bottom; an empty text removes it. */
   live(text: string): void {
-    if (!this.#out.isTTY) return;
+    if (this.#out.columns === undefined) return;
     this.#live = text === '' ? '' : this.#style('dim', `   ${text}`.slice(0, this.#out.columns - 1));
     this.#out.write(`\r\u001B[2K${this.#live}`);
   }
@@ -100,7 +124,7 @@ export class Screen {
   }
 
   #wrap(text: string, indent: number): string {
-    return this.#out.isTTY ? wrap(text, this.#out.columns, indent) : text;
+    return this.#out.columns === undefined ? text : wrap(text, this.#out.columns, indent);
   }
 }
 

@@ -31,9 +31,18 @@ export function needsOf(command, args) {
     (command === 'cluster' && clusterVerb(args) === 'up') ||
     (command === 'bench' && !measuresNothing(args));
   return startsCluster
-    ? { ...nothing, localCluster: true, recipes: clusterBuilds.map((name) => recipeOf(name)) }
+    ? { ...nothing, localCluster: true, recipes: buildsOf(command, args).map((name) => recipeOf(name)) }
     : nothing;
 }
+
+/**
+ * The programs of a command that starts a local cluster. The full demo upgrades etcd.
+ * @param {Command} command
+ * @param {readonly string[]} args
+ * @returns {typeof clusterBuilds}
+ */
+const buildsOf = (command, args) =>
+  command === 'demo' && !args.includes('--quick') ? [...clusterBuilds, 'etcd-3.7'] : clusterBuilds;
 
 /**
  * All benchmarks that are asked for are gone.

@@ -43,6 +43,11 @@ describe('npm run demo', () => {
     expect(parseDemoOptions(['--keep'])).toEqual({ keep: true });
   });
 
+  test('can be quick and verbose', () => {
+    expect(parseDemoOptions(['--quick'])).toEqual({ keep: false, quick: true });
+    expect(parseDemoOptions(['--verbose'])).toEqual({ keep: false, verbose: true });
+  });
+
   test('takes an existing cluster with images only', () => {
     const images = ['--operator-image', 'r/o:1', '--writer-image', 'r/w:1'];
     expect(parseDemoOptions(['--existing', ...images]).existing).toEqual({ operator: 'r/o:1', writer: 'r/w:1' });
