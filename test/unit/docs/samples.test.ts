@@ -1,7 +1,8 @@
 // The first cluster that people create is a sample, and they keep it. So each sample encrypts.
 import { globSync, readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
-import { parseAllDocuments } from 'yaml';
+import { parse, parseAllDocuments } from 'yaml';
+import { blocksOf } from '../../support/documents/commands.ts';
 
 interface Sample {
   readonly kind: string;
@@ -19,6 +20,12 @@ test('members of each sample speak only https', () => {
   expect(clusters.map(({ metadata, spec }) => [metadata.name, spec?.tls])).toMatchObject(
     clusters.map(({ metadata }) => [metadata.name, encrypted]),
   );
+});
+
+test('the manifest in the README is the sample that its commands apply', () => {
+  const [, sample = ''] = /^kubectl apply -f (manifests\/samples\/\S+)/m.exec(readFileSync('README.md', 'utf8')) ?? [];
+  const shown = blocksOf('README.md').filter(({ language }) => language === 'yaml');
+  expect(shown.map(({ text }) => parse(text))).toEqual([parse(readFileSync(sample, 'utf8'))]);
 });
 
 test('each example with authentication has TLS between members', () => {
