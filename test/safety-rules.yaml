@@ -940,7 +940,7 @@ test/unit/controllers/cluster/loop/standby.test.ts:
   - a copy keeps its data if the source has another cluster ID, a lower revision or a lower term
   - a PVC without the note Follows is never given up
   - PVCs with the note TakenOver are an ordinary cluster, whatever spec and status say
-test/unit/controllers/cluster/rules/copy-members.test.ts:
+test/unit/controllers/cluster/rules/standby-members.test.ts:
   - the PVCs of an earlier copy stay until the new copy has their revision
 test/unit/controllers/cluster/rules/feeder.test.ts:
   - a feeder that ran out of memory gets a successor at once while the source is fenced

@@ -2,7 +2,7 @@
 // The API server sets the same defaults. They lack in a dump of an older operator, and under an older CRD that the operator cannot read.
 import { stripVersionPrefix } from '../etcd/versions.ts';
 import { toGoDuration } from '../values/duration.ts';
-import { isRecord } from '../values/same.ts';
+import { isRecord } from '../values/deep-equal.ts';
 import { withoutUndefined } from '../values/without-undefined.ts';
 import type { EtcdClusterSpec } from './schema/etcdcluster.ts';
 import { specDefaults } from './gen/defaults.ts';

@@ -42,7 +42,7 @@ export interface Deadlines {
   /** After this time without any answer, a new connection replaces the old one. */
   readonly silence: number;
   /** The interval at which a new connection checks that a member with TLS still lets clients in. */
-  readonly anew: number;
+  readonly probeInterval: number;
 }
 
 /** The default deadlines of calls to etcd and timers of connections, in milliseconds. */
@@ -60,7 +60,7 @@ const defaultDeadlines: Deadlines = {
   // Not shorter: gRPC cannot cancel a connection attempt, so each new one leaves a socket open for a while.
   silence: 10_000,
   // Every second reconcile of a healthy cluster.
-  anew: 9_000,
+  probeInterval: 9_000,
 };
 
 /** Creates the gRPC client for etcd members. */
@@ -78,7 +78,7 @@ class EtcdClient implements Etcd {
     this.#findIdentity = findIdentity;
     this.#observe = observeCall ?? (() => undefined);
     this.#deadlines = { ...defaultDeadlines, ...deadlines };
-    this.#connections = new ConnectionPool(findIdentity, this.#deadlines.anew);
+    this.#connections = new ConnectionPool(findIdentity, this.#deadlines.probeInterval);
   }
 
   status(at: Endpoint, milliseconds = this.#deadlines.read) {

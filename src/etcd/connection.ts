@@ -139,10 +139,10 @@ export class ConnectionPool {
   readonly #groups = new Map<string | undefined, ClusterConnections>();
   readonly #probeIntervalMs: number;
 
-  /** `anewMs`: the time between two new connections to a member with TLS, or in a large fleet to its cluster. */
-  constructor(find: FindIdentity, anewMs: number) {
+  /** `probeIntervalMs`: the time between two new connections to a member with TLS, or in a large fleet to its cluster. */
+  constructor(find: FindIdentity, probeIntervalMs: number) {
     this.#findIdentity = find;
-    this.#probeIntervalMs = anewMs;
+    this.#probeIntervalMs = probeIntervalMs;
   }
 
   async connectionTo(at: Endpoint): Promise<EtcdConnection> {

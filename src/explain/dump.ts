@@ -3,7 +3,7 @@ import type { Observed } from '../controllers/cluster/observed/observed.ts';
 import { withDefaults } from '../crd/defaults.ts';
 import { errorMessage } from '../errors.ts';
 import { printable } from '../values/printable.ts';
-import { isRecord } from '../values/same.ts';
+import { isRecord } from '../values/deep-equal.ts';
 import { rfc3339 } from '../values/time.ts';
 import { operatorVersion } from '../version.ts';
 

@@ -8,7 +8,7 @@ import { withDefaults } from '../crd/defaults.ts';
 import { withGrownSize } from '../crd/helpers/grown-size.ts';
 import type { EtcdCluster } from '../crd/schema/etcdcluster.ts';
 import { printableParagraphs } from '../values/printable.ts';
-import { isRecord, deepEqual } from '../values/same.ts';
+import { isRecord, deepEqual } from '../values/deep-equal.ts';
 import { formatList, truncateAt } from '../values/sentence.ts';
 import { forecastStandbyEdit } from './standby.ts';
 import type { Dump } from './dump.ts';

@@ -1,6 +1,6 @@
 // The log of a recorder, as people read it. The recorder writes its whole state every 5 s. Pure.
 import { tryParseJSON } from '../values/json.ts';
-import { isRecord } from '../values/same.ts';
+import { isRecord } from '../values/deep-equal.ts';
 
 /** Shortens a JSON state line in the log of the continuous backup agent to its activity or problem. Undefined for another line, such as that of a crash. */
 export function formatRecorderLogLine(content: string): string | undefined {

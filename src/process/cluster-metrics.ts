@@ -3,7 +3,7 @@ import { Gauge, type Registry } from 'prom-client';
 import type { EtcdClusterStatus, MemberStatus } from '../crd/schema/etcdcluster.ts';
 import { splitKey } from '../values/object-key.ts';
 import { wholeQuantity } from '../values/quantity.ts';
-import { deepEqual } from '../values/same.ts';
+import { deepEqual } from '../values/deep-equal.ts';
 import { parseTimeMs } from '../values/time.ts';
 
 /** The labels of a Prometheus series. */

@@ -1,5 +1,5 @@
 // A JSON merge patch that makes one object the same as another. Pure.
-import { isRecord } from './same.ts';
+import { isRecord } from './deep-equal.ts';
 
 /** The JSON merge patch that turns `before` into `after`. A null removes a field. */
 export const mergePatch = (before: object, after: object): object =>

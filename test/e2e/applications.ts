@@ -27,7 +27,7 @@ const scenarioOf = (name: string, version: string, events: readonly ClusterEvent
   level: 'full',
   builds: version === v35 ? ['etcd-3.5'] : [],
   needs: ['apt', 'micromamba'],
-  lane: 'calm',
+  group: 'namespace',
   onlyLocal: true,
   timeoutSeconds: 3600,
   weight: 2,

@@ -10,7 +10,7 @@ import { deletePods, memberPods, namesOf, waitUntilPodsGone, type MemberPod } fr
 import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
 import { v34, v35, v36, v37 } from '../support/e2e/version-changes.ts';
 
-const local = { lane: 'calm', onlyLocal: true } as const;
+const local = { group: 'namespace', onlyLocal: true } as const;
 
 const quiet: Scenario = {
   ...local,

@@ -16,7 +16,7 @@ const strayURL = 'http://192.0.2.1:2380';
 export const byHand: Scenario = {
   name: 'by-hand',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     await Promise.all(['removed', 'added'].map((name) => applyCluster(run, name, { size: 3 })));
     await Promise.all([removed(run), added(run)]);

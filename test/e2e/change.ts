@@ -18,7 +18,7 @@ import { until } from '../support/e2e/wait.ts';
 export const changeOfThree: Scenario = {
   name: 'change',
   level: 'core',
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     const { names, writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });
     const before = await memberPods(run, 'etcd');
@@ -50,7 +50,7 @@ export const changeOfThree: Scenario = {
 export const changeThatFails: Scenario = {
   name: 'change-that-fails',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     const { names, writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });
     await wrong(
@@ -68,7 +68,7 @@ export const changeThatFails: Scenario = {
 export const changeOfFive: Scenario = {
   name: 'change-of-five',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     const { names, writer } = await createClusterWithWriter(run, 'etcd', { size: 5 });
     const before = await memberPods(run, 'etcd');
@@ -133,7 +133,7 @@ async function wrong(
 export const changeOfOne: Scenario = {
   name: 'change-of-one',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     const { names: before, writer } = await createClusterWithWriter(run, 'etcd', { size: 1 });
     await applyCluster(run, 'etcd', { size: 1, etcd: { snapshotCount: 20_000 } });

@@ -15,7 +15,7 @@ import { expectMatch, runShell } from '../support/tenants/scenario.ts';
 export const checkPerformance: Scenario = {
   name: 'check-performance',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   onlyLocal: true,
   weight: 2,
   run: async (run) => {

@@ -13,7 +13,7 @@ import { expectThroughout, until } from '../support/e2e/wait.ts';
 export const claimDeleted: Scenario = {
   name: 'claim-deleted',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     const { writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });
     const leader = await leaderOf(run, 'etcd');

@@ -11,7 +11,7 @@ import { until } from '../support/e2e/wait.ts';
 export const coldStart: Scenario = {
   name: 'cold-start',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     await applyCluster(run, 'etcd', { size: 3 });
     const before = await waitUntilSettled(run, 'etcd');

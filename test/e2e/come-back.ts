@@ -14,7 +14,7 @@ export const snapshotsComeBack: Scenario = {
   name: 'snapshots-come-back',
   level: 'full',
   builds: ['versitygw'],
-  lane: 'calm',
+  group: 'namespace',
   onlyLocal: true,
   run: async (run) => {
     const { api } = run;

@@ -18,7 +18,7 @@ export const connect: Scenario = {
   name: 'connect',
   level: 'full',
   builds: ['etcd-3.5'],
-  lane: 'calm',
+  group: 'namespace',
   onlyLocal: true,
   run: async (run) => {
     const samples = [...guides.map(({ title }) => clusterOf(title)), clusterSample('events')];

@@ -42,7 +42,7 @@ export const correctedSpecs: readonly Scenario[] = [
   {
     name: 'corrected-specs',
     level: 'full',
-    lane: 'calm',
+    group: 'namespace',
     run: async (run) => {
       await Promise.all([...correctAll(run, mistakes), startWithThree(run, 'size')]);
     },
@@ -50,7 +50,7 @@ export const correctedSpecs: readonly Scenario[] = [
   {
     name: 'corrected-specs-of-pods',
     level: 'full',
-    lane: 'calm',
+    group: 'namespace',
     run: async (run) => {
       await Promise.all(correctAll(run, mistakesOfPods));
     },

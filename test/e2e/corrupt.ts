@@ -22,7 +22,7 @@ type Who = (run: ScenarioRun, cluster: string) => Promise<MemberPod>;
 const whileRunning = (name: string, level: Scenario['level'], who: Who): Scenario => ({
   name,
   level,
-  lane: 'calm',
+  group: 'namespace',
   onlyLocal: true,
   run: async (run) => {
     const writer = await begin(run);
@@ -46,7 +46,7 @@ export const corrupt: readonly Scenario[] = [
   {
     name: 'corrupt-at-boot',
     level: 'full',
-    lane: 'calm',
+    group: 'namespace',
     onlyLocal: true,
     run: async (run) => {
       const writer = await begin(run);
@@ -61,7 +61,7 @@ export const corrupt: readonly Scenario[] = [
   {
     name: 'corrupt-two-of-three',
     level: 'full',
-    lane: 'calm',
+    group: 'namespace',
     onlyLocal: true,
     run: async (run) => {
       const writer = await begin(run);

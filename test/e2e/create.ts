@@ -11,7 +11,7 @@ export const create: readonly Scenario[] = minors.map((minor) => ({
   name: `create-${minor.replace('.', '-')}`,
   level: 'full',
   builds: [`etcd-${minor}`],
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     const version = versions.etcd[minor];
     await applyCluster(run, 'one', { size: 1, version });

@@ -16,7 +16,7 @@ import { capacity, playDriver, requested } from './volumes-grow.ts';
 export const databaseFull: Scenario = {
   name: 'database-full',
   level: 'extended',
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     const { names, writer } = await createClusterWithWriter(run, 'etcd', { size: 3, etcd: { backendQuota: '32Mi' } });
     const before = await memberPods(run, 'etcd');
@@ -50,7 +50,7 @@ async function overfilled(run: ScenarioRun, member: string): Promise<Stored<Etcd
 export const databaseTooSmall: Scenario = {
   name: 'database-too-small',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   // A driver of somebody else would do it itself.
   onlyLocal: true,
   run: async (run) => {

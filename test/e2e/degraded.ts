@@ -134,7 +134,7 @@ async function playIntermittent(subject: Subject): Promise<void> {
 const scenario = (name: string, play: (subject: Subject) => Promise<void>, spec: ClusterSpecInput = {}): Scenario => ({
   name: `degraded-${name}`,
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   onlyLocal: true,
   async run(run) {
     const subject = await createSubject(run, spec);

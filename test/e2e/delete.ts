@@ -13,7 +13,7 @@ import { expectStays, until } from '../support/e2e/wait.ts';
 export const deleted: Scenario = {
   name: 'delete-and-create-again',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     await applyCluster(run, 'etcd', { size: 3 });
     const first = await waitUntilSettled(run, 'etcd');
@@ -77,7 +77,7 @@ async function removeClaims(run: ScenarioRun, names: readonly string[]): Promise
 export const namespaceDeleted: Scenario = {
   name: 'delete-namespace',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   run: async (outer) => {
     const run = { ...outer, namespace: `${outer.namespace}-going` };
     const { api, namespace } = run;

@@ -18,7 +18,7 @@ import { expectMatch, tenantClientOf } from '../support/tenants/scenario.ts';
 export const disaster: Scenario = {
   name: 'disaster',
   level: 'full',
-  lane: 'nodes',
+  group: 'nodes',
   prepare: () => storeProgram('versitygw'),
   async run(scenarioRun) {
     const store = await createOutsideStore(scenarioRun);

@@ -13,7 +13,7 @@ import { expectNoOutage, startWriter } from '../support/e2e/writer.ts';
 export const drained: Scenario = {
   name: 'drain',
   level: 'extended',
-  lane: 'nodes',
+  group: 'nodes',
   run: async (run) => {
     await Promise.all([applyCluster(run, 'single', { size: 1 }), applyCluster(run, 'etcd', { size: 3 })]);
     await waitUntilSettled(run, 'etcd');
@@ -29,7 +29,7 @@ export const drained: Scenario = {
 export const drainedAmidGrowth: Scenario = {
   name: 'drain-amid-growth',
   level: 'full',
-  lane: 'nodes',
+  group: 'nodes',
   run: async (run) => {
     const { writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });
     const [first = '', ...others] = await nodeNames(run);

@@ -130,10 +130,10 @@ const largeData: Play = async (subject) => {
   await expectNoRemedy(subject);
 };
 
-const scenario = (name: string, lane: IsolationGroup, play: Play, weight = 1): Scenario => ({
+const scenario = (name: string, group: IsolationGroup, play: Play, weight = 1): Scenario => ({
   name: `false-alarm-${name}`,
   level: 'full',
-  lane,
+  group,
   weight,
   onlyLocal: true,
   async run(run) {
@@ -146,9 +146,9 @@ const scenario = (name: string, lane: IsolationGroup, play: Play, weight = 1): S
 });
 
 export const falseAlarms: readonly Scenario[] = [
-  scenario('large-data', 'calm', largeData, 2),
-  scenario('all-disks-slow', 'calm', allDisksSlow),
-  scenario('operator-cut-off', 'calm', operatorCutOff),
+  scenario('large-data', 'namespace', largeData, 2),
+  scenario('all-disks-slow', 'namespace', allDisksSlow),
+  scenario('operator-cut-off', 'namespace', operatorCutOff),
   scenario('operator-slow', 'operator', operatorSlow),
   scenario('overload', 'nodes', overload, 3),
   scenario('no-free-cpu', 'nodes', noFreeCPU, 3),

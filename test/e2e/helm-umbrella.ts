@@ -20,7 +20,7 @@ export const helmUmbrella: Scenario = {
   name: 'helm-umbrella',
   level: 'full',
   builds: ['helm'],
-  lane: 'operator',
+  group: 'operator',
   onlyLocal: true,
   run: async (run) => {
     const chart = await umbrellaChart();

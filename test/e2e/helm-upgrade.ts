@@ -46,7 +46,7 @@ const healthPort = 8081;
 const common = {
   level: 'full',
   builds: ['helm'],
-  lane: 'operator',
+  group: 'operator',
   onlyLocal: true,
   prepare: buildEarlierRelease,
 } as const;

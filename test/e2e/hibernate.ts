@@ -11,14 +11,14 @@ import { startWriter } from '../support/e2e/writer.ts';
 export const hibernate: Scenario = {
   name: 'hibernate',
   level: 'extended',
-  lane: 'calm',
+  group: 'namespace',
   run: (run) => sleepAndWake(run, 'same', { before: 3, after: 3 }),
 };
 
 export const hibernateAndResize: Scenario = {
   name: 'hibernate-and-resize',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   run: (run) =>
     Promise.all([
       sleepAndWake(run, 'larger', { before: 1, after: 3 }),

@@ -32,7 +32,7 @@ import { startWriter, type Writer } from '../support/e2e/writer.ts';
 export const historyLost: Scenario = {
   name: 'history-lost',
   level: 'full',
-  lane: 'operator',
+  group: 'operator',
   onlyLocal: true,
   run: async (run) => {
     const key = await generateX25519Identity();

@@ -32,7 +32,7 @@ const successor = 'etcd-recorder-2';
 export const historyNodes: Scenario = {
   name: 'history-nodes',
   level: 'full',
-  lane: 'nodes',
+  group: 'nodes',
   run: async (run) => {
     const node = await expendableNode(run);
     run.atEnd(() => setCordoned(run, false));

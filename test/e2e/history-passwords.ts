@@ -11,7 +11,7 @@ const tls = { client: { mode: 'Require', requireCertificate: false }, peer: { mo
 export const historyPasswords: Scenario = {
   name: 'history-passwords',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     await Promise.all([createBackupClaim(run), createSecret(run, 'login', { password: 'the-password' })]);
     await applyCluster(run, 'etcd', { ...secureSpec, tls, backup: { destination, history: {} } });

@@ -31,7 +31,7 @@ const admin = (run: ScenarioRun, ...args: readonly string[]): Promise<string> =>
 export const historyPrefix: Scenario = {
   name: 'history-prefix',
   level: 'full',
-  lane: 'operator',
+  group: 'operator',
   onlyLocal: true,
   run: async (run) => {
     const etcdc = await prepare(run);

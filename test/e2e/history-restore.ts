@@ -23,7 +23,7 @@ const fromStore = { source: 'Location', decryptionSecret: 'identity' } as const;
 export const historyRestore: Scenario = {
   name: 'history-restore',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     const identity = await generateX25519Identity();
     await createSecret(run, 'identity', { 'key.txt': identity });

@@ -16,7 +16,7 @@ import { fromSources, pluginIn, says } from './plugin.ts';
 export const historyTrial: Scenario = {
   name: 'history-trial',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     const key = await generateX25519Identity();
     await Promise.all([createS3Credentials(run), createSecret(run, 'age', { key })]);

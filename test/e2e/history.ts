@@ -22,7 +22,7 @@ import { startWriter } from '../support/e2e/writer.ts';
 export const history: Scenario = {
   name: 'history',
   level: 'full',
-  lane: 'operator',
+  group: 'operator',
   run: async (run) => {
     await Promise.all([createS3Credentials(run), createSecret(run, 'login', { password: 'the-password' })]);
     const key = await generateX25519Identity();
@@ -69,7 +69,7 @@ export const history: Scenario = {
 export const historyOnVolume: Scenario = {
   name: 'history-on-volume',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     await createBackupClaim(run);
     const backup = { destination: volumeDestination, history: {} };

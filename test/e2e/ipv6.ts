@@ -26,7 +26,7 @@ export const ipv6: Scenario = {
   level: 'full',
   builds: ['etcd-3.7', 'versitygw'],
   needs: ['ipv6'],
-  lane: 'calm',
+  group: 'namespace',
   onlyLocal: true,
   async run(run) {
     await Promise.all([createS3Credentials(run), createSecret(run, 'login', { password: 'the-password' })]);

@@ -14,7 +14,7 @@ import { fromSources, pluginIn, says } from './plugin.ts';
 export const lostCluster: Scenario = {
   name: 'lost-cluster',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   onlyLocal: true,
   async run(run) {
     const folder = await mkdtemp(join(tmpdir(), 'etcdc-'));

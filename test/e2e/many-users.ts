@@ -12,7 +12,7 @@ import { asRoot, tenantClientOf, requireTLS, authDelegatingTo, expectCanWrite } 
 export const manyUsers: Scenario = {
   name: 'many-users',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   onlyLocal: true,
   run: async (run) => {
     await applyCluster(run, 'etcd', { size: 3, tls: requireTLS, auth: authDelegatingTo(`${run.namespace}-*`) });

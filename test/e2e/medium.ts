@@ -13,7 +13,7 @@ type Medium = 'Disk' | 'Memory';
 export const medium: Scenario = {
   name: 'medium',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     const { writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });
     await refusedWithoutReplace(run);

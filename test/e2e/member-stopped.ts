@@ -12,7 +12,7 @@ import { expectNoOutage } from '../support/e2e/writer.ts';
 export const memberStopped: Scenario = {
   name: 'member-stopped',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   onlyLocal: true,
   run: async (run) => {
     const { writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });

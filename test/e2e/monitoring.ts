@@ -23,7 +23,7 @@ const wanted = {
 export const monitoring: Scenario = {
   name: 'monitoring',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   onlyLocal: true,
   run: async (run) => {
     await createBackupClaim(run);

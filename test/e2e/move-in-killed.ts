@@ -121,7 +121,7 @@ const takenBack: Scenario = {
   name: 'move-in-taken-back',
   level: 'full',
   builds: ['etcd-3.5'],
-  lane: 'calm',
+  group: 'namespace',
   onlyLocal: true,
   async run(run) {
     const clients = await readyCopy(run);
@@ -138,7 +138,7 @@ const whileFollowing: Scenario = {
   name: 'move-in-killed-following',
   level: 'full',
   builds: ['etcd-3.5'],
-  lane: 'operator',
+  group: 'operator',
   onlyLocal: true,
   async run(run) {
     const clients = await startClients(run, await installLikeBitnami(run));
@@ -175,7 +175,7 @@ const whileSwitching: Scenario = {
   name: 'move-in-killed-switching',
   level: 'full',
   builds: ['etcd-3.5'],
-  lane: 'operator',
+  group: 'operator',
   onlyLocal: true,
   async run(run) {
     const clients = await readyCopy(run);

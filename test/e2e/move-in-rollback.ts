@@ -16,7 +16,7 @@ import { requestSwitch, run, standbyName, waitForSwitch, waitUntilReadyToSwitch 
 export const moveInRollback: Scenario = {
   name: 'move-in-rollback',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   onlyLocal: true,
   async run(scenarioRun) {
     const folder = await mkdtemp(join(tmpdir(), 'rollback-'));

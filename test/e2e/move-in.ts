@@ -46,7 +46,7 @@ const fromBitnami: Scenario = {
   name: 'move-in-bitnami',
   level: 'extended',
   builds: ['etcd-3.5'],
-  lane: 'calm',
+  group: 'namespace',
   onlyLocal: true,
   run: async (run) => move(run, await installLikeBitnami(run), () => applyManifest(run)),
 };
@@ -54,7 +54,7 @@ const fromBitnami: Scenario = {
 const fromTLS: Scenario = {
   name: 'move-in-tls',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   onlyLocal: true,
   async run(run) {
     const source = await installWithTLS(run);
@@ -76,7 +76,7 @@ const fromOutside: Scenario = {
   name: 'move-in-outside',
   level: 'full',
   builds: ['etcd-3.4'],
-  lane: 'calm',
+  group: 'namespace',
   onlyLocal: true,
   async run(run) {
     const source = await startExternalEtcd(run);
@@ -94,7 +94,7 @@ const fromOutside: Scenario = {
 const fromOurs: Scenario = {
   name: 'move-in-apiserver',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   onlyLocal: true,
   async run(run) {
     await applyCluster(run, 'old', { size: 3 });

@@ -30,7 +30,7 @@ export const namespaceRestore: Scenario = {
   name: 'namespace-restore',
   level: 'full',
   builds: ['versitygw'],
-  lane: 'nodes',
+  group: 'nodes',
   timeoutSeconds: 1200,
   async run(run) {
     const store = await otherNamespace(run, 'store');

@@ -25,7 +25,7 @@ const app = (name: string) => ({ podSelector: { matchLabels: { [labels.name]: na
 export const networkPolicy: Scenario = {
   name: 'network-policy',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   onlyLocal: true,
   async run(run) {
     const connections = await recordConnections(run);

@@ -16,7 +16,7 @@ const impatient: ClusterSpecInput = { size: 3, recovery: { replaceAfter: '10s' }
 export const nodeCut: Scenario = {
   name: 'node-cut',
   level: 'full',
-  lane: 'nodes',
+  group: 'nodes',
   run: async (run) => {
     const node = await expendableNode(run);
     await Promise.all(names.map((name) => applyCluster(run, name, name === 'replaced' ? impatient : { size: 3 })));

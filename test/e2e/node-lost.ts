@@ -15,7 +15,7 @@ export const nodeLost: Scenario = {
   name: 'node-lost',
   level: 'full',
   builds: ['etcd-3.7'],
-  lane: 'nodes',
+  group: 'nodes',
   run: async (run) => {
     const node = await expendableNode(run);
     const cluster = await bornOn(run, 'etcd', node);

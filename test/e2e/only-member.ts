@@ -22,7 +22,7 @@ const alone = {
 export const onlyMember: Scenario = {
   name: 'only-member',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     const [node = ''] = await nodeNames(run);
     const spec: ClusterSpecInput = { size: 1, pod: { nodeSelector: { [hostname]: node }, affinity: alone } };

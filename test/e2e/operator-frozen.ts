@@ -24,7 +24,7 @@ const touchy = ['AddingLearner', 'StartingLearner', 'PromotingLearner', 'Removin
 export const operatorFrozen: Scenario = {
   name: 'operator-frozen',
   level: 'full',
-  lane: 'operator',
+  group: 'operator',
   onlyLocal: true,
   run: async (run) => {
     const old = clusters.filter(({ before }) => before !== undefined);

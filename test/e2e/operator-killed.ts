@@ -30,7 +30,7 @@ const amidScaling: Moment = async (run) => {
 export const operatorKilled: Scenario = {
   name: 'operator-killed',
   level: 'extended',
-  lane: 'operator',
+  group: 'operator',
   run: async (run) => {
     const work = Promise.all([born(run, 'born'), runResizeSequence(run, 'walked', { sizes: [1, 3, 1] })]);
     await Promise.all([work, killAt(run, [within(6000), within(2000), amidScaling], work)]);
@@ -40,7 +40,7 @@ export const operatorKilled: Scenario = {
 export const operatorKilledOften: Scenario = {
   name: 'operator-killed-often',
   level: 'full',
-  lane: 'operator',
+  group: 'operator',
   run: async (run) => {
     const work = Promise.all([
       born(run, 'born-1').then(() => born(run, 'born-2')),

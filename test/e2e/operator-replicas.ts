@@ -25,7 +25,7 @@ const ofOperator = ['--namespace', operatorNamespace];
 export const operatorReplicas: Scenario = {
   name: 'operator-replicas',
   level: 'full',
-  lane: 'nodes',
+  group: 'nodes',
   run: async (run) => {
     const teams = await createTeams(run, await threeReplicas(run));
     const over = new AbortController();

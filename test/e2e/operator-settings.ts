@@ -15,7 +15,7 @@ const setting = '--etcd-image-pull-secrets=no-such-secret';
 export const operatorSettings: Scenario = {
   name: 'operator-settings',
   level: 'full',
-  lane: 'operator',
+  group: 'operator',
   run: async (run) => {
     const { names, writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });
     for (const change of changes(run)) {

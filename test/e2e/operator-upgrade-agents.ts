@@ -43,7 +43,7 @@ import {
 import { tenantClientOf, startPasswordWriter, tryWrite } from '../support/tenants/scenario.ts';
 
 const common = {
-  lane: 'operator',
+  group: 'operator',
   onlyLocal: true,
   prepare: (report) => buildEarlierRelease(report, 'previous-release'),
 } satisfies Partial<Scenario>;

@@ -48,7 +48,7 @@ const names = Object.keys(clusters);
 export const operatorUpgrade: Scenario = {
   name: 'operator-upgrade',
   level: 'full',
-  lane: 'operator',
+  group: 'operator',
   onlyLocal: true,
   prepare: buildEarlierRelease,
   run: async (run) => {

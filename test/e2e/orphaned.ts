@@ -12,7 +12,7 @@ import { startWriter } from '../support/e2e/writer.ts';
 export const orphaned: Scenario = {
   name: 'orphaned',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     // Delete: orphans keep their data all the same.
     const spec = { size: 3, storage: { retention: { whenDeleted: 'Delete' } } } as const;

@@ -17,7 +17,7 @@ const withLimit = (memory: string) => ({
 export const outOfMemory: Scenario = {
   name: 'out-of-memory',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   weight: 2,
   run: async (run) => {
     const { names, writer } = await createClusterWithWriter(run, 'etcd', withLimit('128Mi'));

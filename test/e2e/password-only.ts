@@ -37,7 +37,7 @@ const shop = '--user=shop:first-password';
 export const passwordOnly: Scenario = {
   name: 'password-only',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     await createSecret(run, 'login', { password: 'first-password' });
     await applyCluster(run, 'etcd', wanted(false));
@@ -68,7 +68,7 @@ export const passwordOnly: Scenario = {
 export const passwordOnlyChange: Scenario = {
   name: 'password-only-change',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     await createSecret(run, 'login', { password: 'first-password' });
     await applyCluster(run, 'etcd', wanted(true));

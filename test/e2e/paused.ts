@@ -9,7 +9,7 @@ import { expectStays, until } from '../support/e2e/wait.ts';
 export const paused: Scenario = {
   name: 'paused',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     await applyCluster(run, 'etcd', { size: 1, paused: true });
     await saysPaused(run);

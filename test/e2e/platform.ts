@@ -19,7 +19,7 @@ export const platform: Scenario = {
   name: 'platform',
   level: 'full',
   builds: ['etcd-3.7'],
-  lane: 'calm',
+  group: 'namespace',
   onlyLocal: true,
   run: async (run) => {
     await applyCluster(run, 'early', { size: 1, pod });

@@ -18,7 +18,7 @@ type Plugin = ReturnType<typeof pluginIn>;
 export const pluginOperations: Scenario = {
   name: 'plugin-operations',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     const folder = await mkdtemp(join(tmpdir(), 'etcdc-'));
     run.atEnd(() => rm(folder, { recursive: true }));

@@ -16,7 +16,7 @@ type Plugin = (...args: readonly string[]) => Promise<string>;
 export const plugin: Scenario = {
   name: 'plugin',
   level: 'extended',
-  lane: 'calm',
+  group: 'namespace',
   run: (run) => usePlugin(run, fromSources),
 };
 
@@ -24,7 +24,7 @@ export const plugin: Scenario = {
 export const releasedPlugin: Scenario = {
   name: 'plugin-released',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   run: (run) => usePlugin(run, (folder) => buildPlugin(ownPlatform(), folder)),
 };
 

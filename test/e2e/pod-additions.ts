@@ -24,7 +24,7 @@ const withKeyIn = (secretName: string) =>
 export const podAdditions: Scenario = {
   name: 'pod-additions',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   async run(run) {
     const key = generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey.export({ type: 'pkcs1', format: 'pem' });
     await createSecret(run, 'jwt', { 'key.pem': String(key) });

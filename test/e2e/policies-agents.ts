@@ -21,7 +21,7 @@ export const agentsUnderPolicies: Scenario = {
   name: 'policies-agents',
   level: 'full',
   builds: ['etcd-3.7'],
-  lane: 'calm',
+  group: 'namespace',
   onlyLocal: true,
   run: async (run) => {
     await demand(run);

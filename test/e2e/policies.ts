@@ -16,7 +16,7 @@ const strict: Scenario = {
   name: 'policies',
   level: 'full',
   builds: ['etcd-3.7'],
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     const limits = [{ type: 'Container', min: { memory: '16Mi' } }];
     await run.api.create(limitRanges, { metadata: { name: 'limits', namespace: run.namespace }, spec: { limits } });
@@ -47,7 +47,7 @@ const quota: Scenario = {
   name: 'policies-quota',
   level: 'full',
   builds: ['etcd-3.7'],
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     const { namespace, api } = run;
     const { writer } = await createClusterWithWriter(run, 'etcd', { size: 3, version: v36 });
@@ -67,7 +67,7 @@ const quota: Scenario = {
 const halfWay: Scenario = {
   name: 'policies-quota-half-way',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     const { namespace, api } = run;
     const claims = (count: number) => ({ spec: { hard: { persistentvolumeclaims: String(count) } } });
@@ -89,7 +89,7 @@ const mirror: Scenario = {
   name: 'policies-mirror',
   level: 'full',
   builds: ['etcd-3.7'],
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     const image = "object.spec.containers[0].image.replace('registry.invalid/', 'gcr.io/')";
     const expression = `[JSONPatch{op: "replace", path: "/spec/containers/0/image", value: ${image}}]`;
@@ -113,7 +113,7 @@ const nodeNames: Scenario = {
   name: 'policies-node-name',
   level: 'full',
   builds: ['etcd-3.7'],
-  lane: 'nodes',
+  group: 'nodes',
   run: async (run) => {
     const validations = [
       { expression: '!has(object.spec.nodeName)', message: 'no node names' },
@@ -140,7 +140,7 @@ const apart: Scenario = {
   name: 'policies-anti-affinity',
   level: 'full',
   builds: ['etcd-3.7'],
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     const term = {
       labelSelector: { matchLabels: { 'etcdoperator.dev/cluster': 'etcd' } },

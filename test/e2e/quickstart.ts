@@ -18,7 +18,7 @@ const isInstallation = ({ text }: Command): boolean => text.includes(' dist/');
 export const quickstart: Scenario = {
   name: 'quickstart',
   level: 'core',
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     await using shell = await shellOf(run);
     await follow(run, shell, (command) => !isInstallation(command));
@@ -28,7 +28,7 @@ export const quickstart: Scenario = {
 export const releaseFiles: Scenario = {
   name: 'release-files',
   level: 'full',
-  lane: 'operator',
+  group: 'operator',
   onlyLocal: true,
   run: async (run) => {
     const { local } = run;

@@ -11,7 +11,7 @@ import { startWriter } from '../support/e2e/writer.ts';
 export const quorumLost: Scenario = {
   name: 'followers-lost',
   level: 'core',
-  lane: 'calm',
+  group: 'namespace',
   run: (run) => recovered(run, { size: 3 }),
 };
 
@@ -19,7 +19,7 @@ export const quorumLost: Scenario = {
 export const quorumLostWithUsers: Scenario = {
   name: 'quorum-lost-with-users',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   run: (run) =>
     recovered(run, {
       size: 3,
@@ -37,7 +37,7 @@ export const quorumLostAmidUpgrade: Scenario = {
   name: 'quorum-lost-amid-upgrade',
   level: 'full',
   builds: ['etcd-3.7'],
-  lane: 'calm',
+  group: 'namespace',
   run: (run) =>
     recovered(run, { size: 3, version: v36 }, async () => {
       await applyCluster(run, 'etcd', { size: 3, version: v37 });

@@ -12,7 +12,7 @@ import { loseClaim, loseVolume } from '../support/e2e/volumes.ts';
 export const repair: Scenario = {
   name: 'repair',
   level: 'core',
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     const { names: before, writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });
 

@@ -20,7 +20,7 @@ const more = { ...requests, cpu: '80m' };
 export const resize: Scenario = {
   name: 'resize',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     const { names, writer } = await createClusterWithWriter(run, 'etcd', {
       size: 3,

@@ -15,7 +15,7 @@ const maintenance = { windows: [{ schedule: '0 0 1 1 *', timeZone: 'Europe/Berli
 export const restart: Scenario = {
   name: 'restart',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     const { names, writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });
     const before = uidsOf(await memberPods(run, 'etcd'));
@@ -42,7 +42,7 @@ export const restart: Scenario = {
 export const restartOfOne: Scenario = {
   name: 'restart-of-one',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     const { names: before, writer } = await createClusterWithWriter(run, 'etcd', { size: 1 });
     await restarted(run, 'now', false);

@@ -39,7 +39,7 @@ const restore = { source: 'Snapshot', snapshotName: 'first' } as const;
 export const restoreWithUsers: Scenario = {
   name: 'restore-with-users',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     await createSecret(run, 'login', { password: 'first-password' });
     await applyCluster(run, 'etcd', secure);

@@ -23,7 +23,7 @@ import type { Write } from '../support/e2e/writer.ts';
 export const restore: Scenario = {
   name: 'restore-beside',
   level: 'core',
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     const { writer } = await createClusterWithWriter(run, 'etcd', { size: 1 });
     await createBackupClaim(run);
@@ -45,7 +45,7 @@ export const restoreOfEachMinor: Scenario = {
   name: 'restore-of-each-minor',
   level: 'full',
   builds: ['etcd-3.4', 'etcd-3.5', 'etcd-3.7'],
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     await createBackupClaim(run);
     for (const version of [v34, v35, v37]) {
@@ -66,7 +66,7 @@ export const restoreElsewhere: Scenario = {
   name: 'restore-elsewhere',
   level: 'full',
   builds: ['versitygw'],
-  lane: 'calm',
+  group: 'namespace',
   onlyLocal: true,
   run: async (run) => {
     const { writer } = await createClusterWithWriter(run, 'etcd', { size: 1 });
@@ -99,7 +99,7 @@ export const restoreElsewhere: Scenario = {
 export const restoreInPlace: Scenario = {
   name: 'restore-in-place',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     const { names, writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });
     await createBackupClaim(run);

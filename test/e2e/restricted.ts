@@ -10,7 +10,7 @@ import type { Scenario, ScenarioRun } from '../support/e2e/scenario.ts';
 export const restricted: Scenario = {
   name: 'restricted',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     const refusal = await makeOrdinaryPod(run);
     assertInvariant(

@@ -11,7 +11,7 @@ import { startWriter } from '../support/e2e/writer.ts';
 export const retention: Scenario = {
   name: 'retention',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     await Promise.all([adopted(run), ignored(run), deleted(run), inForeground(run)]);
   },

@@ -16,7 +16,7 @@ export const saved: Scenario = {
   name: 'upgrade-saved',
   level: 'full',
   builds: ['etcd-3.7'],
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     const { writer } = await createClusterWithWriter(run, 'etcd', { size: 3, version: v36, backup });
     await applyCluster(run, 'etcd', { size: 3, version: v37, backup });
@@ -42,7 +42,7 @@ export const saved: Scenario = {
 export const schedule: Scenario = {
   name: 'snapshot-schedule',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     await createBackupClaim(run);
     await applyCluster(run, 'etcd', { size: 1, backup });

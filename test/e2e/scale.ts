@@ -5,7 +5,7 @@ import { runResizeSequence } from '../support/e2e/sizes.ts';
 const fromOne: Scenario = {
   name: 'scale-from-one',
   level: 'core',
-  lane: 'calm',
+  group: 'namespace',
   run: (run) => runResizeSequence(run, 'etcd', { sizes: [1, 3, 5, 3, 1] }),
 };
 
@@ -13,7 +13,7 @@ const again: Scenario = {
   name: 'scale-again',
   level: 'full',
   builds: ['etcd-3.4'],
-  lane: 'calm',
+  group: 'namespace',
   // 3.4 is the one that goes by other rules.
   run: (run) => runResizeSequence(run, 'etcd', { sizes: [3, 5, 3, 5], spec: { version: '3.4.31' } }),
 };

@@ -1,4 +1,4 @@
-// All scenarios, in the order in which a lane takes them: the long ones first, so that those of a lane end together.
+// All scenarios, in the order in which a group takes them: the long ones first, so that those of a group end together.
 import { robustnessScenario } from '../robustness/scenario.ts';
 import { drawSchedule } from '../robustness/schedule.ts';
 import type { Scenario } from '../support/e2e/scenario.ts';

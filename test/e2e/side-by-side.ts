@@ -10,7 +10,7 @@ import { until } from '../support/e2e/wait.ts';
 export const sideBySide: Scenario = {
   name: 'side-by-side',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     // One name is the beginning of the other: selectors that match by prefix would mix them up.
     await Promise.all(['etcd', 'etcd-b'].map((name) => applyCluster(run, name, { size: 3 })));

@@ -17,7 +17,7 @@ export const snapshotsAfterRotation: Scenario = {
   name: 'snapshots-after-rotation',
   level: 'full',
   builds: ['versitygw'],
-  lane: 'calm',
+  group: 'namespace',
   onlyLocal: true,
   run: async (run) => {
     const { api, namespace } = run;

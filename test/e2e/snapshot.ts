@@ -12,7 +12,7 @@ import { until } from '../support/e2e/wait.ts';
 export const snapshot: Scenario = {
   name: 'snapshot',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     const { names, writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });
     await createBackupClaim(run);
@@ -37,7 +37,7 @@ export const snapshotInS3: Scenario = {
   name: 'snapshot-in-s3',
   level: 'full',
   builds: ['versitygw'],
-  lane: 'calm',
+  group: 'namespace',
   onlyLocal: true,
   run: async (run) => {
     const { names, writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });

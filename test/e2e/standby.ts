@@ -37,7 +37,7 @@ const copyWith = ({ namespace }: ScenarioRun, scheme: string): ClusterSpecInput 
 export const standby: Scenario = {
   name: 'standby',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     const { api, namespace } = run;
     await createSecret(run, 'login', { password: 'the-password' });

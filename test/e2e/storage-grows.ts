@@ -16,7 +16,7 @@ const seconds = 400;
 export const storageGrows: Scenario = {
   name: 'storage-grows',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   onlyLocal: true,
   async run(run) {
     const { names, writer } = await createClusterWithWriter(run, 'etcd', {

@@ -79,7 +79,7 @@ function withBilling(...tenants: readonly string[]) {
 export const tenantsMistakes: Scenario = {
   name: 'tenants-mistakes',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   onlyLocal: true,
   run: async (run) => {
     const shop = await tenantNamespace(run, 'shop');

@@ -23,7 +23,7 @@ const open = { size: 1, tls: requireTLS, rollout: { onlyMember: 'Restart' } } as
 export const tenantsRestore: Scenario = {
   name: 'tenants-restore',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   onlyLocal: true,
   run: async (run) => {
     const namespace = await tenantNamespace(run, 'shop');

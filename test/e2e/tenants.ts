@@ -28,7 +28,7 @@ import {
 export const tenants: Scenario = {
   name: 'tenants',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   onlyLocal: true,
   run: async (run) => {
     // The name of one namespace begins with that of the other.
@@ -64,7 +64,7 @@ export const tenants: Scenario = {
 export const tenantsWithPasswords: Scenario = {
   name: 'tenants-with-passwords',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   onlyLocal: true,
   run: async (run) => {
     const shop = await tenantNamespace(run, 'shop');

@@ -16,7 +16,7 @@ import { intermediateCA, serverCertificate } from '../support/builders/company-p
 export const tlsRenewed: Scenario = {
   name: 'tls-renewed',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     const service = `etcd-client.${run.namespace}.svc`;
     const forAll = subjectAltNames(service, `*.etcd-peers.${run.namespace}.svc`, 'localhost');

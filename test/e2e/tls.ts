@@ -24,7 +24,7 @@ const secure = { client: { mode: 'Require' }, peer: { mode: 'Require' } } as con
 export const tlsFromTheStart: Scenario = {
   name: 'tls-new',
   level: 'core',
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     await applyCluster(run, 'etcd', { size: 3, tls: secure });
     await expectModes(run, 'Require Require');
@@ -39,7 +39,7 @@ export const tlsFromTheStart: Scenario = {
 export const tlsLater: Scenario = {
   name: 'tls-later',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   run: (run) =>
     forEachSize(async (name, size) => {
       const { writer } = await createClusterWithWriter(run, name, { size });
@@ -54,7 +54,7 @@ export const tlsLater: Scenario = {
 export const tlsOff: Scenario = {
   name: 'tls-off',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   run: (run) =>
     forEachSize(async (name, size) => {
       await applyCluster(run, name, { size, tls: secure });
@@ -99,7 +99,7 @@ async function goTo(run: ScenarioRun, name: string, { size, mode }: Goal): Promi
 export const tlsFromSecret: Scenario = {
   name: 'tls-from-secret',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     const { namespace } = run;
     const lifetime = { startsAt: Date.now() - hour, endsAt: Date.now() + 1000 * hour };
@@ -128,7 +128,7 @@ export const tlsUpgrade: Scenario = {
   name: 'tls-upgrade',
   level: 'full',
   builds: ['etcd-3.5', 'etcd-3.7'],
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     await applyCluster(run, 'etcd', { size: 3, version: v35, tls: secure });
     await expectModes(run, 'Require Require');
@@ -145,7 +145,7 @@ export const tlsUpgrade: Scenario = {
 export const tlsRotation: Scenario = {
   name: 'ca-replaced',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     await applyCluster(run, 'etcd', { size: 3, tls: secure });
     await expectModes(run, 'Require Require');

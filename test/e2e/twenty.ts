@@ -13,7 +13,7 @@ const wishes = Array.from({ length: 20 }, (_, index) => ({
 export const twenty: Scenario = {
   name: 'twenty',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     const storage = { retention: { whenDeleted: 'Delete' } } as const;
     await Promise.all(wishes.map(({ name, size }) => applyCluster(run, name, { size, storage })));

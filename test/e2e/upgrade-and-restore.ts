@@ -30,7 +30,7 @@ export const upgradeAndRestore: Scenario = {
   name: 'upgrade-and-restore',
   level: 'full',
   builds: ['etcd-3.4', 'etcd-3.5', 'etcd-3.7'],
-  lane: 'calm',
+  group: 'namespace',
   onlyLocal: true,
   run: async (run) => {
     await Promise.all([createBackupClaim(run), createSecret(run, 'login', { password: 'the-password' })]);
@@ -65,7 +65,7 @@ export const restoreOnEarlyPatch: Scenario = {
   name: 'restore-on-early-patch',
   level: 'full',
   builds: ['etcd-3.4'],
-  lane: 'calm',
+  group: 'namespace',
   onlyLocal: true,
   run: async (run) => {
     await Promise.all([createBackupClaim(run), createSecret(run, 'login', { password: 'the-password' })]);

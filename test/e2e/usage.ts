@@ -22,7 +22,7 @@ import {
 export const usage: Scenario = {
   name: 'usage',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   onlyLocal: true,
   run: async (run) => {
     const shop = { namespace: await tenantNamespace(run, 'shop'), name: 'app' };

@@ -47,7 +47,7 @@ async function expectAuth(run: ScenarioRun, enabled: boolean): Promise<void> {
 export const users: Scenario = {
   name: 'authentication',
   level: 'extended',
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     await applyCluster(run, 'etcd', secure);
     await waitUntilSettled(run, 'etcd');
@@ -83,7 +83,7 @@ const usable = {
 export const passwords: Scenario = {
   name: 'passwords',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     const logins = Object.entries({ Admin: 'x'.repeat(80), ...usable });
     for (const [n, [, password]] of logins.entries()) await createSecret(run, `login-${String(n)}`, { password });
@@ -127,7 +127,7 @@ const expectLogin = (run: ScenarioRun, user: string, password: string, expected:
 export const usersByHand: Scenario = {
   name: 'authentication-by-hand',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     await Promise.all([byHandWithTLS(run), byHandWithoutTLS(run)]);
   },
@@ -176,7 +176,7 @@ export const upgradeWithUsers: Scenario = {
   name: 'upgrade-with-users',
   level: 'full',
   builds: ['etcd-3.5', 'etcd-3.7'],
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     await createSecret(run, 'shop-login', { password: 'first-password' });
     await applyCluster(run, 'etcd', { ...secure, version: v35, auth: auth(true) });

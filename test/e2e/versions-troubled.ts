@@ -18,7 +18,7 @@ const oneDown: Scenario = {
   name: 'upgrade-one-down',
   level: 'full',
   builds: ['etcd-3.7'],
-  lane: 'calm',
+  group: 'namespace',
   onlyLocal: true,
   run: async (run) => {
     const { writer } = await createClusterWithWriter(run, 'halted', { size: 3, version: v36 });
@@ -65,7 +65,7 @@ const volumeLost: Scenario = {
   name: 'downgrade-volume-lost',
   level: 'full',
   builds: ['etcd-3.7'],
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     const { writer } = await createClusterWithWriter(run, 'mended', { size: 3, version: v37 });
     await applyCluster(run, 'mended', { size: 3, version: v36 });

@@ -13,7 +13,7 @@ const quiet: Scenario = {
   name: 'upgrade-quiet',
   level: 'full',
   builds: ['etcd-3.4', 'etcd-3.5', 'etcd-3.7'],
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     const { writer } = await createClusterWithWriter(run, 'quiet', { size: 3, version: v34 });
     await writer.waitForWrites(50);
@@ -27,7 +27,7 @@ const upAndDown: Scenario = {
   name: 'upgrade-and-downgrade',
   level: 'core',
   builds: ['etcd-3.7'],
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     const { writer } = await createClusterWithWriter(run, 'etcd', { size: 3, version: v36 });
     for (const version of [v37, v36]) await changeVersion(run, 'etcd', { size: 3, version });
@@ -39,7 +39,7 @@ const busy: Scenario = {
   name: 'upgrade-over-all-minors',
   level: 'full',
   builds: ['etcd-3.4', 'etcd-3.5', 'etcd-3.7'],
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     const { writer } = await createClusterWithWriter(run, 'busy', { size: 3, version: v34 });
     for (const version of [v37, v36, v35, v37]) await changeVersion(run, 'busy', { size: 3, version });
@@ -51,7 +51,7 @@ const single: Scenario = {
   name: 'upgrade-of-one',
   level: 'full',
   builds: ['etcd-3.5', 'etcd-3.7'],
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     const { writer } = await createClusterWithWriter(run, 'one', { size: 1, version: v35 });
     await changeVersion(run, 'one', { size: 1, version: v37 });
@@ -65,7 +65,7 @@ const turned: Scenario = {
   name: 'downgrade-taken-back',
   level: 'full',
   builds: ['etcd-3.7'],
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     const { writer } = await createClusterWithWriter(run, 'turned', { size: 3, version: v37 });
     await applyCluster(run, 'turned', { size: 3, version: v36 });
@@ -83,7 +83,7 @@ const killed: Scenario = {
   name: 'upgrade-operator-killed',
   level: 'full',
   builds: ['etcd-3.4', 'etcd-3.5', 'etcd-3.7'],
-  lane: 'operator',
+  group: 'operator',
   run: async (run) => {
     const { writer } = await createClusterWithWriter(run, 'killed', { size: 3, version: v34 });
     for (const version of [v37, v36]) {

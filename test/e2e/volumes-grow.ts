@@ -19,7 +19,7 @@ const fixedClass = 'volumes-move-fixed';
 export const volumesGrow: Scenario = {
   name: 'volumes-grow',
   level: 'extended',
-  lane: 'calm',
+  group: 'namespace',
   // A driver of somebody else would do it itself.
   onlyLocal: true,
   run: async (run) => {
@@ -33,7 +33,7 @@ export const volumesGrow: Scenario = {
 export const volumesMove: Scenario = {
   name: 'volumes-move',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   // Elsewhere the provisioner has another name.
   onlyLocal: true,
   run: async (run) => {

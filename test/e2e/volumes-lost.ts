@@ -14,7 +14,7 @@ export const volumesLost: Scenario = {
   name: 'volumes-lost',
   level: 'full',
   builds: ['etcd-3.4'],
-  lane: 'calm',
+  group: 'namespace',
   run: async (run) => {
     await applyCluster(run, 'five', { size: 5, version: '3.4.31' });
     await applyCluster(run, 'three', { size: 3 });

@@ -16,7 +16,7 @@ import type { Writer } from '../support/e2e/writer.ts';
 export const wipedDisk: Scenario = {
   name: 'wiped-disk',
   level: 'full',
-  lane: 'nodes',
+  group: 'nodes',
   run: async (run) => {
     const { writer } = await createClusterWithWriter(run, 'etcd', { size: 3 });
     const [victim, ...others] = await memberPods(run, 'etcd');

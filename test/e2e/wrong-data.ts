@@ -12,7 +12,7 @@ import { expectThroughout } from '../support/e2e/wait.ts';
 export const wrongData: Scenario = {
   name: 'wrong-data',
   level: 'full',
-  lane: 'nodes',
+  group: 'nodes',
   run: async (run) => {
     await applyCluster(run, 'etcd', { size: 3 });
     await waitUntilSettled(run, 'etcd');

@@ -13,7 +13,7 @@ const label = 'topology.kubernetes.io/zone';
 export const zones: Scenario = {
   name: 'zones',
   level: 'full',
-  lane: 'calm',
+  group: 'namespace',
   // Elsewhere all nodes may be in one zone, or in none.
   onlyLocal: true,
   run: async (run) => {

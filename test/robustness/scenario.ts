@@ -31,7 +31,7 @@ export function robustnessScenario(schedule: Schedule): Scenario {
   return {
     name,
     level: 'full',
-    lane: 'nodes',
+    group: 'nodes',
     builds: [...etcdBuilds, 'versitygw'],
     timeoutSeconds: Math.max(0, ...schedule.steps.map(({ at, seconds }) => at + seconds)) + extraSeconds,
     async run(run) {

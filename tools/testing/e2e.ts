@@ -1,7 +1,7 @@
-// The end-to-end stage: starts the test environments, runs the scenarios in their lanes, and reports a line for each and the count.
+// The end-to-end stage: starts the test environments, runs the scenarios in their groups, and reports a line for each and the count.
 import { scenarioAttemptOn } from '../../test/support/e2e/attempt.ts';
 import { createThrottle } from '../../test/support/e2e/throttle.ts';
-import { calmFirst, runScenarios, disruptiveFirst, type ScenarioVerdict } from '../../test/support/e2e/runner.ts';
+import { namespacedFirst, runScenarios, disruptiveFirst, type ScenarioVerdict } from '../../test/support/e2e/runner.ts';
 import type { IsolationGroup, Scenario } from '../../test/support/e2e/scenario.ts';
 import { etcdBuilds } from '../build/catalog.mjs';
 import type { IPFamily } from '../cluster/addresses.ts';
@@ -73,7 +73,7 @@ async function runOnClusters(
     log(formatVerdict(verdict));
   };
   try {
-    for (const [index, order] of laneOrdersFor(options, batch.scenarios).entries()) {
+    for (const [index, order] of groupOrdersFor(options, batch.scenarios).entries()) {
       const env = envs.use(await envFor(options, batch, index + 1, log));
       const attempt = scenarioAttemptOn(env, (scenario, details) => log(`       ${scenario}: ${details}`));
       running.push(runScenarios({ waiting, order, turn, attempt, onVerdict }));
@@ -96,12 +96,14 @@ function envFor({ existing }: TestOptions, { builds, ipFamily }: Batch, number: 
  * For each test cluster to start, the order in which it takes the groups of scenarios. No second cluster is started for
  * scenarios of one kind. Disruptive scenarios begin first, because they run one after another.
  */
-export function laneOrdersFor(
+export function groupOrdersFor(
   { existing }: TestOptions,
   chosen: readonly Scenario[],
 ): readonly (readonly IsolationGroup[])[] {
-  const calm = chosen.filter(({ lane }) => lane === 'calm').length;
-  return existing !== undefined || calm === 0 || calm === chosen.length ? [calmFirst] : [disruptiveFirst, calmFirst];
+  const namespaced = chosen.filter(({ group }) => group === 'namespace').length;
+  return existing !== undefined || namespaced === 0 || namespaced === chosen.length
+    ? [namespacedFirst]
+    : [disruptiveFirst, namespacedFirst];
 }
 
 /** The message for a failure of the test environment itself, as opposed to one of a scenario. */

@@ -3,7 +3,7 @@
 import { replacementNote, parseSuccessor, type Successor } from '../../crd/helpers/replacement.ts';
 import { StoreError } from '../../errors.ts';
 import { tryParseJSON } from '../../values/json.ts';
-import { deepEqual } from '../../values/same.ts';
+import { deepEqual } from '../../values/deep-equal.ts';
 import { readBounded } from '../formats/manifest.ts';
 import { historyFormat } from './names.ts';
 import { singleChunk } from './segment.ts';

@@ -1,5 +1,5 @@
 // Whether a snapshot in a store is the one that somebody wants. Pure.
-import { deepEqual } from '../../values/same.ts';
+import { deepEqual } from '../../values/deep-equal.ts';
 import { truncateAt } from '../../values/sentence.ts';
 import type { SnapshotManifest, SnapshotTask } from './task.ts';
 

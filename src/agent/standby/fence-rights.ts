@@ -5,7 +5,7 @@ import type { AuthEntry } from '../../etcd/auth.ts';
 import { Cluster } from '../../etcd/gen/rpc_pb.ts';
 import { isVersionAtLeast } from '../../etcd/versions.ts';
 import { checksRightsWhileCorruptFrom } from '../../etcd/vulnerabilities.ts';
-import { deepEqual } from '../../values/same.ts';
+import { deepEqual } from '../../values/deep-equal.ts';
 import type { SourceClient } from './source-client.ts';
 import { listCorruptAlarms } from '../history/fence.ts';
 import type { SourceConnection } from './source-connection.ts';

@@ -1,6 +1,6 @@
 // Users, roles and the hashes of passwords, and the entries that give a standby those of its source. Pure.
 import { fenceRolePrefix, type AuthEntry } from '../../etcd/auth.ts';
-import { deepEqual } from '../../values/same.ts';
+import { deepEqual } from '../../values/deep-equal.ts';
 import type { StoredLeasesAndAuth } from '../history/leases-and-auth.ts';
 import { authChangeRequests, encodeRaftRequest } from '../history/requests.ts';
 

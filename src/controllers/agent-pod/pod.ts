@@ -9,7 +9,7 @@ import { isReservedAnnotation, isReservedLabel } from '../../crd/schema/patterns
 import { podSecurityContextOf } from '../../crd/helpers/pod-security.ts';
 import type { ObjectMeta, Pod, Raw } from '../../kube/objects.ts';
 import { hash } from '../../values/hash.ts';
-import { deepEqual } from '../../values/same.ts';
+import { deepEqual } from '../../values/deep-equal.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import { withGoMemoryLimit } from './memory.ts';
 import { pickAgentSpec, type AgentSpec } from './spec.ts';

@@ -1,6 +1,6 @@
 // The part of the spec of an EtcdCluster that Pods beside the members take their settings from, also as text for the time after the cluster. Pure.
 import type { EtcdClusterSpec } from '../../crd/schema/etcdcluster.ts';
-import { isRecord, deepEqual } from '../../values/same.ts';
+import { isRecord, deepEqual } from '../../values/deep-equal.ts';
 import { parseJsonAs } from './answer.ts';
 
 /** The fields of an EtcdCluster's spec that agent Pods take their settings from. */

@@ -2,7 +2,7 @@
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { tlsNames } from '../../crd/tls-names.ts';
 import type { Kind, KubeObject } from '../../kube/objects.ts';
-import { deepEqual } from '../../values/same.ts';
+import { deepEqual } from '../../values/deep-equal.ts';
 import { isIPAddress } from '../../values/server-name.ts';
 import { parseTimeMs } from '../../values/time.ts';
 import type { DesiredLeafSecret } from './wanted.ts';

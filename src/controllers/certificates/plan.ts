@@ -10,7 +10,7 @@ import {
 import { hasCustomAddresses } from '../../crd/helpers/advertised.ts';
 import { tlsNames } from '../../crd/tls-names.ts';
 import { renewalReasonOf, type RenewalReason } from '../../pki/renewal.ts';
-import { deepEqual } from '../../values/same.ts';
+import { deepEqual } from '../../values/deep-equal.ts';
 import { rfc3339 } from '../../values/time.ts';
 import { createdAt, isExternallyIssued, isNoBetter, renewBeforeMs } from './assess.ts';
 import {

@@ -5,7 +5,7 @@ import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdUser } from '../../crd/schema/etcduser.ts';
 import { hash } from '../../values/hash.ts';
 import { joinKey } from '../../values/object-key.ts';
-import { deepEqual } from '../../values/same.ts';
+import { deepEqual } from '../../values/deep-equal.ts';
 import { parseTimeMs } from '../../values/time.ts';
 import type { ObservedCertificates, UserSecretState } from './observed.ts';
 

@@ -55,7 +55,10 @@ const repeatWindowMs = 60_000;
 /** How many acts are remembered to count repeats. More than any cluster needs in a minute. */
 const maxRecordedActs = 300;
 
-type RecentAttempts = Pick<EarlierObservation, 'moved' | 'imagePodsRefused' | 'passwordsRefused' | 'refusedAside'>;
+type RecentAttempts = Pick<
+  EarlierObservation,
+  'moved' | 'imagePodsRefused' | 'passwordsRefused' | 'refusedInBackground'
+>;
 
 /** The recent attempts for one cluster. */
 export class Attempts {
@@ -77,7 +80,7 @@ export class Attempts {
       moved: moved && { from: moved.from, times: moved.times },
       imagePodsRefused: this.#refused('imagePods')[0],
       passwordsRefused: unlessEmpty(this.#refused('password')),
-      refusedAside: unlessEmpty(this.#refused('background')),
+      refusedInBackground: unlessEmpty(this.#refused('background')),
     });
   }
 

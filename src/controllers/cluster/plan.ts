@@ -6,11 +6,11 @@ import { retryingMessage } from '../../values/sentence.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import { wait, type Act, type Held, type UnmetNeeds, type Need, type Rule } from './gates/rule.ts';
 import type { Observed } from './observed/observed.ts';
-import { grantsRule } from './rules/aside/grants.ts';
-import { startsRule } from './rules/aside/starts.ts';
-import { tenantNamespacesRule } from './rules/aside/tenant-namespaces.ts';
+import { grantsRule } from './rules/background/grants.ts';
+import { startsRule } from './rules/background/starts.ts';
+import { tenantNamespacesRule } from './rules/background/tenant-namespaces.ts';
 import { stages } from './stages.ts';
-import { incidentsRule } from './rules/aside/incidents.ts';
+import { incidentsRule } from './rules/background/incidents.ts';
 import { degradedVoters } from './assess/degraded/incidents.ts';
 import { formatMemberNames } from './assess/members.ts';
 

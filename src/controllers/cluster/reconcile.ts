@@ -13,7 +13,7 @@ import {
 } from '../../errors.ts';
 import type { EventContent } from '../../kube/events.ts';
 import { splitKey } from '../../values/object-key.ts';
-import { deepEqual } from '../../values/same.ts';
+import { deepEqual } from '../../values/deep-equal.ts';
 import { parseTimeMs } from '../../values/time.ts';
 import { observeAgainMs } from '../runtime/generic-controller.ts';
 import { writeStatusWithCRDFallback } from '../runtime/status.ts';

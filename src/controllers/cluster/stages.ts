@@ -14,8 +14,8 @@ import { imagesRule } from './rules/change/images.ts';
 import { protectionRule } from './rules/change/protection.ts';
 import { rolloutRule } from './rules/change/rollout.ts';
 import { storageRule } from './rules/change/storage.ts';
-import { standbyBootstrapRule } from './rules/standby/copy-birth.ts';
-import { standbyMembersRule } from './rules/standby/copy-members.ts';
+import { standbyBootstrapRule } from './rules/standby/standby-bootstrap.ts';
+import { standbyMembersRule } from './rules/standby/standby-members.ts';
 import { feederRule } from './rules/standby/feeder.ts';
 import { followingRule } from './rules/standby/following.ts';
 import { budgetRule } from './rules/members/budget.ts';
@@ -47,7 +47,7 @@ import { clusterServicesRule } from './rules/objects/services.ts';
 import { standbyRule } from './rules/objects/standby.ts';
 import { switchRule } from './rules/objects/switch.ts';
 import { takeoverRule } from './rules/objects/takeover.ts';
-import { turnRule } from './rules/objects/turn.ts';
+import { creationLimitRule } from './rules/objects/creation-limit.ts';
 import { lockoutRule } from './rules/quorum/lockout.ts';
 import { quorumRule } from './rules/quorum/quorum.ts';
 import { recoverQuorumRule } from './rules/quorum/recover-quorum.ts';
@@ -135,7 +135,7 @@ export const stages: readonly Stage[] = [
       { rule: restoreInPlaceRule, needs: ['own leader'] },
       { rule: retainedRule, needs: [] },
       { rule: invalidSpecRule, needs: [] },
-      { rule: turnRule, needs: [] },
+      { rule: creationLimitRule, needs: [] },
       { rule: networkPolicyRule, needs: [] },
       { rule: clusterServicesRule, needs: ['names'] },
       { rule: addressesRule, needs: ['names'] },
@@ -143,18 +143,18 @@ export const stages: readonly Stage[] = [
     ],
   },
   {
-    name: 'copy',
+    name: 'standby',
     does: 'Makes the members of a cluster with `standby` a standby of the source, and keeps them so until a switch.',
     needs: ['names'],
     rules: [
       { rule: feederRule, needs: [] },
       { rule: standbyMembersRule, needs: ['valid spec'] },
-      { rule: standbyBootstrapRule, needs: ['valid spec', 'copy members'] },
-      { rule: followingRule, needs: ['copy members'] },
+      { rule: standbyBootstrapRule, needs: ['valid spec', 'standby members'] },
+      { rule: followingRule, needs: ['standby members'] },
     ],
   },
   {
-    name: 'birth',
+    name: 'startup',
     does: 'Starts members, for the first time or again, and stops them at size 0. Needs no answer of etcd.',
     needs: [],
     rules: [

@@ -14,7 +14,7 @@ import type { Cache } from '../../kube/cache-budget.ts';
 import type { Kube, Name } from '../../kube/kube.ts';
 import { claimKind, configMapKind, podKind, type ConfigMap, type KubeObject, type Pod } from '../../kube/objects.ts';
 import { joinKey } from '../../values/object-key.ts';
-import { isRecord, deepEqual } from '../../values/same.ts';
+import { isRecord, deepEqual } from '../../values/deep-equal.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import { parseJsonAs } from '../agent-pod/answer.ts';
 import { colocationLabels } from '../agent-pod/node.ts';

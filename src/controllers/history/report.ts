@@ -7,7 +7,7 @@ import type { EventContent } from '../../kube/events.ts';
 import type { HistoryMetricValues } from '../../process/history-metrics.ts';
 import { durationMs } from '../../values/duration.ts';
 import { formatBytes } from '../../values/quantity.ts';
-import { deepEqual } from '../../values/same.ts';
+import { deepEqual } from '../../values/deep-equal.ts';
 import { clockSkewToleranceMs, parseTimeMs, rfc3339 } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import { clockSkewMs } from './clock-skew.ts';

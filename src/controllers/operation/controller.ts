@@ -7,7 +7,7 @@ import { natureOf } from '../../crd/reasons.ts';
 import { orAbsent } from '../../kube/absent.ts';
 import type { EventContent } from '../../kube/events.ts';
 import { podKind } from '../../kube/objects.ts';
-import { deepEqual } from '../../values/same.ts';
+import { deepEqual } from '../../values/deep-equal.ts';
 import { createFirstAcceptedPod } from '../agent-pod/create.ts';
 import type { Controller } from '../runtime/loop.ts';
 import { startController, type ControllerDefinition } from '../runtime/generic-controller.ts';

@@ -7,7 +7,7 @@ import type { Kube, Name } from '../../kube/kube.ts';
 import type { Kind, KubeObject } from '../../kube/objects.ts';
 import type { WatchChangeType } from '../../kube/watcher.ts';
 import { splitKey } from '../../values/object-key.ts';
-import { deepEqual } from '../../values/same.ts';
+import { deepEqual } from '../../values/deep-equal.ts';
 import { foreignEndpointEvent } from '../shared/foreign-endpoint.ts';
 import {
   objectKeyOf,

@@ -6,7 +6,7 @@ import { orAbsent, ignoreRefusal } from '../../kube/absent.ts';
 import type { Kube } from '../../kube/kube.ts';
 import type { Kind, KubeObject, ObjectMeta } from '../../kube/objects.ts';
 import { withoutManagedFields } from '../../kube/trimmed.ts';
-import { deepEqual } from '../../values/same.ts';
+import { deepEqual } from '../../values/deep-equal.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 
 /** A Kubernetes client for writes, with the check that this replica is still allowed to write. */

@@ -8,7 +8,7 @@ import { orAbsent } from '../../kube/absent.ts';
 import type { EventContent } from '../../kube/events.ts';
 import type { Kind, KubeObject } from '../../kube/objects.ts';
 import { splitKey } from '../../values/object-key.ts';
-import { deepEqual } from '../../values/same.ts';
+import { deepEqual } from '../../values/deep-equal.ts';
 import type { ControllerOptions } from './options.ts';
 import { writeStatus } from './status.ts';
 

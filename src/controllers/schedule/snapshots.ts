@@ -4,7 +4,7 @@ import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { isDataMissing, labels } from '../../crd/labels.ts';
 import { isMarkedForRediscovery, needsRediscovery } from '../../crd/helpers/origin.ts';
 import { expiredSnapshotNames, type RetentionCandidate } from '../../values/retention.ts';
-import { deepEqual } from '../../values/same.ts';
+import { deepEqual } from '../../values/deep-equal.ts';
 import { snapshotTakenAt } from '../shared/bases.ts';
 import { neededBases } from './bases.ts';
 import type { ObservedSchedule } from './observed.ts';

@@ -7,7 +7,7 @@ import { labels } from '../../crd/labels.ts';
 import { configMapKind, type KubeObject } from '../../kube/objects.ts';
 import type { WatchChangeType, WatchTarget } from '../../kube/watcher.ts';
 import { hash } from '../../values/hash.ts';
-import { deepEqual } from '../../values/same.ts';
+import { deepEqual } from '../../values/deep-equal.ts';
 import { parseTimeMs, creationGraceMs } from '../../values/time.ts';
 import { objectKeyOf, watchScopesOf, startLoop, type Controller, type ControllerLoop } from '../runtime/loop.ts';
 import {

@@ -7,7 +7,7 @@ import { annotations } from '../../crd/labels.ts';
 import { renewalReasonOf } from '../../pki/renewal.ts';
 import { durationMs } from '../../values/duration.ts';
 import { hash } from '../../values/hash.ts';
-import { deepEqual } from '../../values/same.ts';
+import { deepEqual } from '../../values/deep-equal.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import type { ObservedUser, ClusterOffer, ObservedUserSecret } from './observed.ts';
 import { loginWorksState } from './ready.ts';

@@ -5,7 +5,7 @@ import type { Destination } from '../schema/destination.ts';
 import type { EtcdCluster } from '../schema/etcdcluster.ts';
 import type { EtcdSnapshot, EtcdSnapshotSpec } from '../schema/etcdsnapshot.ts';
 import type { Restore } from '../schema/restore.ts';
-import { deepEqual } from '../../values/same.ts';
+import { deepEqual } from '../../values/deep-equal.ts';
 
 /** The only destination and recipients that one cluster allows. */
 export interface DestinationRestriction {

@@ -1,7 +1,7 @@
 // The grants of a cluster: a ConfigMap that records its EtcdUsers. The rule of the cluster writes it, and the controller of EtcdUsers reads it. Pure.
 import type { ConfigMap } from '../../kube/objects.ts';
 import { tryParseJSON } from '../../values/json.ts';
-import { isRecord } from '../../values/same.ts';
+import { isRecord } from '../../values/deep-equal.ts';
 import type { LoginMethod } from '../schema/etcduser.ts';
 
 /** The name of the ConfigMap in which a cluster records its EtcdUsers. */

@@ -2,7 +2,7 @@
 // status, so the status has one writer. Pure.
 import type { ConfigMap } from '../../kube/objects.ts';
 import { tryParseJSON } from '../../values/json.ts';
-import { isRecord } from '../../values/same.ts';
+import { isRecord } from '../../values/deep-equal.ts';
 import type { ConditionState } from '../conditions.ts';
 import type { BackupStatus } from '../schema/history.ts';
 

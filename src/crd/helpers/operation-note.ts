@@ -1,6 +1,6 @@
 // Which EtcdOperation a note in the status of a cluster is about. Pure.
 // Danger avoided: an operation is deleted and applied again with another spec, and the new one gets the work or the result of the old one.
-import { deepEqual } from '../../values/same.ts';
+import { deepEqual } from '../../values/deep-equal.ts';
 import { isCreatedAfter, parseTimeMs } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import type { EtcdOperation } from '../schema/etcdoperation.ts';

@@ -2,7 +2,7 @@
 // and its work would be done a second time. This file tells the two apart. Pure.
 // Why by these signs: docs/decisions/0024-objects-that-come-back.md
 import type { KubeObject } from '../../kube/objects.ts';
-import { deepEqual } from '../../values/same.ts';
+import { deepEqual } from '../../values/deep-equal.ts';
 import { parseTimeMs } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import { tryParseJSON } from '../../values/json.ts';

@@ -2,7 +2,7 @@
 // Danger avoided: a deletion or a restore in another store that has a bucket with the same name.
 import type { Destination } from '../schema/destination.ts';
 import type { EtcdSnapshot } from '../schema/etcdsnapshot.ts';
-import { deepEqual } from '../../values/same.ts';
+import { deepEqual } from '../../values/deep-equal.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 
 /** The type of a backup destination with its bucket, container or PVC, as text for comparisons. */

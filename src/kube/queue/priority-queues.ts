@@ -74,7 +74,7 @@ export class PriorityQueues {
 
   /** Queues the key with this priority only. A key that waits with this priority already keeps its place. */
   add(key: string, priority: Priority): void {
-    for (const lane of this.#all) if (lane !== this.#queues[priority]) lane.remove(key);
+    for (const queue of this.#all) if (queue !== this.#queues[priority]) queue.remove(key);
     this.#queues[priority].add(key);
   }
 
@@ -82,11 +82,11 @@ export class PriorityQueues {
   take(workersOf: (priority: Priority) => number, waitsAlone: (key: string) => boolean): string | undefined {
     const isUrgent = [...this.#queues.urgent.working].some((key) => !waitsAlone(key));
     for (const priority of priorities) {
-      const lane = this.#queues[priority];
-      if (lane.waiting.size === 0) continue;
-      const key = takeNextKey(lane, workersOf(priority), priority !== 'urgent' && isUrgent ? fractionBesideUrgent : 1);
+      const queue = this.#queues[priority];
+      if (queue.waiting.size === 0) continue;
+      const key = takeNextKey(queue, workersOf(priority), priority !== 'urgent' && isUrgent ? fractionBesideUrgent : 1);
       if (key === undefined) continue;
-      lane.working.add(key);
+      queue.working.add(key);
       return key;
     }
     return undefined;
@@ -125,10 +125,10 @@ export class PriorityQueues {
  * Takes the next key to reconcile from one priority's queue, if a worker is free. `part`: the fraction of the workers that can be used.
  * While one namespace has all workers, the others get one more: its reconciles can be slow on purpose.
  */
-function takeNextKey(lane: FairQueue, workers: number, part: number): string | undefined {
-  const { working, background } = lane;
+function takeNextKey(queue: FairQueue, workers: number, part: number): string | undefined {
+  const { working, background } = queue;
   if (working.size < workers * part && working.size + background.size < workers * maxReconcilesPerWorker)
-    return lane.next();
-  const sole = workers > 1 && working.size + background.size > 1 ? lane.soleNamespace() : undefined;
-  return sole === undefined ? undefined : lane.next(sole);
+    return queue.next();
+  const sole = workers > 1 && working.size + background.size > 1 ? queue.soleNamespace() : undefined;
+  return sole === undefined ? undefined : queue.next(sole);
 }

@@ -62,7 +62,7 @@ export class WorkQueue {
   readonly #options: QueueOptions;
   readonly #clock: Clock;
   readonly #entries = new Map<string, KeyState>();
-  readonly #lanes = new PriorityQueues();
+  readonly #queues = new PriorityQueues();
   readonly #running = new Map<string, Promise<void>>();
   readonly #stopping = new AbortController();
   #cancelTick: (() => void) | undefined;
@@ -90,13 +90,13 @@ export class WorkQueue {
 
   /** Number of due keys that wait for a worker. */
   depth(): number {
-    return this.#lanes.depth();
+    return this.#queues.depth();
   }
 
   /** For how long the oldest key of this priority has been due. 0: no key waits. */
   lagMs(priority: Priority): number {
     const now = this.#clock.now();
-    return this.#lanes
+    return this.#queues
       .oldestKeys(priority)
       .reduce((ms, key) => Math.max(ms, now - (this.#entries.get(key)?.due ?? now)), 0);
   }
@@ -110,7 +110,7 @@ export class WorkQueue {
   async stop(): Promise<void> {
     this.#stopping.abort();
     for (const entry of this.#entries.values()) entry.cancelTimer?.();
-    this.#lanes.clear();
+    this.#queues.clear();
     this.#cancelTick?.();
     await Promise.all(this.#running.values());
   }
@@ -124,17 +124,17 @@ export class WorkQueue {
       entry.cancelTimer = this.#clock.after(ms, () => this.#schedule(key, entry));
       return;
     }
-    this.#lanes.add(key, this.#options.priorityOf?.(key) ?? 'usual');
+    this.#queues.add(key, this.#options.priorityOf?.(key) ?? 'usual');
     this.#startReconciles();
   }
 
   #startReconciles(): void {
     const { workers = () => 4, waitsAlone = () => false } = this.#options;
-    const next = () => this.#lanes.take(workers, waitsAlone);
+    const next = () => this.#queues.take(workers, waitsAlone);
     for (let key = next(); key !== undefined; key = next()) {
       this.#running.set(key, this.#reconcile(key, this.#entries.get(key) ?? newKeyState()));
     }
-    if (this.#lanes.depth() === 0 || this.#cancelTick !== undefined) return;
+    if (this.#queues.depth() === 0 || this.#cancelTick !== undefined) return;
     const expected = this.#clock.now() + tickMs;
     this.#cancelTick = this.#clock.after(tickMs, () => this.#tick(expected));
   }
@@ -145,7 +145,7 @@ export class WorkQueue {
     const isLong = (key: string): boolean => now - (this.#entries.get(key)?.startedAt ?? now) >= backgroundAfterMs;
     // After a late timer, reconciles are slow because this process lacks CPU. More of them would make each one slower.
     if (now - expected < tickMs / 2)
-      this.#lanes.moveToBackground((key) => isLong(key) && this.#options.waitsAlone?.(key) === true);
+      this.#queues.moveToBackground((key) => isLong(key) && this.#options.waitsAlone?.(key) === true);
     this.#startReconciles();
   }
 
@@ -158,7 +158,7 @@ export class WorkQueue {
     const ranMs = this.#clock.now() - startedAt;
     entry.startedAt = undefined;
     this.#running.delete(key);
-    this.#lanes.done(key);
+    this.#queues.done(key);
     if (failure === undefined) entry.failures = entry.notBefore = 0;
     if (entry.due === undefined) this.#entries.delete(key);
     else this.#schedule(key, entry);

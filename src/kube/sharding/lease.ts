@@ -5,7 +5,7 @@
 // A Lease does not stop a replica that was frozen in the middle of a write. So important writes have a resourceVersion or UID.
 // Older operators, and why like this: docs/decisions/0040-sharding.md
 import { KubeError } from '../../errors.ts';
-import { deepEqual } from '../../values/same.ts';
+import { deepEqual } from '../../values/deep-equal.ts';
 import { sleepOnClock, type Clock } from '../clock.ts';
 import { ReplicaTracker } from './replica-tracker.ts';
 import { Heartbeats, type PolledLease } from './heartbeats.ts';

@@ -104,7 +104,7 @@ describe.each(['3.4', '3.5', '3.6', '3.7'] as const)('etcd %s', (minor) => {
     const good = { 'tls.crt': lasting.pem + intermediateCA.pem, 'tls.key': lasting.key };
     await write(good);
     const identity = { ...client, authorities: rootCA.pem };
-    const etcd = createEtcd({ findIdentity: () => Promise.resolve(identity), deadlines: { anew: 100 } });
+    const etcd = createEtcd({ findIdentity: () => Promise.resolve(identity), deadlines: { probeInterval: 100 } });
     const at = { host: place.host, serverName: serviceName, tls: 'x' };
     const failure = () => etcd.status(at).then(() => undefined, answerOfFailure);
     expect(await failure()).toBeUndefined();

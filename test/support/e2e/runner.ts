@@ -5,12 +5,12 @@ import type { AcquireSlot } from './throttle.ts';
 import type { IsolationGroup, Scenario } from './scenario.ts';
 
 /** How many scenarios of a group run at the same time on one cluster. The groups run one after another. */
-const groupConcurrency: Readonly<Record<IsolationGroup, number>> = { calm: 3, operator: 1, nodes: 1 };
+const groupConcurrency: Readonly<Record<IsolationGroup, number>> = { namespace: 3, operator: 1, nodes: 1 };
 
 /** The order of isolation groups that runs non-disruptive scenarios first. Those that disrupt nodes or the operator mostly wait and use little CPU. */
-export const calmFirst: readonly IsolationGroup[] = ['calm', 'operator', 'nodes'];
+export const namespacedFirst: readonly IsolationGroup[] = ['namespace', 'operator', 'nodes'];
 /** The order of isolation groups that first runs the scenarios which disrupt the operator or nodes. */
-export const disruptiveFirst: readonly IsolationGroup[] = ['operator', 'nodes', 'calm'];
+export const disruptiveFirst: readonly IsolationGroup[] = ['operator', 'nodes', 'namespace'];
 
 /** What one attempt at a scenario came to. Whatever the error, its namespace is gone unless `left` says what is still there. */
 export interface AttemptOutcome {
@@ -55,8 +55,8 @@ export async function runScenarios({
 }: RunOptions): Promise<ScenarioVerdict[]> {
   const verdicts: ScenarioVerdict[] = [];
   let stopped: string | undefined;
-  const runLane = async (lane: IsolationGroup) => {
-    for (let next = takeNext(waiting, lane); next !== undefined; next = takeNext(waiting, lane)) {
+  const runGroup = async (group: IsolationGroup) => {
+    for (let next = takeNext(waiting, group); next !== undefined; next = takeNext(waiting, group)) {
       using _ = await turn(next.weight);
       const { verdict, left } = stopped === undefined ? await runWithRetry(next, attempt) : notStarted(next, stopped);
       stopped ??= left;
@@ -64,16 +64,16 @@ export async function runScenarios({
       onVerdict(verdict);
     }
   };
-  for (const lane of order) {
-    await Promise.all(Array.from({ length: groupConcurrency[lane] }, () => runLane(lane)));
+  for (const group of order) {
+    await Promise.all(Array.from({ length: groupConcurrency[group] }, () => runGroup(group)));
     stopped = undefined;
   }
   return verdicts;
 }
 
 /** Removes and returns the first queued scenario of this isolation group. */
-function takeNext(waiting: Scenario[], lane: IsolationGroup): Scenario | undefined {
-  const index = waiting.findIndex((scenario) => scenario.lane === lane);
+function takeNext(waiting: Scenario[], group: IsolationGroup): Scenario | undefined {
+  const index = waiting.findIndex((scenario) => scenario.group === group);
   return index === -1 ? undefined : waiting.splice(index, 1)[0];
 }
 

@@ -6,11 +6,11 @@ import type { Api } from './api.ts';
 
 /**
  * What an end-to-end scenario disrupts, which decides whether it can run beside others.
- * calm: touches nothing but its own namespace; several run at a time.
+ * namespace: touches nothing but its own namespace; several run at a time.
  * operator: kills or reconfigures the operator, which all share; runs alone.
  * nodes: touches nodes or their disks; runs alone, and only on the local cluster.
  */
-export type IsolationGroup = 'calm' | 'operator' | 'nodes';
+export type IsolationGroup = 'namespace' | 'operator' | 'nodes';
 
 /**
  * The levels of scenarios and contract tests, which decide the runs that include a test.
@@ -35,7 +35,7 @@ export interface Scenario {
   readonly timeoutSeconds?: number;
   /** As how many ordinary scenarios its CPU load counts, so that fewer run beside it. Default: 1. */
   readonly weight?: number;
-  readonly lane: IsolationGroup;
+  readonly group: IsolationGroup;
   /** Plays its faults on processes of the nodes, whatever its group, so it needs a cluster of our own. */
   readonly onlyLocal?: true;
   /** Builds what only this scenario needs, before anything waits with a deadline. */

@@ -1,7 +1,7 @@
 // Authentication in FakeEtcd: the log has each change, and a member's users and roles follow from its log.
 import { isRoleListedByNameOnly, type AuthEntry, type AuthNames, type SeededPassword } from '../../../src/etcd/auth.ts';
 import { derivePassword } from '../../../src/etcd/seeded-password.ts';
-import { deepEqual } from '../../../src/values/same.ts';
+import { deepEqual } from '../../../src/values/deep-equal.ts';
 import { etcdRefusal } from './etcd-errors.ts';
 import type { AuthChange, LogEntry, RunningMember } from './raft-log.ts';
 import { minorNumberOf } from './versions.ts';

@@ -88,7 +88,7 @@ async function attempt(
   const scenario: Scenario = {
     name: 'it',
     level: 'core',
-    lane: 'calm',
+    group: 'namespace',
     run: async (trial) => run(trial, namespaces),
   };
   const env = { api: apiOf(present, watch), kubectl: () => Promise.resolve(''), kubeconfig: '', writerImage: 'writer' };

@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import { DeadlineMissed, InvariantViolation } from '../../support/e2e/failures.ts';
 import { createThrottle } from '../../support/e2e/throttle.ts';
 import {
-  calmFirst,
+  namespacedFirst,
   runScenarios,
   disruptiveFirst,
   mostSevereError,
@@ -48,7 +48,7 @@ describe('a scenario', () => {
 });
 
 describe('what is left behind', () => {
-  test('fails the scenario and stops its lane, where every other scenario counts as failed', async () => {
+  test('fails the scenario and stops its group, where every other scenario counts as failed', async () => {
     const verdicts = await verdictsOf({ a: [{ left: 'a volume' }], b: [{}], c: [{}] }, 'operator');
     expect(verdicts.map(({ passed }) => passed)).toEqual([false, false, false]);
     expect(verdicts[1]?.details).toBe('not started: an earlier scenario left behind a volume');
@@ -59,8 +59,8 @@ describe('what is left behind', () => {
     expect(verdict?.passed).toBe(false);
   });
 
-  test('does not stop another lane', async () => {
-    const scenarios = [scenario('a', 'calm'), scenario('b', 'operator')];
+  test('does not stop another group', async () => {
+    const scenarios = [scenario('a', 'namespace'), scenario('b', 'operator')];
     const verdicts = await run(scenarios, ({ name }) => Promise.resolve(name === 'a' ? { left: 'it' } : {}));
     expect(verdicts.map(({ name, passed }) => [name, passed])).toEqual([
       ['a', false],
@@ -69,38 +69,46 @@ describe('what is left behind', () => {
   });
 });
 
-describe('lanes', () => {
+describe('groups', () => {
   test.each<[IsolationGroup, number]>([
-    ['calm', 3],
+    ['namespace', 3],
     ['operator', 1],
     ['nodes', 1],
-  ])('%s: %d at a time', async (lane, expected) => {
-    expect(await mostAtOnce([lane, lane, lane, lane])).toBe(expected);
+  ])('%s: %d at a time', async (group, expected) => {
+    expect(await mostAtOnce([group, group, group, group])).toBe(expected);
   });
 
   test('are shared by clusters that begin at another end: each is run once', async () => {
-    const waiting = [scenario('a', 'calm'), scenario('b', 'nodes'), scenario('c', 'operator'), scenario('d', 'nodes')];
+    const waiting = [
+      scenario('a', 'namespace'),
+      scenario('b', 'nodes'),
+      scenario('c', 'operator'),
+      scenario('d', 'nodes'),
+    ];
     const ran: string[] = [];
     const attempt = async ({ name }: Scenario) => {
       ran.push(name);
       await new Promise((resolve) => setImmediate(resolve));
       return {};
     };
-    const verdicts = await Promise.all([run(waiting, attempt, calmFirst), run(waiting, attempt, disruptiveFirst)]);
+    const verdicts = await Promise.all([
+      run(waiting, attempt, namespacedFirst),
+      run(waiting, attempt, disruptiveFirst),
+    ]);
     expect(ran).toEqual(['a', 'c', 'b', 'd']);
     expect(verdicts.map((each) => each.length)).toEqual([2, 2]);
   });
 
   test('never run side by side', async () => {
-    expect(await mostAtOnce(['calm', 'operator', 'nodes'])).toBe(1);
+    expect(await mostAtOnce(['namespace', 'operator', 'nodes'])).toBe(1);
   });
 });
 
 test('a scenario asks for a slot with its weight', async () => {
   const weights: (number | undefined)[] = [];
   await runScenarios({
-    waiting: [{ ...scenario('a', 'calm'), weight: 2 }, scenario('b', 'calm')],
-    order: calmFirst,
+    waiting: [{ ...scenario('a', 'namespace'), weight: 2 }, scenario('b', 'namespace')],
+    order: namespacedFirst,
     turn: (weight) => {
       weights.push(weight);
       return Promise.resolve({ [Symbol.dispose]: () => undefined });
@@ -117,7 +125,7 @@ test('a broken promise weighs more than the deadline missed before it', () => {
 });
 
 /** On a machine that always has room. */
-function run(waiting: Scenario[], attempt: Attempt, order: readonly IsolationGroup[] = calmFirst) {
+function run(waiting: Scenario[], attempt: Attempt, order: readonly IsolationGroup[] = namespacedFirst) {
   return runScenarios({
     waiting,
     order,
@@ -127,14 +135,14 @@ function run(waiting: Scenario[], attempt: Attempt, order: readonly IsolationGro
   });
 }
 
-function scenario(name: string, lane: IsolationGroup): Scenario {
-  return { name, level: 'core', lane, run: () => Promise.resolve() };
+function scenario(name: string, group: IsolationGroup): Scenario {
+  return { name, level: 'core', group, run: () => Promise.resolve() };
 }
 
 /** Each scenario with what its runs come to, one after another. */
-function verdictsOf(outcomes: Record<string, AttemptOutcome[]>, lane: IsolationGroup = 'calm') {
+function verdictsOf(outcomes: Record<string, AttemptOutcome[]>, group: IsolationGroup = 'namespace') {
   return run(
-    Object.keys(outcomes).map((name) => scenario(name, lane)),
+    Object.keys(outcomes).map((name) => scenario(name, group)),
     ({ name }) => Promise.resolve(outcomes[name]?.shift() ?? { error: new Error('ran too often') }),
   );
 }
@@ -149,7 +157,7 @@ async function mostAtOnce(wanted: readonly IsolationGroup[]): Promise<number> {
     running -= 1;
     return {};
   };
-  const scenarios = wanted.map((lane, index) => scenario(`s${index}`, lane));
+  const scenarios = wanted.map((group, index) => scenario(`s${index}`, group));
   await run(scenarios, attempt);
   return most;
 }

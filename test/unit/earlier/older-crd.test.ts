@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { withoutNewerFields } from '../../../src/controllers/cluster/report/older-crd.ts';
 import { clusterStatusSchema } from '../../../src/crd/schema/status.ts';
-import { isRecord } from '../../../src/values/same.ts';
+import { isRecord } from '../../../src/values/deep-equal.ts';
 import { releasedLines } from '../../support/released.ts';
 
 interface Schema {

@@ -132,28 +132,28 @@ test('the caches of a namespace share one budget, and drop a value that no longe
 });
 
 describe('the workers', () => {
-  const take = (lanes: PriorityQueues, workers: number) =>
-    lanes.take(
+  const take = (queues: PriorityQueues, workers: number) =>
+    queues.take(
       () => workers,
       () => false,
     );
 
   function flooded(): PriorityQueues {
-    const lanes = new PriorityQueues();
-    for (let n = 0; n < 100; n += 1) lanes.add(`a/${String(n)}`, 'usual');
-    return lanes;
+    const queues = new PriorityQueues();
+    for (let n = 0; n < 100; n += 1) queues.add(`a/${String(n)}`, 'usual');
+    return queues;
   }
 
   test('go to the namespaces in turn', () => {
-    const lanes = flooded();
-    for (const key of ['b/0', 'b/1']) lanes.add(key, 'usual');
-    expect([1, 2, 3, 4].map(() => take(lanes, 4))).toEqual(['a/0', 'b/0', 'a/1', 'b/1']);
+    const queues = flooded();
+    for (const key of ['b/0', 'b/1']) queues.add(key, 'usual');
+    expect([1, 2, 3, 4].map(() => take(queues, 4))).toEqual(['a/0', 'b/0', 'a/1', 'b/1']);
   });
 
   test('are one more for the others while one namespace has all', () => {
-    const lanes = flooded();
-    expect([1, 2, 3].map(() => take(lanes, 2))).toEqual(['a/0', 'a/1', undefined]);
-    for (const key of ['b/0', 'c/0']) lanes.add(key, 'usual');
-    expect([1, 2].map(() => take(lanes, 2))).toEqual(['b/0', undefined]);
+    const queues = flooded();
+    expect([1, 2, 3].map(() => take(queues, 2))).toEqual(['a/0', 'a/1', undefined]);
+    for (const key of ['b/0', 'c/0']) queues.add(key, 'usual');
+    expect([1, 2].map(() => take(queues, 2))).toEqual(['b/0', undefined]);
   });
 });

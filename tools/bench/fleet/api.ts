@@ -36,10 +36,10 @@ export async function watchForever<T extends KubeObject>(
 /** Sends a request for each item, eight at a time: as fast as the API server takes them, but none waits in a queue past its deadline. */
 export async function forEachConcurrently<T>(all: readonly T[], request: (each: T) => Promise<void>): Promise<void> {
   const left = all.values();
-  const lane = async () => {
+  const worker = async () => {
     for (const each of left) await request(each);
   };
-  await Promise.all(Array.from({ length: 8 }, lane));
+  await Promise.all(Array.from({ length: 8 }, worker));
 }
 
 /** Swallows 409 and 404: the object exists already or has changed, and the watch delivers its current state. */

@@ -4,7 +4,7 @@ import type { AuthEntry } from '../../../etcd/auth.ts';
 import type { DataHash } from '../../../etcd/etcd.ts';
 import { Auth, Maintenance } from '../../../etcd/gen/rpc_pb.ts';
 import { toEtcdError } from '../../../etcd/grpc-errors.ts';
-import { deepEqual } from '../../../values/same.ts';
+import { deepEqual } from '../../../values/deep-equal.ts';
 import { maxRevision } from '../../formats/bucket-facts.ts';
 import type { MemberConnection } from './member-connection.ts';
 import type { SourceCluster } from './source.ts';

@@ -1,6 +1,6 @@
 // Tracks what the store has of the history, and deletes what is older than `keep`. Others can delete, too, so it lists again now and then.
 // Danger avoided: the recorder deletes the history of another cluster with the same name, or what a running restore still reads.
-import { deepEqual } from '../../../values/same.ts';
+import { deepEqual } from '../../../values/deep-equal.ts';
 import { AgentError } from '../../failure.ts';
 import type { KeyChange } from '../../protocol/key-sets.ts';
 import { snapshotID } from '../../protocol/names.ts';

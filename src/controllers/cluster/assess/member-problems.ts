@@ -40,10 +40,6 @@ function notServingMessage(m: ObservedMember, answer: ReachableMemberAnswer): st
 /** One text for whichever call has timed out: each change of the status is a write. */
 const tooSlowMessage = 'it accepts connections, but answers no linearizable read in time';
 
-/** Lists for a status message why each of these members does not run or serve, as `name: problem`. */
-export const formatMemberProblems = (members: readonly ObservedMember[]): string =>
-  members.map((m) => `${m.name}: ${memberProblem(m)}`).join('; ');
-
 /** The status message for a member whose container waits for its ticket, the ConfigMap without which etcd does not start. */
 function awaitingTicketMessage(m: ObservedMember): string {
   if (m.ticket !== undefined) return 'it is about to start';

@@ -2,7 +2,7 @@
 import { delegatedPrefixes } from '../../../crd/helpers/access.ts';
 import { patterns } from '../../../crd/schema/patterns.ts';
 import type { NetworkPolicy } from '../../../kube/objects.ts';
-import { deepEqual } from '../../../values/same.ts';
+import { deepEqual } from '../../../values/deep-equal.ts';
 import { desiredNetworkPolicy, namespacesInLastRule } from '../desired/network-policy.ts';
 import { isAsDesired } from '../desired/user-fields.ts';
 import type { Observed } from '../observed/observed.ts';

@@ -1,6 +1,6 @@
 // What the status says about a degraded member, and the step that notes its incident. Pure.
 import { replaceAfterMs } from '../../../crd/helpers/recovery.ts';
-import { deepEqual } from '../../../values/same.ts';
+import { deepEqual } from '../../../values/deep-equal.ts';
 import { openIncidentOf, recoveryMs } from '../assess/degraded/incidents.ts';
 import { isRestartLeft, suspectOf } from '../assess/degraded/mitigation.ts';
 import { hasTimerLasted, recoveringTimer } from '../assess/timers.ts';

@@ -54,7 +54,7 @@ function policyNotAppliedWarning(o: Observed): NetworkPolicyWarning | undefined 
 
 /** Warns that the policy still admits former tenants, because an update was refused. While the cluster has EtcdUsers, UsersNotUpdated reports that. */
 function staleTenantsWarning(o: Observed): NetworkPolicyWarning | undefined {
-  const refused = o.earlier?.refusedAside?.find(({ target }) => target === policyNameOf(o));
+  const refused = o.earlier?.refusedInBackground?.find(({ target }) => target === policyNameOf(o));
   if (refused === undefined || o.grants !== undefined) return undefined;
   return {
     reason: 'NetworkPolicyNotApplied',

@@ -115,7 +115,7 @@ export const needs = {
   certificates: 'the certificates of members with TLS exist',
   'own leader': 'the cluster is not a standby that a feeder leads',
   'no switch': 'no switch has begun that is neither complete nor rolled back',
-  'copy members': 'the standby can go on with its members',
+  'standby members': 'the standby can go on with its members',
   'running members': 'the cluster is not hibernated, and all first members are ready to start',
   'started members': 'all first members have started',
   'own data': 'no member belongs to another etcd cluster',

@@ -2,7 +2,7 @@
 // In rotation, one member reports its status: leader, alarms and sizes. The others answer a linearizable read of the membership list.
 import { toEtcdEndpoint, type MemberTarget } from '../../../etcd/endpoint.ts';
 import type { MemberListEntry, EtcdStatus } from '../../../etcd/etcd.ts';
-import { deepEqual } from '../../../values/same.ts';
+import { deepEqual } from '../../../values/deep-equal.ts';
 import { reachableAnswerOf, listedMembers, type ReachableMemberAnswer } from '../assess/members.ts';
 import { isWithinFivePercent } from '../assess/space.ts';
 import { answerOfStatus, toListedMember } from '../observed/answer.ts';

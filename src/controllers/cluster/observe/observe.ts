@@ -8,7 +8,7 @@ import type { Etcd } from '../../../etcd/etcd.ts';
 import type { Name } from '../../../kube/kube.ts';
 import { claimKind, podKind, serviceKind } from '../../../kube/objects.ts';
 import { rejectOnAbort } from '../../../values/aborted.ts';
-import { deepEqual } from '../../../values/same.ts';
+import { deepEqual } from '../../../values/deep-equal.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { clusterNameOf, type ClusterName } from '../desired/names.ts';
 import { findAuthNotes } from '../observed/auth/auth.ts';

@@ -3,7 +3,7 @@
 // Danger avoided: an act on an object whose change the watch has not reported yet.
 import type { Name } from '../../../kube/kube.ts';
 import { claimKind } from '../../../kube/objects.ts';
-import { deepEqual } from '../../../values/same.ts';
+import { deepEqual } from '../../../values/deep-equal.ts';
 import { readVolumes } from './by-name.ts';
 import { observeLabelled, reusableKinds, type ReusedReads } from './kube.ts';
 import { withEffectiveSize } from './observe.ts';

@@ -137,7 +137,7 @@ export interface EarlierObservation {
   /** The last refusal for each user. */
   readonly passwordsRefused?: readonly RefusedPassword[];
   /** Background steps that were refused in the last minute. */
-  readonly refusedAside?: readonly RefusedStep[];
+  readonly refusedInBackground?: readonly RefusedStep[];
   /** Kubernetes has refused the Pods that check new images, in the last five minutes and for this generation of the spec. */
   readonly imagePodsRefused?: { readonly generation: number | undefined; readonly message: string };
 }

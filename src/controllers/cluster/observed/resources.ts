@@ -2,7 +2,7 @@
 import { annotations } from '../../../crd/labels.ts';
 import { findPodCondition, type Pod } from '../../../kube/objects.ts';
 import { tryParseJSON } from '../../../values/json.ts';
-import { isRecord } from '../../../values/same.ts';
+import { isRecord } from '../../../values/deep-equal.ts';
 import { parseTimeMs } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import type { Resources } from '../desired/amounts.ts';

@@ -5,7 +5,7 @@ import type {
   QuorumLossStatus,
   RecoveryStatus,
 } from '../../../crd/schema/etcdcluster.ts';
-import { deepEqual } from '../../../values/same.ts';
+import { deepEqual } from '../../../values/deep-equal.ts';
 import { rfc3339 } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { latchedClusterID } from '../assess/identity.ts';

@@ -3,7 +3,7 @@
 // Danger avoided: a status that is late. So a cluster is idle only while the watches and the probe see all that a full reconcile would see. Pure.
 // Why this way: docs/decisions/0039-idle-clusters.md
 import { natureOf } from '../../../crd/reasons.ts';
-import { deepEqual } from '../../../values/same.ts';
+import { deepEqual } from '../../../values/deep-equal.ts';
 import { hasUsers } from '../assess/auth/auth.ts';
 import { reachableAnswerOf, isVoter } from '../assess/members.ts';
 import { runningTimers } from '../assess/running-timers.ts';
@@ -31,7 +31,7 @@ function hasNothingToDo(o: Observed): boolean {
   const isOnPurpose = [decided, ...decided.held].every(
     ({ kind, reason }) => kind === 'settled' || (kind === 'wait' && natureOf(reason) === 'purpose'),
   );
-  return isOnPurpose && backgroundAct === undefined && o.earlier?.refusedAside === undefined;
+  return isOnPurpose && backgroundAct === undefined && o.earlier?.refusedInBackground === undefined;
 }
 
 /**

@@ -2,7 +2,7 @@
 import { annotations as notes, labels } from '../../../crd/labels.ts';
 import type { MemberTLS } from '../../../etcd/tls-arguments.ts';
 import type { Claim, Pod } from '../../../kube/objects.ts';
-import { deepEqual } from '../../../values/same.ts';
+import { deepEqual } from '../../../values/deep-equal.ts';
 import { clusterName, originalUIDOf } from '../assess/identity.ts';
 import { wantsPasswordAuth } from '../assess/auth/login.ts';
 import { mediumOfNewMembers } from '../assess/medium.ts';

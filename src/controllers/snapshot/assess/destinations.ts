@@ -1,7 +1,7 @@
 // Which destinations the author of an EtcdSnapshot has chosen, and whether agents use them. Pure.
 import type { Destination } from '../../../crd/schema/destination.ts';
 import { originOf } from '../../../crd/helpers/origin.ts';
-import { deepEqual } from '../../../values/same.ts';
+import { deepEqual } from '../../../values/deep-equal.ts';
 import {
   restrictionsOf,
   violationOf,

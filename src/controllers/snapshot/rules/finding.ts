@@ -6,7 +6,7 @@ import type { Destination } from '../../../crd/schema/destination.ts';
 import { originOf, type ObjectOrigin } from '../../../crd/helpers/origin.ts';
 import type { Reason } from '../../../crd/reasons.ts';
 import { hash } from '../../../values/hash.ts';
-import { deepEqual } from '../../../values/same.ts';
+import { deepEqual } from '../../../values/deep-equal.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { alternativeDestination } from '../../../crd/helpers/same-store.ts';
 import { restrictionViolationOf } from '../assess/destinations.ts';

@@ -2,7 +2,7 @@
 import { restrictionKey, restrictionText } from '../../../crd/helpers/agent-settings.ts';
 import { annotations, labels } from '../../../crd/labels.ts';
 import { hash } from '../../../values/hash.ts';
-import { isRecord, deepEqual } from '../../../values/same.ts';
+import { isRecord, deepEqual } from '../../../values/deep-equal.ts';
 import { pickAgentSpec } from '../../agent-pod/spec.ts';
 import { isSnapshotBeingDeleted } from '../assess/state.ts';
 import { keptSettingsConfigMap, parseKeptSettings } from '../desired/kept-settings.ts';

@@ -10,7 +10,7 @@ import type { EtcdSnapshot } from '../../../crd/schema/etcdsnapshot.ts';
 import { reasons } from '../../../crd/reasons.ts';
 import { hash } from '../../../values/hash.ts';
 import { durationMs } from '../../../values/duration.ts';
-import { deepEqual } from '../../../values/same.ts';
+import { deepEqual } from '../../../values/deep-equal.ts';
 import { isJustCreated, rfc3339 } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { chooseSnapshotMember } from '../../agent-pod/member.ts';

@@ -1,31 +1,31 @@
 // On how many clusters scenarios run, and how their results count.
 import { describe, expect, test } from '@jest/globals';
 import { scenarios } from '../../../e2e/scenarios.ts';
-import { calmFirst, disruptiveFirst, runScenarios, type AttemptOutcome } from '../../../support/e2e/runner.ts';
+import { namespacedFirst, disruptiveFirst, runScenarios, type AttemptOutcome } from '../../../support/e2e/runner.ts';
 import { DeadlineMissed } from '../../../support/e2e/failures.ts';
 import { createThrottle } from '../../../support/e2e/throttle.ts';
 import { rollbackError } from '../../../support/move-in/steps.ts';
 import type { Scenario } from '../../../support/e2e/scenario.ts';
-import { byIPFamily, e2eResult, laneOrdersFor } from '../../../../tools/testing/e2e.ts';
+import { byIPFamily, e2eResult, groupOrdersFor } from '../../../../tools/testing/e2e.ts';
 import { parseTestOptions } from '../../../../tools/testing/options.ts';
 import { selectTests } from '../../../../tools/testing/selection.ts';
 
 const existing = { operator: 'r/o:1', writer: 'r/w:1' };
 
 describe('clusters', () => {
-  test('one begins with what troubles nodes or the operator, another with what is calm', () => {
-    expect(laneOrdersFor({}, scenarios)).toEqual([disruptiveFirst, calmFirst]);
+  test('one begins with what troubles nodes or the operator, another with what is namespaced', () => {
+    expect(groupOrdersFor({}, scenarios)).toEqual([disruptiveFirst, namespacedFirst]);
   });
 
   test('none is started for nothing', () => {
-    const isCalm = ({ lane }: Scenario) => lane === 'calm';
-    expect(laneOrdersFor({}, scenarios.filter(isCalm))).toEqual([calmFirst]);
+    const isNamespaced = ({ group }: Scenario) => group === 'namespace';
+    expect(groupOrdersFor({}, scenarios.filter(isNamespaced))).toEqual([namespacedFirst]);
     expect(
-      laneOrdersFor(
+      groupOrdersFor(
         {},
-        scenarios.filter((one) => !isCalm(one)),
+        scenarios.filter((one) => !isNamespaced(one)),
       ),
-    ).toEqual([calmFirst]);
+    ).toEqual([namespacedFirst]);
   });
 
   test('only the scenario ipv6 gets an IPv6-only one: with --all, and in exactly one shard', () => {
@@ -37,7 +37,7 @@ describe('clusters', () => {
   });
 
   test('one that is not ours has to do for all', () => {
-    expect(laneOrdersFor({ existing }, scenarios)).toEqual([calmFirst]);
+    expect(groupOrdersFor({ existing }, scenarios)).toEqual([namespacedFirst]);
   });
 });
 
@@ -45,11 +45,11 @@ describe('a scenario that fails once', () => {
   const hang = { error: new DeadlineMissed('not done in 5 s') };
 
   async function resultOf(first: AttemptOutcome, all: boolean) {
-    const scenario: Scenario = { name: 'it', level: 'core', lane: 'calm', run: () => Promise.resolve() };
+    const scenario: Scenario = { name: 'it', level: 'core', group: 'namespace', run: () => Promise.resolve() };
     const outcomes = [first];
     const verdicts = await runScenarios({
       waiting: [scenario],
-      order: calmFirst,
+      order: namespacedFirst,
       turn: createThrottle(),
       attempt: () => Promise.resolve(outcomes.shift() ?? {}),
       onVerdict: () => undefined,

@@ -2,7 +2,7 @@
 import { usernamesOf } from '../../../../crd/helpers/accounts.ts';
 import { passwordOverlapMs, type GrantedState, type PasswordGeneration } from '../../../../crd/helpers/grants.ts';
 import type { AuthChange } from '../../../../etcd/auth.ts';
-import { deepEqual } from '../../../../values/same.ts';
+import { deepEqual } from '../../../../values/deep-equal.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
 import type { EtcdUserFacts } from '../../observed/auth/grants.ts';
 import { etcdUserOf, hasAccountRole, ownUsers, conflictingUsersOf, type KnownAccount } from './accounts.ts';

@@ -10,7 +10,7 @@ import {
 } from '../../../../etcd/auth.ts';
 import { minorOf } from '../../../../etcd/versions.ts';
 import { claimKind, type ConfigMap } from '../../../../kube/objects.ts';
-import { deepEqual } from '../../../../values/same.ts';
+import { deepEqual } from '../../../../values/deep-equal.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
 import { authNotesName, clusterLabels, type ClusterName } from '../../desired/names.ts';
 import { ownedObjectMetadata, ownerReferences } from '../../desired/user-fields.ts';

@@ -49,7 +49,7 @@ const refusedStepBackoffMs = 30_000;
 
 /** Whether a step with this target was refused recently. It then waits, so that the others go on. */
 export const isStepBackingOff = ({ earlier, now }: AccountInputs, target: string): boolean =>
-  earlier?.refusedAside?.some((each) => each.target === target && now - each.at < refusedStepBackoffMs) === true;
+  earlier?.refusedInBackground?.some((each) => each.target === target && now - each.at < refusedStepBackoffMs) === true;
 
 /** Plans the etcd changes for the account of each EtcdUser, in the order of their rights to a name. */
 export const planAccountWork: (o: AccountInputs) => readonly AccountWork[] = memoizeByObject((o) => {

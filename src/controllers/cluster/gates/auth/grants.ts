@@ -93,7 +93,7 @@ function migratedUsersWarning(o: Observed): GrantWarning | undefined {
 
 /** Warns that Kubernetes or etcd has refused a background change for an EtcdUser's account. */
 function refusedStepWarning({ grants, earlier }: Observed): GrantWarning | undefined {
-  const [first] = grants === undefined ? [] : (earlier?.refusedAside ?? []);
+  const [first] = grants === undefined ? [] : (earlier?.refusedInBackground ?? []);
   return (
     first && {
       reason: 'UsersNotUpdated',

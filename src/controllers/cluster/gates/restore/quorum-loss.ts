@@ -11,7 +11,7 @@ import {
 } from '../../../../crd/helpers/recovery.ts';
 import type { Restore } from '../../../../crd/schema/restore.ts';
 import { durationMs } from '../../../../values/duration.ts';
-import { deepEqual } from '../../../../values/same.ts';
+import { deepEqual } from '../../../../values/deep-equal.ts';
 import { parseTimeMs } from '../../../../values/time.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
 import { presumedVoters } from '../../assess/members.ts';

@@ -1,7 +1,7 @@
 // The steps that move the clients of the source to the members, after the takeover. Pure.
 import { replacementNote } from '../../../../crd/helpers/replacement.ts';
 import { labels } from '../../../../crd/labels.ts';
-import { deepEqual } from '../../../../values/same.ts';
+import { deepEqual } from '../../../../values/deep-equal.ts';
 import { rfc3339 } from '../../../../values/time.ts';
 import { clusterName, latchedClusterID } from '../../assess/identity.ts';
 import { standbyMembers } from '../../assess/standby/standby.ts';

@@ -11,7 +11,7 @@ import type { Endpoint } from '../../../../etcd/etcd.ts';
 import { isNamespaceBeingDeleted, orAbsent } from '../../../../kube/absent.ts';
 import type { Kube } from '../../../../kube/kube.ts';
 import { secretKind, type ConfigMap } from '../../../../kube/objects.ts';
-import { deepEqual } from '../../../../values/same.ts';
+import { deepEqual } from '../../../../values/deep-equal.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
 import { namesCluster, userListOptions } from '../../../shared/cluster-users.ts';
 import {

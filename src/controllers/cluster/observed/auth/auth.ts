@@ -4,7 +4,7 @@ import type { EtcdClusterSpec } from '../../../../crd/schema/etcdcluster.ts';
 import type { AuthEntry } from '../../../../etcd/auth.ts';
 import type { ConfigMap, Secret } from '../../../../kube/objects.ts';
 import { decodePassword, type PasswordFlaw } from '../../../../values/password.ts';
-import { isRecord } from '../../../../values/same.ts';
+import { isRecord } from '../../../../values/deep-equal.ts';
 import { authNotesName, type ClusterName } from '../../desired/names.ts';
 
 /** A reference to the key of a Secret that holds a password. */

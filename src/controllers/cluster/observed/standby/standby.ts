@@ -4,7 +4,7 @@ import { agentContainer } from '../../../../agent/protocol/task.ts';
 import type { EtcdCluster, StandbyPhase } from '../../../../crd/schema/etcdcluster.ts';
 import { annotations, labels } from '../../../../crd/labels.ts';
 import type { Pod } from '../../../../kube/objects.ts';
-import { isRecord } from '../../../../values/same.ts';
+import { isRecord } from '../../../../values/deep-equal.ts';
 import { parseTimeMs } from '../../../../values/time.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
 import { parseJsonAs } from '../../../agent-pod/answer.ts';

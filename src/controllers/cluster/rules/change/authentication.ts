@@ -1,7 +1,7 @@
 // Users, roles and passwords in etcd follow the spec. Authentication is turned on last, so no application loses its access.
 // Danger avoided: an operator that etcd refuses. So authentication is on only while every member knows the operator, by its certificate or its password.
 // Why this is a rule, with notes in a ConfigMap: docs/decisions/0017-users.md
-import { deepEqual } from '../../../../values/same.ts';
+import { deepEqual } from '../../../../values/deep-equal.ts';
 import { formatShortList, quoteIfUnusual } from '../../../../values/sentence.ts';
 import {
   planAuthChanges,

@@ -3,7 +3,7 @@
 // Danger avoided: the role root for a password that somebody else knows. So the user gets its password first, and its role afterwards.
 import { operatorPasswordKey, tlsNames } from '../../../../crd/tls-names.ts';
 import { operatorUser, type AuthEntry } from '../../../../etcd/auth.ts';
-import { deepEqual } from '../../../../values/same.ts';
+import { deepEqual } from '../../../../values/deep-equal.ts';
 import { withFullStop } from '../../../../values/sentence.ts';
 import { isAuthOn, isBetween34And35, currentAuthNotes } from '../../assess/auth/auth.ts';
 import { disconnectedWithout } from '../../assess/connections.ts';

@@ -7,7 +7,7 @@ import type { Reason } from '../../../../crd/reasons.ts';
 import type { Restore } from '../../../../crd/schema/restore.ts';
 import { needsAuthInData } from '../../../../crd/helpers/tenants.ts';
 import { compareVersionStrings } from '../../../../etcd/upgrade-path.ts';
-import { deepEqual } from '../../../../values/same.ts';
+import { deepEqual } from '../../../../values/deep-equal.ts';
 import { rfc3339 } from '../../../../values/time.ts';
 import { dataLossReason } from '../../assess/data.ts';
 import { clusterName, isFormerMember, isRecovering, wasKnown } from '../../assess/identity.ts';

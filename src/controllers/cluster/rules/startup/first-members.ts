@@ -1,7 +1,7 @@
 // The names of the first members. Until a first member can start, they follow the spec: what was wrong can be corrected by an edit.
 // A wrong image, flag or selector needs only a new Pod. Another version, size or volume needs other members. A member can serve clients before
 // the operator sees it, so all is final once `status.bootstrap.startTime` is written, before the first ticket.
-import { deepEqual } from '../../../../values/same.ts';
+import { deepEqual } from '../../../../values/deep-equal.ts';
 import { formatShortList } from '../../../../values/sentence.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
 import { volumeSizeForBackup } from '../../assess/growth.ts';

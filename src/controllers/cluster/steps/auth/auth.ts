@@ -4,7 +4,7 @@ import { EtcdError, KubeError, PasswordRefusedError } from '../../../../errors.t
 import type { AuthEntry } from '../../../../etcd/auth.ts';
 import { configMapKind, secretKind, type ConfigMap } from '../../../../kube/objects.ts';
 import { withoutFinalLineBreak } from '../../../../values/password.ts';
-import { deepEqual } from '../../../../values/same.ts';
+import { deepEqual } from '../../../../values/deep-equal.ts';
 import { quoteIfUnusual } from '../../../../values/sentence.ts';
 import { desiredAuthNotesConfigMap, currentAuthNotes, type PasswordChange } from '../../assess/auth/auth.ts';
 import { clusterName } from '../../assess/identity.ts';

@@ -5,7 +5,7 @@ import type { EtcdClusterStatus } from '../../../../../src/crd/schema/etcdcluste
 import { KubeError } from '../../../../../src/errors.ts';
 import { minors } from '../../../../../src/etcd/versions.ts';
 import { claimKind, podKind, type Pod } from '../../../../../src/kube/objects.ts';
-import { deepEqual } from '../../../../../src/values/same.ts';
+import { deepEqual } from '../../../../../src/values/deep-equal.ts';
 import { isRestorePod } from '../../../../support/fakes/restore.ts';
 import { captureInterruptions } from '../../../../support/loop/interruptions.ts';
 import { editSpec, createSettled } from '../../../../support/loop/lifecycle.ts';

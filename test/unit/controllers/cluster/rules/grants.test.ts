@@ -4,7 +4,7 @@ import { rootEntries } from '../../../../../src/controllers/cluster/assess/auth/
 import type { GrantFacts } from '../../../../../src/controllers/cluster/observed/auth/grants.ts';
 import { planBackgroundAct, planCluster } from '../../../../../src/controllers/cluster/plan.ts';
 import { warningsOf } from '../../../../../src/controllers/cluster/report/warnings.ts';
-import { grantsRule } from '../../../../../src/controllers/cluster/rules/aside/grants.ts';
+import { grantsRule } from '../../../../../src/controllers/cluster/rules/background/grants.ts';
 import { WatchedUsers } from '../../../../../src/controllers/cluster/users-watch.ts';
 import { parseAccountRole, maxAccounts, accountRoleName } from '../../../../../src/crd/helpers/accounts.ts';
 import type { Grant } from '../../../../../src/crd/helpers/grants.ts';

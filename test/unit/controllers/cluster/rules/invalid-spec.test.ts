@@ -7,8 +7,8 @@ const expected = {
   kind: 'stalled' as const,
   reason: 'InvalidSpec',
   holds: [
-    'copy-members',
-    'copy-birth',
+    'standby-members',
+    'standby-bootstrap',
     'first-members',
     'restore',
     'bootstrap',

@@ -3,7 +3,7 @@ import { describe } from '@jest/globals';
 import { wantedPolicy } from '../../../../../src/controllers/cluster/assess/network-policy.ts';
 import type { NetworkPolicyFacts } from '../../../../../src/controllers/cluster/observed/network-policy.ts';
 import { rulesBlockedBy } from '../../../../../src/controllers/cluster/plan.ts';
-import { tenantNamespacesRule } from '../../../../../src/controllers/cluster/rules/aside/tenant-namespaces.ts';
+import { tenantNamespacesRule } from '../../../../../src/controllers/cluster/rules/background/tenant-namespaces.ts';
 import { networkPolicyRule } from '../../../../../src/controllers/cluster/rules/objects/network-policy.ts';
 import { delegatingAuth } from '../../../../support/loop/accounts.ts';
 import { tlsSpec } from '../../../../support/loop/certificates.ts';

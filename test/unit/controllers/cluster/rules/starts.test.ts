@@ -1,5 +1,5 @@
 // Which containers are recorded without a comparison of their data.
-import { startsRule } from '../../../../../src/controllers/cluster/rules/aside/starts.ts';
+import { startsRule } from '../../../../../src/controllers/cluster/rules/background/starts.ts';
 import {
   latched,
   member,

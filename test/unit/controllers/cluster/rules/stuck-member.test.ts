@@ -1,5 +1,5 @@
 // The order of the notes about a degraded member. test/simulation/degraded has its whole stories.
-import { incidentsRule } from '../../../../../src/controllers/cluster/rules/aside/incidents.ts';
+import { incidentsRule } from '../../../../../src/controllers/cluster/rules/background/incidents.ts';
 import { stuckMemberRule } from '../../../../../src/controllers/cluster/rules/members/stuck-member.ts';
 import { timerRunningFor } from '../../../../support/builders/leaving-members.ts';
 import * as build from '../../../../support/builders/observed.ts';

@@ -1,12 +1,12 @@
 // A new cluster that waits for its turn gets no object, and says why.
 import { rulesBlockedBy } from '../../../../../src/controllers/cluster/plan.ts';
-import { turnRule } from '../../../../../src/controllers/cluster/rules/objects/turn.ts';
+import { creationLimitRule } from '../../../../../src/controllers/cluster/rules/objects/creation-limit.ts';
 import { observed, beforeBootstrap, withSpec, type Modifier } from '../../../../support/builders/observed.ts';
 import { testRuleTable } from '../../../../support/rule-table.ts';
 
 const withoutTurn: Modifier = (o) => ({ ...o, waitsForTurn: true });
 
-testRuleTable(turnRule, {
+testRuleTable(creationLimitRule, {
   'a new cluster that has its turn': {
     given: observed(beforeBootstrap),
   },

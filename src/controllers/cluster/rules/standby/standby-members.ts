@@ -3,7 +3,7 @@
 // Why a standby is rebuilt: docs/decisions/0038-copies-that-begin-again.md
 import { annotations } from '../../../../crd/labels.ts';
 import { durationMs } from '../../../../values/duration.ts';
-import { deepEqual } from '../../../../values/same.ts';
+import { deepEqual } from '../../../../values/deep-equal.ts';
 import { formatShortList, withFullStop } from '../../../../values/sentence.ts';
 import { parseTimeMs } from '../../../../values/time.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
@@ -41,7 +41,7 @@ import { deleteTicket } from '../../steps/ticket.ts';
 
 /** The rule that chooses the members of a standby, and rebuilds it on new PVCs when they cannot go on. */
 export const standbyMembersRule: Rule = {
-  name: 'copy-members',
+  name: 'standby-members',
   does: 'Chooses the members of a standby, and other ones on new PVCs if the standby must begin again.',
   avoids: 'The last copy of the data is deleted, or a volume that has writes of its own.',
   decide(o) {
@@ -53,7 +53,7 @@ export const standbyMembersRule: Rule = {
 };
 
 /** The precondition of rules that is unmet while a standby cannot go on with its present members. */
-const lacks = ['copy members'] as const;
+const lacks = ['standby members'] as const;
 
 /** Stalls a standby if a PVC lacks the annotation that it has only replicated data. Nothing else proves that no client has ever written to it. */
 function stallOnNonStandbyClaim(o: Observed): RuleVerdict | undefined {

@@ -41,7 +41,7 @@ import { ticketOptions, writeTicket } from '../../steps/ticket.ts';
 
 /** The rule that bootstraps a standby: it restores one snapshot of the source to all PVCs, and starts the members together. */
 export const standbyBootstrapRule: Rule = {
-  name: 'copy-birth',
+  name: 'standby-bootstrap',
   does: 'Restores one snapshot of the source to the PVCs of all members of a standby, and starts them together.',
   avoids: 'Members of a standby begin with different data, start empty, or elect a leader.',
   decide(o) {

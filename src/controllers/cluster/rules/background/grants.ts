@@ -3,7 +3,7 @@
 // Why the rule runs in the background of the plan, and why the name of a role is its note: docs/decisions/0030-etcdusers.md
 import { grantsKey, grantsConfigMapName, passwordSeedSecretName, type Grant } from '../../../../crd/helpers/grants.ts';
 import type { ObjectMeta } from '../../../../kube/objects.ts';
-import { deepEqual } from '../../../../values/same.ts';
+import { deepEqual } from '../../../../values/deep-equal.ts';
 import { formatShortList, quoteIfUnusual } from '../../../../values/sentence.ts';
 import { desiredAuthNotesConfigMap } from '../../assess/auth/auth.ts';
 import {

@@ -3,8 +3,8 @@ import { isHibernated } from '../../assess/wanted.ts';
 import { wait, type Rule } from '../../gates/rule.ts';
 
 /** The rule that limits how many clusters are created at once: a new one waits for a slot. */
-export const turnRule: Rule = {
-  name: 'turn',
+export const creationLimitRule: Rule = {
+  name: 'creation-limit',
   does: 'Lets a new cluster wait while many others are being created.',
   avoids: 'The PVC and the Pod of a repair wait behind those of hundreds of new clusters.',
   decide(o) {

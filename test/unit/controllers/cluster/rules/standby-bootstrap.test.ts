@@ -1,6 +1,6 @@
 // All members of a copy begin with one snapshot of the source.
 import { expect, test } from '@jest/globals';
-import { standbyBootstrapRule } from '../../../../../src/controllers/cluster/rules/standby/copy-birth.ts';
+import { standbyBootstrapRule } from '../../../../../src/controllers/cluster/rules/standby/standby-bootstrap.ts';
 import { bootstrapObservations, withSource, withFeederState } from '../../../../support/loop/standbys.ts';
 import { observed } from '../../../../support/builders/observed.ts';
 import { testRuleTable } from '../../../../support/rule-table.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { deepEqual } from '../../../src/values/same.ts';
+import { deepEqual } from '../../../src/values/deep-equal.ts';
 
 test.each<[string, unknown, unknown]>([
   ['fields in another order', { a: 1, b: [2] }, { b: [2], a: 1 }],

@@ -1,7 +1,7 @@
 // When a copy begins again, and which PVCs stay.
 import type { Latch } from '../../../../../src/controllers/cluster/observed/latch.ts';
 import type { Observed } from '../../../../../src/controllers/cluster/observed/observed.ts';
-import { standbyMembersRule } from '../../../../../src/controllers/cluster/rules/standby/copy-members.ts';
+import { standbyMembersRule } from '../../../../../src/controllers/cluster/rules/standby/standby-members.ts';
 import {
   advancedBy,
   bootstrapObservations,
@@ -18,7 +18,7 @@ const name = follows.members[0]?.name ?? '';
 const next = follows.freshNames[0] ?? '';
 const halt = { cause: 'Compacted', message: 'The source has compacted revision 101.' } as const;
 const halted = withFeederState(advancedBy(follows, 60_000), { halt });
-const holds = ['copy-birth', 'following'];
+const holds = ['standby-bootstrap', 'following'];
 const noting = { kind: 'act', reason: 'BeginningAgain', steps: [`Latch ${name}`] } as const;
 
 const withNotes = (o: Observed, latch: Latch): Observed => ({
