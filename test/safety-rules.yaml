@@ -85,9 +85,9 @@ test/unit/controllers/certificates/trial.test.ts:
 test/unit/controllers/certificates/users.test.ts:
   - the Secret of a user that belongs to others stays
   - auth.users gets no certificate with the name of an EtcdUser
-test/unit/controllers/cluster/auth-steps.test.ts:
+test/unit/controllers/cluster/steps/auth-steps.test.ts:
   - a password that changed since the look is read again
-test/unit/controllers/cluster/auth.test.ts:
+test/unit/controllers/cluster/loop/auth.test.ts:
   - clients of a new cluster wait for authentication
   - members keep https while authentication is on
   - members keep client certificates while authentication is on, and the operator has no password
@@ -97,13 +97,13 @@ test/unit/controllers/cluster/auth.test.ts:
   - a user is noted before it exists
   - passwords stay out of the record of a look
   - a user that the spec no longer lists loses its access also after the cluster was created again
-test/unit/controllers/cluster/login.test.ts:
+test/unit/controllers/cluster/loop/login.test.ts:
   - members ask for certificates until the operator has its password
   - a user _operator of others never gets the role root with its password
   - a password that another object hands to an application is not that of the operator
-test/unit/controllers/cluster/login-closed.test.ts:
+test/unit/controllers/cluster/loop/login-closed.test.ts:
   - members with certificates or restored data ask for certificates until authentication is on
-test/unit/controllers/cluster/lockout.test.ts:
+test/unit/controllers/cluster/loop/lockout.test.ts:
   - restored data lets the operator in, whatever users it has
   - no Service sends clients without a certificate to a member that asks for one
   - a password that etcd has refused is sent at most once a minute
@@ -112,26 +112,26 @@ test/unit/controllers/cluster/rules/login.test.ts:
   - a member that has let the operator in restarts only while all voters are healthy
 test/unit/controllers/cluster/rules/lockout.test.ts:
   - a restart that lets the operator in costs neither quorum nor data in memory
-test/unit/controllers/cluster/passwords.test.ts:
+test/unit/controllers/cluster/loop/passwords.test.ts:
   - on a cluster that clients use, all users have their passwords before authentication is on
   - a password that 0.1.0 has set without its line break stays so
-test/unit/controllers/cluster/backed-up.test.ts:
+test/unit/controllers/cluster/report/backed-up.test.ts:
   - a cluster without any snapshot is not BackedUp
   - a cluster whose newest snapshot has other data is not BackedUp
-test/unit/controllers/cluster/check-at-boot.test.ts:
+test/unit/controllers/cluster/steps/check-at-boot.test.ts:
   - all members start with the check at boot after one of them has failed it
   - a failed check counts before it is noted
   - a missing check at boot stays as the note that the member was not compared
   - members that start together do not defragment first
-test/unit/controllers/cluster/compare-compactions.test.ts:
+test/unit/controllers/cluster/observe/compare-compactions.test.ts:
   - 'the last compaction is asked for only if each member has its hash: a member that has just started would read all its data'
   - hashes of different compactions are not compared
-test/unit/controllers/cluster/compare-data.test.ts:
+test/unit/controllers/cluster/observe/compare-data.test.ts:
   - hashes are compared only for the same revisions
   - members that were compared are not asked again
   - each new reason needs a new comparison
   - large members with clients run a full hash one at a time
-test/unit/controllers/cluster/starts.test.ts:
+test/unit/controllers/cluster/assess/starts.test.ts:
   - no member is asked for the hash of a compaction that it has not finished
   - a compaction for a hash gives up at most two revisions, and none that the recorder needs
   - a member without any check neither leads nor feeds a learner
@@ -141,22 +141,22 @@ test/unit/controllers/cluster/loop/starts.test.ts:
   - a rollout waits for the comparison of the last start
   - an operator upgrade closes no gate and starts no hash
   - a cluster without writes is compared once a day
-test/unit/controllers/cluster/cut-off-learner.test.ts:
+test/unit/controllers/cluster/rules/cut-off-learner.test.ts:
   - a learner that is cut off is no successor
-test/unit/controllers/cluster/emptied-disks.test.ts:
+test/unit/controllers/cluster/report/emptied-disks.test.ts:
   - starts on an empty disk do not begin the time of the spec again
   - an early failure to start does not make a member lost
   - a member that is ready has its data
-test/unit/controllers/cluster/evictions.test.ts:
+test/unit/controllers/cluster/loop/evictions.test.ts:
   - the other members serve when a counted Pod is deleted
   - the operator soon repeats an eviction that the PodDisruptionBudget refused
-test/unit/controllers/cluster/fence-on-retry.test.ts:
+test/unit/controllers/cluster/loop/fence-on-retry.test.ts:
   - what is about to be done is written under the resourceVersion that was read
-test/unit/controllers/cluster/image-pod.test.ts:
+test/unit/controllers/cluster/observe/image-pod.test.ts:
   - a check that still runs has no result yet
-test/unit/controllers/cluster/running-timers.test.ts:
+test/unit/controllers/cluster/assess/running-timers.test.ts:
   - what the last operator has not seen for long does not count
-test/unit/controllers/cluster/join.test.ts:
+test/unit/controllers/cluster/observe/join.test.ts:
   - a member whose image is possibly missing is not ready to start
   - a foreign Pod with the name of a member is not the member
 test/unit/controllers/cluster/loop/announcement.test.ts:
@@ -236,14 +236,14 @@ test/unit/controllers/cluster/loop/versions.test.ts:
   - 3.7 starts only after a raft snapshot, which replaces the log of 3.5
   - a downgrade is enabled in etcd before the first member changes
   - no member is replaced during a downgrade
-test/unit/controllers/cluster/medium-rules.test.ts:
+test/unit/controllers/cluster/rules/medium-rules.test.ts:
   - a new member on an old medium never joins
   - a Pod in memory without a PVC is not a leftover
   - a learner in memory needs its Pod, and a learner on a volume its PVC
   - the medium is noted before a member starts
   - first members count on the medium that they have
   - a cluster with old PVCs is deleted together with them
-test/unit/controllers/cluster/medium.test.ts:
+test/unit/controllers/cluster/assess/medium.test.ts:
   - the medium is known for each member
   - a ticket is enough to know the medium
   - with an old ticket, members are on volumes if the cluster has PVCs
@@ -257,21 +257,21 @@ test/unit/controllers/cluster/medium.test.ts:
   - members on another medium are replaced
   - the plan says why a replacement waits
   - no cluster with data in memory is hibernated
-test/unit/controllers/cluster/memory-down.test.ts:
+test/unit/controllers/cluster/loop/memory-down.test.ts:
   - during a downgrade, no Pod in memory is replaced
   - the same for a restart that an EtcdOperation asks for
   - a change never ends a Pod with data in memory
-test/unit/controllers/cluster/observe-connections.test.ts:
+test/unit/controllers/cluster/observe/observe-connections.test.ts:
   - a learner has the time to hear its announcement
-test/unit/controllers/cluster/observe.test.ts:
+test/unit/controllers/cluster/observe/observe.test.ts:
   - a Pod on a volume that lost its labels is found by its name
   - a PVC gets its labels back, so that a later cluster with the same name finds the data
-test/unit/controllers/cluster/observed-facts.test.ts:
+test/unit/controllers/cluster/observe/observed-facts.test.ts:
   - an old result of the probes is recognized
-test/unit/controllers/cluster/only-volume.test.ts:
+test/unit/controllers/cluster/loop/only-volume.test.ts:
   - no member is replaced for a volume that can grow
   - no member is replaced for a volume that cannot grow, with updatePolicy InPlace
-test/unit/controllers/cluster/placement.test.ts:
+test/unit/controllers/cluster/assess/placement.test.ts:
   - an affinity that is met replaces no member
   - an unknown operator in an affinity replaces no member
 test/unit/controllers/cluster/plan.test.ts:
@@ -282,9 +282,9 @@ test/unit/controllers/cluster/reconcile.test.ts:
   - 'an act needs live reads: a remembered view is good enough to stay settled only'
   - a step that cannot be undone needs consistent lists
   - a look longer ago than a minute says nothing of now
-test/unit/controllers/cluster/report.test.ts:
+test/unit/controllers/cluster/report/report.test.ts:
   - the size in the spec is never lower than the volumes of the voters
-test/unit/controllers/cluster/restart.test.ts:
+test/unit/controllers/cluster/loop/restart.test.ts:
   - an operation that is complete or deleted restarts nothing
 test/contract/etcd/etcd-tokens.contract.ts:
   - after any restore or recovery, an old simple token is refused at once
@@ -292,9 +292,9 @@ test/contract/etcd/etcd-tokens.contract.ts:
 test/unit/etcd/first-index.test.ts:
   - restores in a row never put the raft index ahead of the clock
   - a wrong clock never gives a raft index that a float cannot hold
-test/unit/controllers/cluster/highest-index.test.ts:
+test/unit/controllers/cluster/report/highest-index.test.ts:
   - the status keeps the raft index of members that no longer answer
-test/unit/controllers/cluster/restore-source.test.ts:
+test/unit/controllers/cluster/observe/restore-source.test.ts:
   - a growing raft index does not start a restore again
   - without a choice of a person, verified snapshots go first
   - the snapshot of another etcd cluster never comes back by itself
@@ -424,7 +424,7 @@ test/unit/controllers/cluster/rules/places.test.ts:
   - a member without a node has no connections, whatever old reports say
   - a member with a ticket is no new member, also without a membership list
   - a PVC that is noted as used belongs to no new member
-test/unit/controllers/cluster/crash-loops.test.ts:
+test/unit/controllers/cluster/rules/crash-loops.test.ts:
   - without a quorum, an edit restarts no member that has finished its start
   - an edit deletes no crashing Pod whose data would go with it
 test/unit/controllers/cluster/rules/pods.test.ts:
@@ -590,26 +590,26 @@ test/unit/controllers/cluster/rules/versions.test.ts:
   - the operator does not wait for a process that no kubelet ends
   - the next restart waits until the kubelet has ended the old process
   - the version is noted before the image changes
-test/unit/controllers/cluster/steps.test.ts:
+test/unit/controllers/cluster/steps/steps.test.ts:
   - whether it may still write is asked before each step
-test/unit/controllers/cluster/timers.test.ts:
+test/unit/controllers/cluster/assess/timers.test.ts:
   - what is seen while paused does not count
   - what was not seen at one look begins anew
-test/unit/controllers/cluster/tls-steps.test.ts:
+test/unit/controllers/cluster/loop/tls-steps.test.ts:
   - at most one member listens elsewhere than the list says
   - at most one member listens elsewhere after all Pods are lost
   - a Pod with TLS waits for its CAs
-test/unit/controllers/cluster/tls.test.ts:
+test/unit/controllers/cluster/loop/tls.test.ts:
   - members do not restart when another CA issues certificates
   - members are seen to show a new certificate before they forget the former CA
   - a CA that somebody wrote into its Secret issues nothing before every member trusts it
   - the CA outlives the EtcdCluster together with the PVCs
-test/unit/controllers/cluster/trial.test.ts:
+test/unit/controllers/cluster/assess/trial.test.ts:
   - a spec that has failed is tried on one member only
   - Pods that are lost after a failed change follow the last spec that ran
   - a member that lost its node or its volume does not stop the rollout
   - Pods of the last spec are not replaced by Pods of a failed spec
-test/unit/controllers/cluster/volumes.test.ts:
+test/unit/controllers/cluster/assess/volumes.test.ts:
   - members get a larger quota while the database is full
   - a Pod is created for the volume that its member has
   - no member restarts for a quota that its volume cannot hold
@@ -619,13 +619,13 @@ test/unit/controllers/cluster/volumes.test.ts:
   - members are replaced only with updatePolicy Replace
   - a member whose volume is on a wrong node is replaced
   - a pause of the rollout stops replacements
-test/unit/controllers/cluster/what-to-read.test.ts:
+test/unit/controllers/cluster/observe/what-to-read.test.ts:
   - the operator looks for the PVC of each member that can have one
 test/unit/controllers/cluster/desired/objects.test.ts:
   - no PVC has a label by which Argo CD deletes it
 test/unit/controllers/cluster/desired/pod.test.ts:
   - the kubelet lets a member live that defragments
-test/unit/controllers/cluster/history.test.ts:
+test/unit/controllers/cluster/report/history.test.ts:
   - an old note never says that the cluster is backed up
   - the history learns of a member with other data, and of its last good revision
 test/unit/controllers/history/bases.test.ts:
@@ -677,9 +677,9 @@ test/unit/kube/watcher.test.ts:
   - a watch that ends among its first events forgets no object
 test/unit/kube/known-versions.test.ts:
   - a list from a cache has the last writes of the replica that had the share before
-test/unit/controllers/cluster/shards.test.ts:
+test/unit/controllers/cluster/scheduling/shards.test.ts:
   - no pass begins outside of the open shares
-test/unit/controllers/cluster/visit.test.ts:
+test/unit/controllers/cluster/observe/visit.test.ts:
   - only the replica that works on a cluster makes its members compare their data
 test/unit/kube/sharding/namespace-leases.test.ts:
   - no Lease in default stops the work in another namespace
@@ -828,7 +828,7 @@ test/contract/history/etcd-recovery-targets.contract.ts:
   - an outage of the store never shortens a restore
   - a revision that came after the operation never replaces the data
   - an alarm in the snapshot drops no write of the history
-test/unit/controllers/cluster/overlapping-actions.test.ts:
+test/unit/controllers/cluster/loop/overlapping-actions.test.ts:
   - a restored member is never rolled back to the version of the old members
   - a restore of the newest data never claims all writes from a minority of the volumes
   - the PVC of a member that was removed earlier is not advised for a recovery
@@ -852,7 +852,7 @@ test/unit/agent/restore/plain-file.test.ts:
   - a plain file that is cut, or has a wrong digest, is refused
 test/contract/crd/crd-restore.test.ts:
   - a restore in place to a moment always skips revisions
-test/unit/controllers/cluster/last-recovery-target.test.ts:
+test/unit/controllers/cluster/loop/last-recovery-target.test.ts:
   - a cluster that goes back to the moment of its start always skips revisions
   - a cluster that goes back to its origin gets no later writes of another cluster
 test/unit/controllers/cluster/loop/point-in-time-recovery.test.ts:
@@ -883,7 +883,7 @@ test/unit/plugin/move-in/manifest.test.ts:
 test/contract/plugin/plugin-untrusted-text.test.ts:
   - text of a StatefulSet adds no object to the manifest of move-in
   - the holder of a Lease is no option of kubectl
-test/unit/controllers/cluster/printed-commands.test.ts:
+test/unit/controllers/cluster/report/printed-commands.test.ts:
   - text of an owner, a role or a restore adds no word to a command in the status
   - a truncated message has no part of a command
 test/unit/plugin/untrusted-text.test.ts:
@@ -918,7 +918,7 @@ test/unit/agent/replay/followers.test.ts:
   - a feeder believes in a takeover only if the member lists fewer votes
   - a feeder takes no new term on member lists from before the message of a leader
   - a feeder repeats no headers of a message that it has not accepted
-test/unit/controllers/cluster/warnings.test.ts:
+test/unit/controllers/cluster/report/warnings.test.ts:
   - the status warns while a version of etcd or an open peer port defeats authentication
 test/unit/agent/replay/common-log.test.ts:
   - a new feeder refuses a log that ends before the commit index of another member
@@ -948,7 +948,7 @@ test/unit/controllers/cluster/rules/feeder.test.ts:
   - an outdated feeder does not stay at a source with an early patch of 3.4
 test/unit/controllers/cluster/loop/standby-users.test.ts:
   - after a takeover, clients without a certificate get in, and no member restarts
-test/unit/controllers/cluster/beside-standby.test.ts:
+test/unit/controllers/cluster/loop/beside-standby.test.ts:
   - a copy accepts no operation but Switch, and gives no snapshot and no history
 test/unit/controllers/cluster/rules/faults.test.ts:
   - a test ends a leader only while at least three voters all serve, with their data on disks
@@ -985,13 +985,13 @@ test/unit/controllers/cluster/rules/switch.test.ts:
   - a fence that arrives after the take-back is ended, and that of a takeover never
 test/unit/controllers/cluster/rules/takeover.test.ts:
   - an old Pod is deleted only if it answered as the source, has a PVC, and has no owner that creates it again
-test/unit/controllers/cluster/many-clusters.test.ts:
+test/unit/controllers/cluster/scheduling/many-clusters.test.ts:
   - a repair waits for no creation, and for no healthy cluster
-test/unit/controllers/cluster/many-creations.test.ts:
+test/unit/controllers/cluster/scheduling/many-creations.test.ts:
   - a cluster that finds PVCs of an earlier one waits for no turn
 test/unit/kube/queue/overload.test.ts:
   - the renewal of a Lease waits for no other request
-test/unit/controllers/cluster/ready-to-switch.test.ts:
+test/unit/controllers/cluster/report/ready-to-switch.test.ts:
   - no switch begins from an EtcdCluster that is not paused, or with a Service of another application
   - the status names the writes that the source has accepted after the takeover
   - no switch begins while the members have no room for writes
@@ -1047,7 +1047,7 @@ test/unit/controllers/cluster/loop/network-policy.test.ts:
   - the operator is ready without the permissions for NetworkPolicies
 test/unit/controllers/cluster/rules/network-policy.test.ts:
   - a refused NetworkPolicy does not prolong a cutover
-test/unit/controllers/cluster/network-policy-access.test.ts:
+test/unit/controllers/cluster/loop/network-policy-access.test.ts:
   - an empty list of the NetworkPolicy admits nobody
   - the NetworkPolicy does not separate meshed members, and opens their tunnel ports to nobody else
   - clients and delegated namespaces get only the client port
@@ -1063,7 +1063,7 @@ test/unit/process/finished-objects.test.ts:
 test/unit/kube/limits.test.ts:
   - a list ends at its limit, before it is in memory
   - one namespace does not take the workers of the others
-test/unit/controllers/cluster/limits.test.ts:
+test/unit/controllers/cluster/scheduling/limits.test.ts:
   - a cluster that the operator has worked on is never refused for the limit of its namespace
 test/unit/crd/destination-policy.test.ts:
   - a restricted restore names nothing outside of the prefix
@@ -1077,7 +1077,7 @@ test/unit/controllers/snapshot/restricted.test.ts:
   - a restricted cluster chooses no snapshot of another cluster in a foreign store by itself
 test/unit/controllers/operation/loop-restricted.test.ts:
   - no restore in place reads from a store that the cluster forbids
-test/unit/controllers/cluster/addresses.test.ts:
+test/unit/controllers/cluster/report/addresses.test.ts:
   - agents reach each member at its own address, whatever it advertises
 test/unit/controllers/certificates/deadlines.test.ts:
   - members accept old client certificates until the hold ends
@@ -1103,11 +1103,11 @@ test/contract/usage/usage.test.ts:
   - a report has no values, and prints any key as text
 test/unit/controllers/cluster/rules/growth.test.ts:
   - a due defragmentation goes before growth
-test/unit/controllers/cluster/restore-pod-exit.test.ts:
+test/unit/controllers/cluster/steps/restore-pod-exit.test.ts:
   - no restore Pod with a process is deleted without a grace period
 test/unit/agent/replay/choose-wrong-clock.test.ts:
   - a late completion time does not make a recorded snapshot of an earlier timeline the newest data
-test/unit/controllers/cluster/stale-alarm.test.ts:
+test/unit/controllers/cluster/loop/stale-alarm.test.ts:
   - the stale alarm of one member does not make a restore of the newest data drop writes
 test/unit/controllers/cluster/loop/stuck-member.test.ts:
   - the PVC of a member that was replaced as stuck is kept
